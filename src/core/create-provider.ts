@@ -15,10 +15,8 @@ import { createRestartTracker } from "./apply/restart-tracker.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createWriteGate } from "./apply/write-gate.ts";
-import { createWrittenObjects } from "./apply/written-objects.ts";
 import { createCachedResults } from "./caching/cached-results.ts";
 import { validateOnce } from "./caching/cached-validation.ts";
-import { recordPlannedProvenance } from "./claims/provenance.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
@@ -31,8 +29,8 @@ import { EngineWalk } from "./login/engine-walk.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
 import { refreshInstance } from "./login/refresh-instance.ts";
-import { recordPlannedMembers } from "./members/track-list-items.ts";
 import { recordPeer } from "./objects/object-peers.ts";
+import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
@@ -105,7 +103,7 @@ export function createProvider({
   const stopping = new AbortController();
   // Every host that is being polled adds an abort listener, which would exceed Node's default listener limit.
   setMaxListeners(0, stopping.signal);
-  const names = createCanonicalNames(plannedChanges.runDeferred);
+  const names = createCanonicalNames();
   const writes = createWriteGate();
   const facts = createFactReader(names, createPreflightFacts(writes.hasBegunAnywhere));
   const context: ProviderContext = {
@@ -118,9 +116,7 @@ export function createProvider({
     locks: createKeyedMutex(),
     hashes: createSlowHasher(),
     plannedChanges,
-    objects: createWrittenObjects(names),
     peers: new Map(),
-    changedLocks: new Set(),
     deliveries: new DeliveryRegistry(),
     rewrittenFiles: new Map(),
     guardedPaths: new Map(),
@@ -240,8 +236,7 @@ export function createProvider({
       const data = decodePrivate(kind.schema, request.priorPrivate);
       withoutConnecting(context, () => {
         recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });
-        recordPlannedMembers(context, kind, request, planned, data);
-        recordPlannedProvenance(context, kind, request, planned, data);
+        recordPlannedInstance(context, kind, request, planned, data);
       });
     },
     saveApplyMemory: () => saveApplyMemory(context),

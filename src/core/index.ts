@@ -56,7 +56,7 @@ export type { Verdict } from "./review/verdict.ts";
 export { amendsFile } from "./forecast/removed-prerequisites.ts";
 
 // Detection of conflicts between instances that manage the same object.
-export { type KeptParts, mayDeleteContents } from "./claims/shared-parts.ts";
+export { mayDeleteContents } from "./review/retain-shared.ts";
 export { withDeliveredFiles } from "./conflicts/delivered-files.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
@@ -72,7 +72,7 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 export { getOnboardingRole, runsOnce } from "./onboarding/onboarding-role.ts";
 export { hasUndeclaredSecrets, isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
 export { plansAdoption } from "./objects/verify-adopted-object.ts";
-export { configuredWithId } from "./objects/object-claims.ts";
+export { configuredWithId } from "./objects/object-identity.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
 export { hasIdentityError } from "./objects/data-loss-warning.ts";
 export {
@@ -81,7 +81,8 @@ export {
   type PlannedObjectChange,
   removesObject,
 } from "./objects/object-removal.ts";
-export type { SharedParts } from "../resources/framework/claim.ts";
+export { ownObject } from "../model/created-keys.ts";
+export type { Key } from "../model/key.ts";
 
 // The `ssh_settings` attribute, for the layers that exchange objects with an external engine.
 export {

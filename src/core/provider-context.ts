@@ -12,7 +12,6 @@ import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { RestartTracker } from "./apply/restart-tracker.ts";
 import type { HostWriteGate } from "./apply/write-gate.ts";
-import type { WrittenObjectTracker } from "./apply/written-objects.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
@@ -44,11 +43,8 @@ export interface ProviderContext {
   readonly locks: KeyedMutex;
   /** The changes that this run plans to make on each host. */
   readonly plannedChanges: PlannedChanges;
-  readonly objects: WrittenObjectTracker;
   /** See `src/core/objects/object-peers.ts`. */
   readonly peers: Map<string, ObjectPeer>;
-  /** The objects that this run has written or removed, identified by their lock key, which is usually a file path. */
-  readonly changedLocks: Set<string | undefined>;
   readonly deliveries: DeliveryRegistry;
   /** The content that files will have after the planned `replace` steps, by lock key. */
   readonly rewrittenFiles: Map<string, Buffer>;

@@ -7,7 +7,8 @@
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { UploadProgress } from "../host/ssh/index.ts";
-import type { ClaimKey, SharedParts } from "../resources/framework/claim.ts";
+import type { Key } from "../model/key.ts";
+import type { ClaimKey } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
@@ -250,24 +251,18 @@ export interface ApplyRequest {
    */
   readonly decision?: Decision;
   /**
-   * The private state of the instance being replaced, if its object was left on the host for the new instance to adopt.
-   * It records whether Conn3x originally created the object.
+   * The keys of the prior object that must stay on the host, usually because other instances claim them. `ownObject`
+   * stands for all of it. In the create of a replacement, it means that the old object is still there.
    */
-  readonly inheritedPrivate?: Uint8Array;
-  /** Whether a removal leaves the object on the host because another instance manages it. Defaults to false. */
-  readonly keepsObject?: boolean;
-  /** The parts of the prior object that an update or a removal must keep, because other instances declare them. */
-  readonly shared?: SharedParts | undefined;
+  readonly kept?: readonly Key[] | undefined;
   /**
    * Called with crash recovery data just before the host is changed.
-   * For a create, it is called if the object or its containing file has appeared or disappeared since the plan. The
-   * caller must save the argument in place of `plannedPrivate`.
-   * For an update, it is called if the ID changes. The caller must then record the planned object as it would for a
-   * create.
+   * The data of the `planned` object replaces `plannedPrivate` in the record of a create. An update that changes the ID
+   * needs such a record too. The data of the `prior` object replaces its stored private data, if an update adds parts.
    * If the data is not saved at once, the callback returns a function that waits for it. A step outside a step batch
    * calls that function before it changes the host, and fails if it yields an error.
    */
-  readonly onBegin?: (plannedPrivate: Uint8Array) => SaveConfirmation | undefined;
+  readonly onBegin?: (data: Uint8Array, object: "prior" | "planned") => SaveConfirmation | undefined;
   /** Whether the embedded engine's state can outlive its journal, so that the host must record the change (rule C19). */
   readonly mayLoseJournal?: boolean;
   /**

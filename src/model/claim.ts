@@ -1,5 +1,5 @@
 /** @module Defines claims, with which a step describes its relation to its host. */
-import { type Key, pathKey } from "./key.ts";
+import { getProperty, type Key, pathKey } from "./key.ts";
 
 /**
  * The relation between a step and a key.
@@ -39,13 +39,21 @@ export interface Claim {
   readonly undo?: ((content: Buffer) => Buffer | undefined) | undefined;
   /** Whether the key names the step's own object, as its ID does. The object is kept while another step claims it. */
   readonly identifies?: boolean | undefined;
+  /**
+   * Set if a change of the step deletes keys below this one, so that it must spare those that other steps claim.
+   *
+   * - `parts`: it deletes them one by one, like the keys in an `authorized_keys` file. If the claims on those parts
+   *   report `exists`, `delete` also runs for an adopted object, and must then delete only the created parts.
+   * - `data`: it deletes all or none of them, like the files in a home directory.
+   */
+  readonly owns?: "parts" | "data" | undefined;
   /** The paths that the step puts below this directory. There can be many thousands, so their claims are built on demand. */
   readonly entries?: Entries | undefined;
   /** Whether the step's claims on this path apply to the target if the path is a symbolic link. */
   readonly followsLinks?: boolean | undefined;
   /** Whether the step establishes the claim but does not restore it, as when drift is ignored. It then conflicts with nothing. */
   readonly isInitialOnly?: boolean | undefined;
-  /** Whether the key is on the host now. It is undefined if the host was not read. */
+  /** Whether the key is on the host now. It is undefined if the host was not read. A missing key is recorded as created. */
   readonly exists?: boolean | undefined;
   /** The setting that a diagnostic points to. The claim is not enforced if that setting is externally managed. */
   readonly setting: string;
@@ -65,3 +73,16 @@ export const expandEntries = ({ key, entries }: Claim, prefix = ""): readonly Cl
   (entries?.list() ?? []).flatMap((name) =>
     name.startsWith(prefix) ? entries!.claim(name, [...key, ...pathKey(name).slice(1)]) : [],
   );
+
+/** Returns the key of a claim as its kind has spelled it. */
+export const getConfiguredKey = ({ key, configuredKey }: Claim): Key => configuredKey ?? key;
+
+/** Checks whether a claim adds a part to a file. */
+export const isEntry = ({ key, role, edit }: Claim): boolean =>
+  edit !== undefined && role !== "forbids" && getProperty(key) === undefined;
+
+/** Returns the content that a claim writes to an empty file, or undefined if it writes nothing. */
+export function getEntryText({ edit }: Claim): Buffer | undefined {
+  const text = edit?.(Buffer.alloc(0));
+  return text?.length ? text : undefined;
+}

@@ -46,3 +46,24 @@ export const getFileKey = (key: Key): Key =>
 /** Returns the path of a key relative to a directory that contains it. Parts of files and properties are ignored. */
 export const getRelativePath = (directory: Key, key: Key): string =>
   getKeyPath([pathPrefix, ...key.slice(directory.length)])!.slice(1);
+
+/** Checks whether a key names a file or directory, rather than a part or property of one. */
+export const isPathKey = (key: Key): boolean => key.at(-1)?.startsWith(pathPrefix) === true;
+
+/** Returns a string that identifies a key. */
+export const serializeKey = (key: Key): string => JSON.stringify(key);
+
+/** Checks whether a list has a key. */
+export const includesKey = (keys: readonly Key[], key: Key): boolean =>
+  keys.some((one) => isSameKey(one, key));
+
+/** Returns a list without its duplicates. */
+export const uniqueKeys = (keys: readonly Key[]): readonly Key[] => [
+  ...new Map(keys.map((key) => [serializeKey(key), key])).values(),
+];
+
+/** Returns the keys that another list does not have. */
+export function subtractKeys(keys: readonly Key[], others: readonly Key[]): readonly Key[] {
+  const excluded = new Set(keys.length === 0 ? [] : others.map(serializeKey));
+  return keys.filter((key) => !excluded.has(serializeKey(key)));
+}

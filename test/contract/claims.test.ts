@@ -23,8 +23,6 @@ const withoutObject: Readonly<Record<string, string>> = {
 const claimedById: Readonly<Record<string, string>> = {
   custom: "The user names the object, and its scripts can do anything.",
   debconf: "Only this kind writes the debconf database, in which a question has one name.",
-  firewall_rule: "The ID is the normalised port, protocol, source and zone.",
-  firewall_rules: "A host has one list per zone, which precedes the rules of all other steps.",
   flatpak: "Only this kind installs applications, and an application has one ID.",
   http_request: "The URL is the only known name of the remote object.",
   release_directory: "Only this kind writes below PATH/releases, and the ID is the path of the release.",

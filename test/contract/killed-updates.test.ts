@@ -2,11 +2,14 @@
  * Tests an update that is killed after it has changed the host. The next run must trigger the steps that depend on the
  * change.
  */
+
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { journalPath } from "../../src/platform/files/state-paths.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
+import { publicKey } from "./public-keys.ts";
 
 let embedded: EmbeddedFixture;
 beforeEach(async () => {
@@ -124,4 +127,18 @@ test("removes a created parent after a killed update has changed the object's ID
   expect(readFileSync(`${conf()}/ports`, "utf8")).toBe("81\n");
   await embedded.apply(line("81"), { mode: "destroy" });
   expect(existsSync(conf())).toBe(false);
+});
+
+test.each([
+  ["adds", [1, 2, 3]],
+  ["swaps in", [2]],
+])("revokes the SSH key that a killed update %s if the configuration is reverted", async (_, attempted) => {
+  const keys = (numbers: readonly number[]) =>
+    `step "keys" {\nauthorized_key {\nuser = "${userInfo().username}"\npath = "${conf()}"\nkey = "${numbers.map(publicKey).join("\\n")}"\n}\n}`;
+  writeFileSync(conf(), `${publicKey(3)}\n`);
+  await embedded.apply(keys([1]));
+  await embedded.killAfter(keys(attempted), /web__keys/);
+  expect(readFileSync(conf(), "utf8")).toContain(publicKey(2));
+  expect((await embedded.apply(keys([1]))).failed).toEqual([]);
+  expect(readFileSync(conf(), "utf8")).toBe(`${publicKey(3)}\n${publicKey(1)}\n`);
 });

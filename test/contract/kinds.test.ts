@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { getKeepReason } from "../../src/core/objects/object-removal.ts";
 import { noPrivateData } from "../../src/core/stored/private-data.ts";
+import { ownObject } from "../../src/model/created-keys.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { LifecycleCheck } from "./kind-contract.ts";
@@ -51,7 +52,7 @@ describe.each([...kinds.values()].filter((kind) => kind.role === "step"))("the s
 
   test("supports removal, or has a reason in `notRemoved`", () => {
     const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
-    const kept = getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
+    const kept = getKeepReason(kind, unset, { ...noPrivateData, created: [ownObject] });
     expect(kept === "no_object").toBe(contract?.notRemoved !== undefined);
   });
 });

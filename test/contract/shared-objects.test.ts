@@ -4,6 +4,7 @@ import {
   existsSync,
   lstatSync,
   mkdirSync,
+  readdirSync,
   readFileSync,
   rmSync,
   statSync,
@@ -322,4 +323,20 @@ describe("a new step with an ignored setting", () => {
     expect((await embedded.plan(link())).changes[0]!.decision.besides).toHaveLength(1);
     expect((await embedded.plan(link(ignore("target")))).changes[0]!.decision.besides).toBeUndefined();
   });
+});
+
+test.each([
+  ["overwrites a file", ["d/old"], ["old"]],
+  ["fills an existing directory", [], []],
+])("removes only the entries that a tree has added if it %s", async (_, existing, left) => {
+  const source = join(embedded.directory, "source");
+  mkdirSync(join(source, "sub"), { recursive: true });
+  mkdirSync(at("d"));
+  for (const name of existing) writeFileSync(at(name), "theirs");
+  for (const names of [["old", "new", "sub/new"], ["later"]]) {
+    for (const name of names) writeFileSync(join(source, name), "ours");
+    await apply(step("a", "tree", `path = "${at("d")}"\nsource = "${source}"`));
+  }
+  await apply("");
+  expect(readdirSync(at("d"))).toEqual(left);
 });

@@ -17,8 +17,6 @@ const safeguardLists = "src/core/guards/kind-safeguards.ts";
 
 /** The files and folders that the host model has yet to replace. Do not add to this list. */
 const awaitingHostModel: readonly string[] = [
-  "src/core/apply/converge.ts",
-  "src/core/apply/step-private-data.ts",
   "src/core/claims/",
   "src/core/forecast/",
   "src/core/later-edits/",

@@ -7,7 +7,6 @@ import type { HostRestartHistory } from "./restart-tracker.ts";
 export interface ApplyMemory {
   readonly restarts: ReadonlyMap<string, HostRestartHistory>;
   readonly deliveries: ReadonlyMap<string, HostDeliveries>;
-  readonly changedLocks: ReadonlySet<string | undefined>;
   readonly hostsWithNewKeys: ReadonlySet<string>;
 }
 

@@ -2,6 +2,8 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import { ownObject } from "../../model/created-keys.ts";
+import { includesKey } from "../../model/key.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
@@ -114,8 +116,8 @@ async function deleteAction(
   kind: ActionKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
-  const { prior, plannedPrivate, keepsObject } = request;
-  const cause = keepsObject ? undefined : getDeletionCause(prior, plannedPrivate);
+  const { prior, plannedPrivate, kept = [] } = request;
+  const cause = includesKey(kept, ownObject) ? undefined : getDeletionCause(prior, plannedPrivate);
   if (cause === undefined) return deletedResponse(request);
   const warnings: Diagnostic[] = [];
   const login = request.login ?? getSshBlock(prior);

@@ -13,7 +13,6 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
-import { recordProvenance } from "../claims/provenance.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import type { GuardedChange } from "../guards/find-guarded-change.ts";
@@ -24,7 +23,6 @@ import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { recordAppliedMembers } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -39,7 +37,7 @@ import {
   withWriteOnly,
 } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { lockKey, withApplyLock } from "./apply-lock.ts";
+import { withApplyLock } from "./apply-lock.ts";
 import { assignRevision, createRevision, failureResponse, getSshBlock, resolveId } from "./apply-response.ts";
 import { createChangeLogger } from "./change-log.ts";
 import { acknowledgeRecords, recordChange, recordIndirectChange } from "./change-records.ts";
@@ -57,7 +55,7 @@ import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { listExplicitSettings, withAdvisorySettings } from "./resource-hook-inputs.ts";
 import { toOutputListener } from "./sample-output.ts";
 import { buildStepFailure } from "./step-failure.ts";
-import { buildPrivateData, reportBegin, withDirectories } from "./step-private-data.ts";
+import { buildPrivateData, recordResult, reportBegin } from "./step-private-data.ts";
 import { getCommandOwner } from "./still-running-commands.ts";
 import { isUnchangedUpdate } from "./unchanged-update.ts";
 
@@ -193,7 +191,7 @@ export async function buildStepResponse(
   before: InitialHostState,
   outcome: PromiseSettledResult<ConvergeResult>,
 ): Promise<ApplyResponse> {
-  const { context, session, kind, desired, request, warnings } = work;
+  const { context, kind, desired, request, warnings } = work;
   try {
     const after = unwrapSettled(outcome);
     const [localRequest, data] = [dropPriorIfMoved(request, before.recreate), buildPrivateData(work, before)];
@@ -207,9 +205,6 @@ export async function buildStepResponse(
       getOnboardingRole(kind.type, filled) === "read";
     const state = assignRevision(filled, () => revision ?? createRevision(request, isUnchanged));
     const applied = plainObject(state);
-    context.objects.recordWrite(getHostIdentity(session), kind, applied);
-    if (!isCreate(localRequest) || !after.wasUpToDate)
-      context.changedLocks.add(lockKey(context, session, kind, desired));
     const ignored = isCreate(localRequest)
       ? (work.creation.preserved ?? new Set<string>())
       : getIgnoredSettings(kind, localRequest);
@@ -221,10 +216,14 @@ export async function buildStepResponse(
       ignored,
     );
     const claimed = listExplicitSettings(kind, request.config, getStoredSettings(kind, request), applied);
-    const recorded = recordAppliedMembers(work, localRequest, { before: before.found, state }, data);
-    recordProvenance(work, applied, recorded);
+    const recorded = recordResult(
+      work,
+      state,
+      data,
+      isCreate(localRequest) && after.wasUpToDate ? "adopted" : "applied",
+    );
     const privateData = encodePrivate(kind.schema, {
-      ...withDirectories(work, state, before, recorded),
+      ...recorded,
       secrets,
       claimed,
       exact: after.exact,

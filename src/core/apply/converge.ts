@@ -2,7 +2,11 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import type { Claim } from "../../model/claim.ts";
+import { listDirectories, ownObject } from "../../model/created-keys.ts";
+import { getProperty, includesKey } from "../../model/key.ts";
 import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
@@ -16,17 +20,17 @@ import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
-import { isCreatedDirectory } from "../claims/created-directories.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
-import { withDeclaredMembers, withoutSharedMembers } from "../members/track-list-items.ts";
 import { assertAdoptable, plansAdoption } from "../objects/verify-adopted-object.ts";
+import { getUpdateOwnership, leavesPriorObject } from "../ownership/get-ownership.ts";
+import { getHostRecord, getOwners, listClaimsOnHost } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
-import { decodePrivate } from "../stored/private-data.ts";
+import { createdObject, decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
 import { mayStillBeRunning } from "./partial-failure.ts";
@@ -180,15 +184,13 @@ export async function mayHaveConverged(work: StepApplyContext, error: unknown): 
 export async function decideOperations(work: StepApplyContext, found: ReadResult<unknown>) {
   const { context, session, kind, request } = work;
   const stored = getStoredSettings(kind, request);
-  const prior = stored && withoutSharedMembers(work, stored, request.shared);
   const removals = getPlannedRemovals(
     context,
     getHostIdentity(session),
     kind,
     decodePlanned(request.plannedPrivate),
-    request.shared,
   );
-  const changing = prior && (await determineUpdateChanges(context, kind, request));
+  const changing = stored && (await determineUpdateChanges(context, kind, request));
   const preserved = findPreservedSettings(work, found);
   if (stored === undefined)
     work.creation.wasMissing ??=
@@ -199,12 +201,18 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
       : work.desired;
   const operations = buildApplyOperations(kind, {
     object: desired,
-    found: stored ? withDeclaredMembers(work, stored, found) : found,
-    prior,
+    found,
+    prior: stored,
+    leavesPrior: leavesPriorObject(request),
     changing,
     removals,
-    createdPriorContainer:
-      stored !== undefined && decodePrivate(kind.schema, request.plannedPrivate).holderMade === true,
+    ownership:
+      stored &&
+      getUpdateOwnership(work, {
+        ...request,
+        data: decodePrivate(kind.schema, request.plannedPrivate),
+        facts: getFacts(found),
+      }),
   });
   if (request.decision?.onboarding?.outcome === "required" && operations.length > 0)
     throw new InstanceFailure(outdatedOnboardingError(kind, desired));
@@ -226,9 +234,16 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
  * fail because there is nothing to adopt. The check also matches a few resource types that do not edit files, such as
  * `alternatives`.
  */
-export function isPartOfChangedFile({ context, session, kind, desired }: StepApplyContext): boolean {
-  const key = kind.occupies.createsContainer && lockKey(context, session, kind, desired);
-  return key !== undefined && context.changedLocks.has(key);
+export function isPartOfChangedFile(work: StepApplyContext): boolean {
+  const { context, session, kind, desired, request } = work;
+  const key = kind.removal?.dataLoss ? undefined : lockKey(context, session, kind, desired);
+  const isPart = (claim: Claim) =>
+    claim.role === "creates-if-missing" || (claim.edit && !getProperty(claim.key));
+  if (key === undefined || !listClaimsOnHost(work, request.planned).some(isPart)) return false;
+  return getHostRecord(work).instances.some(({ stage, prior, planned, kind: other }) => {
+    const changed = stage === "applied" ? planned : stage === "deleted" ? prior : undefined;
+    return changed !== undefined && lockKey(context, session, other, plainObject(changed)) === key;
+  });
 }
 
 /**
@@ -347,7 +362,7 @@ function findPreservedSettings(work: StepApplyContext, found: ReadResult<unknown
   const { kind, desired, request, creation } = work;
   if (!isCreate(request)) return getIgnoredSettings(kind, request);
   creation.preserved ??=
-    continuesOwnObject(kind, request) || isNewParent(work)
+    continuesOwnObject(kind, request) || (found.state === "present" && isNewParent(work))
       ? new Set()
       : findIgnoredOnAdoption(kind, request.planned, desired, found);
   return creation.preserved;
@@ -355,14 +370,19 @@ function findPreservedSettings(work: StepApplyContext, found: ReadResult<unknown
 
 /** Checks whether an earlier step of this apply has created the directory of a `directory` step, as the parent of its own object. */
 const isNewParent = (work: StepApplyContext): boolean =>
-  work.kind.type === "conn3x_directory" &&
-  decodePrivate(work.kind.schema, work.request.plannedPrivate).existedBefore === false &&
-  isCreatedDirectory(work, String(work.desired.path));
+  createdObject(decodePrivate(work.kind.schema, work.request.plannedPrivate)) &&
+  listDirectories(listClaimsOnHost(work, work.request.planned).map(({ key }) => key)).some((path) =>
+    getOwners(work).created.directories.has(path),
+  );
 
 /** Checks whether a create finds an object that Conn3x created, in an interrupted apply or for the replaced instance. */
-export const continuesOwnObject = (
+export function continuesOwnObject(
   { schema }: AnyStepImplementation,
-  { plannedPrivate, inheritedPrivate }: ApplyRequest,
-): boolean =>
-  decodePlanned(plannedPrivate).begun === true ||
-  (inheritedPrivate !== undefined && decodePrivate(schema, inheritedPrivate).existedBefore === false);
+  { plannedPrivate, kept = [] }: ApplyRequest,
+): boolean {
+  const { begun = false, replaced } = decodePlanned(plannedPrivate);
+  return (
+    begun ||
+    (replaced !== undefined && includesKey(kept, ownObject) && createdObject(decodePrivate(schema, replaced)))
+  );
+}

@@ -1,9 +1,10 @@
 /** @module Reads the state of a host before a step changes it. */
+
+import type { Key } from "../../model/key.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { isNull } from "../../values/value.ts";
-import { predictDirectories } from "../claims/missing-directories.ts";
 import { plansAdoption } from "../objects/verify-adopted-object.ts";
-import type { DirectoryRecords } from "../stored/directory-records.ts";
+import { predictDirectories } from "../ownership/missing-directories.ts";
 import type { MachineId } from "../stored/machine-id.ts";
 import { readBeforeApply, type StepApplyContext } from "./converge.ts";
 import { prefetchRunningCommands } from "./still-running-commands.ts";
@@ -16,8 +17,8 @@ export interface InitialHostState {
    * Whether the host's address now points to a different machine, so that the resource must be created from scratch.
    */
   readonly recreate?: boolean;
-  /** The directory records that crash recovery needs if the run is killed during a create. */
-  readonly directories?: DirectoryRecords | undefined;
+  /** The missing directories, which crash recovery needs if the run is killed during a create. */
+  readonly directories?: readonly Key[] | undefined;
 }
 
 /** Reads a step's object before the apply. For a create that is journaled, it also finds the missing directories. */

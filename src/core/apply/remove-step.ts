@@ -4,6 +4,9 @@ import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics
 import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { script } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { listDirectories, ownObject } from "../../model/created-keys.ts";
+import { includesKey } from "../../model/key.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { keptResponse, type Operation, type ScriptOperation } from "../../resources/framework/operation.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
@@ -13,24 +16,16 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import { isNull } from "../../values/value.ts";
-import {
-  keepsOwnDirectory,
-  releaseDirectories,
-  removeUnusedDirectories,
-} from "../claims/created-directories.ts";
-import { forgetProvenance } from "../claims/provenance.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import {
-  recordRemovedMembers,
-  withDeclaredMembers,
-  withRemovableMembers,
-} from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { removeUnusedDirectories } from "../ownership/created-directories.ts";
+import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
+import { recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -39,7 +34,7 @@ import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { lockKey, withApplyLock } from "./apply-lock.ts";
+import { withApplyLock } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
 import { createChangeLogger } from "./change-log.ts";
 import { removeChangeRecords } from "./change-records.ts";
@@ -61,7 +56,7 @@ export async function removeStep(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
-  if (request.keepsObject) return { ...deletedResponse(request), kept: true };
+  if (includesKey(request.kept ?? [], ownObject)) return { ...deletedResponse(request), kept: true };
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const response = await removeObject(context, kind, request, data);
   // A step that becomes skipped still needs its record if this run is killed too.
@@ -104,7 +99,7 @@ async function removeObject(
   };
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));
-    if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))
+    if (isWrittenByAnother({ context, session, kind }, request.prior))
       return {
         ...deletedResponse(request),
         kept: true,
@@ -154,7 +149,7 @@ async function removeLocked(
   const applied = plainObject(lastApplied(request.prior, data));
   const scope = { context, session, kind };
   if (mayBeUnconfirmed(scope, prior, await findDeclaredChange(scope, prior))) await rollBackAbandoned(scope);
-  releaseDirectories(scope, request.prior);
+  const hasDirectories = listDirectories(data.created).length > 0;
   const decide = async () => {
     const found = await context.facts.read(session, kind, prior, "act");
     const now =
@@ -162,38 +157,31 @@ async function removeLocked(
         ? await withRecoveredSecrets(context.hashes, kind, applied, found.facts, data)
         : applied;
     const removal = buildDeleteOperations(kind, {
-      prior: withRemovableMembers(scope, withExplicitSettingsOnly(kind, now, data), data, request.shared),
-      found: withDeclaredMembers(scope, prior, found),
-      createdContainer: data.holderMade,
+      prior: withExplicitSettingsOnly(kind, now, data),
+      found,
       removals: getPlannedRemovals(
         context,
         getHostIdentity(session),
         kind,
         decodePlanned(request.plannedPrivate),
-        request.shared,
       ),
-      createdParents: data.parents,
-      keepsDirectory: keepsOwnDirectory(scope, request.prior, data),
+      ownership: getRemovalOwnership(scope, { ...request, data, facts: getFacts(found) }),
     });
-    return data.directories?.size ? removal.map(withStableWorkKey) : removal;
+    return hasDirectories ? removal.map(withStableWorkKey) : removal;
   };
   const first = await decide();
   // Check again whether another step has just written this object. Reading the host may have revealed that two paths
   // refer to the same file through a symlink.
-  if (context.objects.isWrittenByAnother(getHostIdentity(session), kind, prior))
-    return writtenByAnotherWarning(session, kind, prior);
+  if (isWrittenByAnother(scope, request.prior)) return writtenByAnotherWarning(session, kind, prior);
   const hasWaited = await waitForEarlierCommands(session, first, progress);
   const operations = hasWaited ? await decide() : first;
   if (operations.length > 0) beginWriting(context, session);
   const host = getHostIdentity(session);
-  context.objects.recordRemoval(host, kind, prior);
-  if (operations.length > 0) context.changedLocks.add(lockKey(context, session, kind, prior));
-  recordRemovedMembers(scope, prior);
-  forgetProvenance(scope, prior);
+  recordGone(scope, request.prior, data, "deleted");
   const cleanup = removeUnusedDirectories(scope, request.prior, data);
   // An automatic rollback restores files into their directories, which must therefore outlast a protected change.
   const combined =
-    cleanup && data.directories?.size && (await findChangeToProtect(scope, prior, operations)) === undefined
+    cleanup && hasDirectories && (await findChangeToProtect(scope, prior, operations)) === undefined
       ? appendCleanup(operations, cleanup)
       : undefined;
   const responses = await context.restarts.track(host, undefined, () =>

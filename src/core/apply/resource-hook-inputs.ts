@@ -1,6 +1,5 @@
 /** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
 
-import type { SharedParts } from "../../resources/framework/claim.ts";
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -66,9 +65,7 @@ export const getPlannedRemovals = (
   host: string,
   { type }: AnyStepImplementation,
   { shown }: PlannedPrivateData = {},
-  shared?: SharedParts,
 ): PlannedRemovals => ({
   named: plannedChanges.removedNames(host, type),
   ...(shown === undefined ? {} : { shown }),
-  ...(shared && { shared }),
 });

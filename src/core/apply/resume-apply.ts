@@ -9,11 +9,10 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isObservable } from "../../values/schema/schema.ts";
-import { releaseDirectories } from "../claims/created-directories.ts";
-import { forgetProvenance, recordPlannedProvenance } from "../claims/provenance.ts";
-import { recordPlannedMembers, recordRemovedMembers } from "../members/track-list-items.ts";
+import { nullValue } from "../../values/value.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { recordGone, recordInstance } from "../ownership/step-scope.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "../provider-context.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -24,7 +23,6 @@ import { getSshBlock } from "./apply-response.ts";
 export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   restarts: context.restarts.hosts,
   deliveries: context.deliveries.hosts,
-  changedLocks: context.changedLocks,
   hostsWithNewKeys: context.machines.hostsWithNewKeys,
 });
 
@@ -66,7 +64,6 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
     const copy = { pending: new Set(pending), restoring: new Set(restoring), restored: new Set(restored) };
     context.deliveries.hosts.set(host, { ...copy, original: new Map(original) });
   }
-  for (const key of memory.changedLocks) context.changedLocks.add(key);
   for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
 }
 
@@ -75,12 +72,9 @@ function recordRemoved(context: ProviderContext, { type, state, private: data }:
   const kind = context.kinds.get(type);
   const session = findSession(context, getSshBlock(state));
   if (kind?.role !== "step" || session === undefined || wasSkipped(getFields(state))) return;
-  const prior = plainObject(state);
-  if (getKeepReason(kind, prior, decodePrivate(kind.schema, data)) !== undefined) return;
-  const scope = { context, session, kind };
-  releaseDirectories(scope, state);
-  recordRemovedMembers(scope, prior);
-  forgetProvenance(scope, prior);
+  const stored = decodePrivate(kind.schema, data);
+  if (getKeepReason(kind, plainObject(state), stored) === undefined)
+    recordGone({ context, session, kind }, state, stored, "deleted");
 }
 
 function recordApplied(
@@ -90,11 +84,11 @@ function recordApplied(
   const kind = context.kinds.get(type);
   const session = findSession(context, getSshBlock(state));
   if (kind?.role !== "step" || session === undefined) return;
-  const request = { type, prior: state, config: state, priorPrivate: privateData };
   const data = decodePrivate(kind.schema, privateData);
   recordPeer(context, kind, { state, private: privateData, isApplied: true });
-  recordPlannedMembers(context, kind, request, state, data);
-  recordPlannedProvenance(context, kind, request, state, data);
-  context.objects.recordWrite(getHostIdentity(session), kind, plainObject(state));
+  recordInstance(
+    { context, session, kind },
+    { prior: nullValue(state.type), planned: state, data, stage: "applied" },
+  );
   context.writes.begin(getHostIdentity(session));
 }

@@ -4,18 +4,19 @@ import { generateRevision } from "../../revision/revision.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, nullValue, objectValue } from "../../values/value.ts";
 import { resumesFailedCreate } from "../guards/kind-safeguards.ts";
-import { recordAttemptedMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { listCreatedKeys } from "../ownership/list-created-keys.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { decodePlanned, encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
-import { decodePrivate, encodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { countsAsExisting } from "../read/step-facts.ts";
+import { updatePrivate } from "../stored/planned-private-data.ts";
+import { createdObject, encodePrivate } from "../stored/private-data.ts";
 import { assignRevision, failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { acknowledgeRecords } from "./change-records.ts";
 import { isCreate, mayHaveConverged, readAfterApply, type StepApplyContext } from "./converge.ts";
 import { decideFailureOutcome, type FailedStep, type FailureOutcome } from "./failure-outcome.ts";
 import type { InitialHostState } from "./initial-host-state.ts";
 import { applyDiagnostic, hasTouchedHost, hasUnfinishedRun, mayStillBeRunning } from "./partial-failure.ts";
-import { buildPrivateData, countsAsExisting, withDirectories } from "./step-private-data.ts";
+import { buildPrivateData, listAddedParts, recordResult, toUnsettledPrivate } from "./step-private-data.ts";
 
 /**
  * Builds the response for a failed step, including any partial change that must be recorded in the state.
@@ -64,7 +65,7 @@ async function inspectFailure(
   if (!step.hasEffect) return step;
   const data = buildPrivateData(work, before);
   // If operations remain on an adopted object, the next plan finds them and notifies the handlers anyway.
-  if (data.existedBefore !== false)
+  if (!createdObject(data))
     return {
       ...step,
       attempt: "adopt",
@@ -73,7 +74,7 @@ async function inspectFailure(
   const keeps = getKeepReason(kind, work.desired, data);
   return {
     ...step,
-    hasEffect: mayStillBeRunning(error) || (await mayExistOnHost(work, data)),
+    hasEffect: mayStillBeRunning(error) || (await mayExistOnHost(work, before)),
     isKept: keeps !== undefined && keeps !== "no_object",
   };
 }
@@ -115,16 +116,12 @@ function withIgnoredAdvice(failure: ApplyResponse, ignored: ReadonlySet<string>)
  * the next apply notifies handlers, even if the host is up to date by then.
  */
 function partialUpdateResponse(
-  { kind, request, desired }: StepApplyContext,
+  work: StepApplyContext,
   before: InitialHostState | undefined,
   failure: ApplyResponse,
 ): ApplyResponse {
-  const stored = decodePrivate(kind.schema, request.plannedPrivate);
-  const data = before
-    ? recordAttemptedMembers(kind, { prior: request.prior, desired }, before.found, stored)
-    : stored;
-  const planned = decodePlanned(request.plannedPrivate);
-  return { ...failure, private: encodePlanned(kind.schema, { ...data, unsettled: true }, planned) };
+  const added = before ? listAddedParts(work, listCreatedKeys(work, before)) : [];
+  return { ...failure, private: toUnsettledPrivate(work, added) };
 }
 
 /**
@@ -137,26 +134,25 @@ function partialCreateResponse(
   { diagnostics }: ApplyResponse,
 ): ApplyResponse {
   const { kind, request } = work;
-  const data = withDirectories(work, request.planned, before, buildPrivateData(work, before));
   const entries = [...getFields(request.planned)!].map(([name, value]) => [
     name,
     isWhollyKnown(value) || name === "revision" ? value : nullValue(value.type),
   ]);
-  const object = objectValue(Object.fromEntries(entries));
-  return {
-    state: assignRevision(object, generateRevision),
-    private: encodePrivate(kind.schema, data),
-    diagnostics,
-  };
+  const state = assignRevision(objectValue(Object.fromEntries(entries)), generateRevision);
+  const data = recordResult(work, state, buildPrivateData(work, before), "applied");
+  return { state, private: encodePrivate(kind.schema, data), diagnostics };
 }
 
 /**
  * Checks whether a failed create has left a file, package or other object on the host. Returns true if the host cannot
  * be queried. A tree exists as soon as the step has created its directory, even if the upload wrote no file.
  */
-async function mayExistOnHost(work: StepApplyContext, { holderMade }: PrivateData): Promise<boolean> {
+async function mayExistOnHost(
+  work: StepApplyContext,
+  before: InitialHostState | undefined,
+): Promise<boolean> {
   const { kind, desired } = work;
-  const hasCreatedPath = kind.occupies.reach === "paths" && holderMade === true;
+  const hasCreatedPath = kind.occupies.reach === "paths" && before?.found.state === "absent";
   try {
     return countsAsExisting(kind, await readAfterApply(work, desired), desired, hasCreatedPath);
   } catch {

@@ -1,103 +1,76 @@
-import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { formatId } from "../../resources/framework/instance-id.ts";
-import { buildApplyOperations, createsContainer } from "../../resources/framework/step-lifecycle.ts";
+import { selectParts } from "../../model/created-keys.ts";
+import type { Key } from "../../model/key.ts";
+import { subtractKeys, uniqueKeys } from "../../model/key.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { recordCreatedDirectories } from "../claims/created-directories.ts";
-import { inheritProvenance, updateProvenance } from "../claims/provenance.ts";
+import { takeReportedDirectories } from "../ownership/created-directories.ts";
+import { listCreatedKeys } from "../ownership/list-created-keys.ts";
+import { listClaimsOnHost, recordInstance } from "../ownership/step-scope.ts";
 import type { ApplyRequest, SaveConfirmation } from "../provider.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
-import { decodePlanned, encodePlanned } from "../stored/planned-private-data.ts";
-import { decodePrivate, lastApplied, noPrivateData, type PrivateData } from "../stored/private-data.ts";
+import type { AnyStepImplementation } from "../read/step-facts.ts";
+import { encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
+import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getSshBlock } from "./apply-response.ts";
-import { continuesOwnObject, isCreate, type StepApplyContext } from "./converge.ts";
+import { isCreate, type StepApplyContext } from "./converge.ts";
 import type { InitialHostState } from "./initial-host-state.ts";
 
 /**
- * Returns the private state to store for a resource. It adds the host's machine ID and, for a create, whether the
- * managed object already existed.
+ * Returns the private state to store for a resource. It adds the host's machine ID and the keys that Conn3x created.
  */
 export function buildPrivateData(work: StepApplyContext, before: InitialHostState | undefined): PrivateData {
-  const { kind, request, desired } = work;
+  const { kind, request } = work;
   const planned = privateDataAfterApply(kind, request);
   if (before === undefined) return planned;
   const { machine, recreate = false } = before;
-  const found = work.context.deliveries.findOriginal(work) ?? before.found;
   const kept = recreate ? noPrivateData : planned;
   const loginFiles = work.context.configured.now.loginFiles.findEntry(
     getSshBlock(request.planned),
     kept.loginFiles,
   );
-  const data = { ...kept, machine: { ...kept.machine, ...machine }, loginFiles };
-  // An update that leaves its object to another step moves on to an object with its own origin. If it was interrupted,
-  // however, it may have created that object itself.
-  const leavesObject = request.shared?.isWhole === true && planned.unsettled !== true;
-  if (!recreate && !isCreate(request) && !leavesObject) {
-    const prior = plainObject(lastApplied(request.prior, decodePrivate(kind.schema, request.plannedPrivate)));
-    const updated = updateProvenance(work, [prior, desired], found, data);
-    return startsNewObject(work, prior, found)
-      ? inheritProvenance(work, desired, found, {
-          ...updated,
-          holderMade: updated.holderMade === true || createsContainer(kind, found) === true,
-          existedBefore: countsAsExisting(kind, found, desired),
-        })
-      : updated;
-  }
-  const { begun = false } = decodePlanned(request.plannedPrivate);
-  const isCreatedByConn3x = continuesOwnObject(kind, request);
-  const holderMade = (begun && planned.holderMade === true) || createsContainer(kind, found) === true;
-  const existedBefore = (recreate || !isCreatedByConn3x) && countsAsExisting(kind, found, desired);
-  const own = { ...data, holderMade, existedBefore };
-  return recreate ? own : inheritProvenance(work, desired, found, own);
+  return {
+    ...kept,
+    machine: { ...kept.machine, ...machine },
+    loginFiles,
+    created: listCreatedKeys(work, before),
+  };
+}
+
+/** Adds the directories that a step's operations have created to its private data, and records the result for other steps. */
+export function recordResult(
+  work: StepApplyContext,
+  state: Value,
+  planned: PrivateData,
+  stage: "adopted" | "applied",
+): PrivateData {
+  const data = {
+    ...planned,
+    created: uniqueKeys([...planned.created, ...takeReportedDirectories(work, state)]),
+  };
+  recordInstance(work, { prior: work.request.prior, planned: state, data, stage });
+  return data;
 }
 
 /**
- * Checks whether the recorded origin does not describe the object of an update. That is the case if the step had
- * `state = "absent"`, if its entry in a file has disappeared since the refresh, or if it moves to an existing entry.
- *
- * @param prior the settings of the last apply
+ * Returns the parts that an update is about to add, such as SSH keys. They are stored with the prior object until the
+ * update has succeeded, so that an apply of the previous configuration deletes them.
  */
-function startsNewObject(
-  { kind, desired }: StepApplyContext,
-  prior: PlainObject,
-  found: ReadResult<unknown>,
-): boolean {
-  if (desired.on_remove === undefined || desired.state === "absent") return false;
-  if (prior.state === "absent") return true;
-  // Other kinds may read different facts with the new settings, so an adopted object could appear to be missing.
-  if (kind.occupies.editedFile === undefined) return false;
-  if (!countsAsExisting(kind, found, desired)) return !countsAsExisting(kind, found, prior);
-  // If the only work is to remove the previous entry, the desired entry is a different one.
-  return (
-    formatId(kind, prior) !== formatId(kind, desired) &&
-    buildApplyOperations(kind, { object: desired, found }).length === 0 &&
-    buildApplyOperations(kind, { object: desired, found, prior }).length > 0
+export const listAddedParts = (work: StepApplyContext, created: readonly Key[]): readonly Key[] =>
+  selectParts(
+    listClaimsOnHost(work, work.request.planned),
+    subtractKeys(created, decodePrivate(work.kind.schema, work.request.plannedPrivate).created),
   );
-}
 
-/** Adds the directories that the step's operations have created to its private data. */
-export function withDirectories(
-  work: StepApplyContext,
-  object: Value,
-  before: InitialHostState | undefined,
-  data: PrivateData,
-): PrivateData {
-  const { kind, request, desired } = work;
-  if (before === undefined) return data;
-  const { found } = before;
-  const isFresh =
-    isCreate(request) &&
-    !decodePlanned(request.plannedPrivate).begun &&
-    !countsAsExisting(kind, found, desired);
-  return recordCreatedDirectories(
-    work,
-    { object, facts: found.state === "present" ? found.facts : undefined, isFresh },
-    data,
-  );
-}
+/** Returns the private data of the prior object for an update that may not have finished. */
+export const toUnsettledPrivate = (
+  { kind: { schema }, request }: StepApplyContext,
+  added: readonly Key[],
+): Uint8Array =>
+  updatePrivate(schema, request.plannedPrivate, {
+    unsettled: true,
+    created: [...decodePrivate(schema, request.plannedPrivate).created, ...added],
+  });
 
 /**
  * Passes updated crash recovery data to the `onBegin` callback before the host is changed. This is only needed if the
@@ -110,35 +83,25 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): S
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return undefined;
-  const {
-    existedBefore,
-    holderMade = false,
-    machine,
-    parents,
-    directories: recorded,
-  } = buildPrivateData(work, before);
+  const { created, machine } = buildPrivateData(work, before);
   if (isNull(prior)) {
-    // Since the plan, an earlier step may have created the managed object or the file that contains it. The sections
-    // and mappings that the step creates are never part of the plan.
-    const planned = decodePrivate(schema, plannedPrivate);
-    const directories = new Map([...(before.directories ?? []), ...(planned.directories ?? [])]);
-    const current = { ...planned, existedBefore, holderMade, directories, ...(parents && { parents }) };
-    const isOutdated =
-      planned.existedBefore !== existedBefore || (planned.holderMade ?? false) !== holderMade;
-    if (!isOutdated && !parents && !before.directories?.size) return undefined;
-    return onBegin(encodePlanned(schema, current, decodePlanned(plannedPrivate)));
+    const [planned, current] = [
+      decodePrivate(schema, plannedPrivate).created,
+      uniqueKeys([...created, ...(before.directories ?? [])]),
+    ];
+    if (current.length === planned.length && subtractKeys(current, planned).length === 0) return undefined;
+    return onBegin(updatePrivate(schema, plannedPrivate, { created: current }), "planned");
   }
+  const added = isCreate(request) || before.recreate ? [] : listAddedParts(work, created);
+  const saving = added.length === 0 ? undefined : onBegin(toUnsettledPrivate(work, added), "prior");
   // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not
   // identify the new object. Record the new ID for crash recovery.
   const { id } = work.desired;
-  if (typeof id !== "string" || id === plainObject(prior).id) return undefined;
-  const origin = {
-    existedBefore,
-    holderMade,
-    ...(machine && { machine }),
-    ...(recorded && { directories: recorded }),
-  };
-  return onBegin(encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id }));
+  if (typeof id !== "string" || id === plainObject(prior).id) return saving;
+  return onBegin(
+    encodePlanned(schema, { ...noPrivateData, created, ...(machine && { machine }) }, { creating: id }),
+    "planned",
+  );
 }
 
 /**
@@ -160,18 +123,3 @@ function privateDataAfterApply(kind: AnyStepImplementation, request: ApplyReques
   const left = findExternallyManagedSettings(kind.schema, planned, prior);
   return { ...data, applied: new Map([...data.applied].filter(([name]) => left.has(name))) };
 }
-
-/**
- * Checks whether the managed object exists on the host. An unreadable object is assumed to exist, so that Conn3x does
- * not record it as its own creation and delete it later.
- * @param wasCreated whether Conn3x is known to have created the object
- */
-export const countsAsExisting = (
-  kind: AnyStepImplementation,
-  found: ReadResult<unknown>,
-  desired: PlainObject,
-  wasCreated = false,
-): boolean =>
-  found.state === "present"
-    ? belongsToInstance(kind, found.facts, desired, wasCreated)
-    : found.state === "unreadable";

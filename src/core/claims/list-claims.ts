@@ -17,6 +17,8 @@ import { plainObject } from "../terraform-value-conversion.ts";
 
 /** What is known about an object besides its settings. See `ClaimsRequest`. */
 export interface ClaimsOptions {
+  readonly facts?: unknown;
+  readonly wasCreated?: boolean | undefined;
   readonly realNames?: RealNames | undefined;
   readonly isNew?: boolean | undefined;
   /** See `PlanResponse.addSecrets`. */
@@ -27,25 +29,30 @@ export interface ClaimsOptions {
  * Returns all claims of an object with its paths resolved, regardless of its condition and its drift policy. The result is
  * empty while a setting that identifies the object is unknown.
  */
-export function listClaims(
+export function listClaims(kind: StepKind, value: Value, options: ClaimsOptions = {}): readonly Claim[] {
+  const [object, declared] = [plainObject(value), listDeclaredClaims(kind, value, options)];
+  const keys = listObjectIds(kind.schema, value, options.realNames).map((name) => [`${kind.name}:${name}`]);
+  return [...declared, ...keys.flatMap((key) => claimOwnObject(kind, object, key, declared))];
+}
+
+/** Like {@link listClaims}, but without the claims that the ID implies. */
+export function listDeclaredClaims(
   kind: StepKind,
   value: Value,
-  { realNames, isNew, addSecrets }: ClaimsOptions = {},
+  { realNames, addSecrets, ...known }: ClaimsOptions,
 ): readonly Claim[] {
   const object = plainObject(value);
   const { id, claims, editedFile } = kind.occupies;
   if (id.from.some((name) => kind.schema.attributes[name]?.identity && hasUnknown(object[name]))) return [];
   const complete = addSecrets?.(object) ?? object;
   const realPaths = realNames && getRealPaths(realNames);
-  const declared = (claims?.({ ...toObjectRequest(kind, complete), realNames, isNew, readLocalFile }) ?? [])
+  return (claims?.({ ...toObjectRequest(kind, complete), ...known, realNames, readLocalFile }) ?? [])
     .map((claim) =>
       editedFile && claim.edit
         ? { ...claim, undo: (content: Buffer) => removeEdit(kind, complete, content) }
         : claim,
     )
     .map((claim) => (realPaths ? resolvePath(claim, realPaths) : claim));
-  const keys = listObjectIds(kind.schema, value, realNames).map((name) => [`${kind.name}:${name}`]);
-  return [...declared, ...keys.flatMap((key) => claimOwnObject(kind, object, key, declared))];
 }
 
 /** Reads a source file that the plan has just hashed. If it has disappeared since, its own step reports that. */

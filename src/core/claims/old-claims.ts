@@ -23,7 +23,9 @@ export interface PathClaim extends Pick<Occupant, "leadsTo" | "mustExist"> {
 }
 
 const listDeclared = (kind: StepKind, object: PlainObject, realNames: RealNames | undefined) =>
-  kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames }) ?? [];
+  kind.occupies
+    .claims?.({ ...toObjectRequest(kind, object), realNames })
+    .filter(({ isInitialOnly }) => !isInitialOnly) ?? [];
 
 export const listObjectClaims = (
   kind: StepKind,
@@ -47,10 +49,9 @@ export function listPathClaims(
   object: PlainObject,
   realNames: RealNames | undefined,
 ): readonly PathClaim[] {
-  const { editedFile, reach, members } = kind.occupies;
+  const { editedFile, reach } = kind.occupies;
   if (editedFile !== undefined || reach === "paths") return [];
   const all = listDeclared(kind, object, realNames);
-  const items = members?.declared(toObjectRequest(kind, object));
   return all.flatMap(({ key, role, value, setting, edit: tryEdit }): readonly PathClaim[] => {
     const [path, property] = [getKeyPath(key), getProperty(key)];
     if (path === undefined) return [];
@@ -59,10 +60,6 @@ export function listPathClaims(
     if (tryEdit === undefined) return role === "needs" ? [{ path, setting, mustExist: true }] : [];
     const edit = (content: Buffer) => tryEdit(content) ?? content;
     const isCreated = all.some((one) => one.role === "creates-if-missing" && getKeyPath(one.key) === path);
-    const listItems = () =>
-      items!
-        .filter((item) => item.endsWith(key.at(-1)!.replace("key:", " ")))
-        .map((item) => ({ item, edit }));
-    return [{ path, setting, edit, fileType: isCreated ? "file" : "nothing", ...(items && { listItems }) }];
+    return [{ path, setting, edit, fileType: isCreated ? "file" : "nothing" }];
   });
 }

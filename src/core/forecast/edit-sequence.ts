@@ -21,6 +21,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { getSettingsForCreate } from "../adoption/ignored-settings.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { isKeptOnRemoval, removesObject } from "../objects/object-removal.ts";
+import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { Change } from "../review/change.ts";
 import type { Verdict } from "../review/verdict.ts";
@@ -30,7 +31,8 @@ import { getFootprint } from "./footprint.ts";
 import { isOrphanedEdit } from "./removed-prerequisites.ts";
 
 /** Checks whether an update leaves its previous object to another step. */
-const leavesPrior = ({ keptParts }: Verdict): boolean => keptParts?.shared.isWhole === true;
+const leavesPrior = ({ retainedBy, retention }: Verdict): boolean =>
+  retainedBy !== undefined && retention === undefined;
 
 /** The half of a change that edits a file: either the removal of the old part or the write of the new one. */
 interface Edit<C> {
@@ -126,8 +128,7 @@ function toRemoval<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
         buildDeleteOperations(kind, {
           prior: known,
           found: { state: "present", facts },
-          createdContainer: data.holderMade,
-          createdParents: data.parents,
+          ownership: getStoredOwnership(data),
         }),
     };
   });

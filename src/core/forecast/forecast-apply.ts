@@ -7,8 +7,9 @@ import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { Key } from "../../model/key.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import type { ClaimKey, SharedParts } from "../../resources/framework/claim.ts";
+import type { ClaimKey } from "../../resources/framework/claim.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { PlanContext, Requirement } from "../../resources/framework/kind.ts";
@@ -35,7 +36,7 @@ interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decisi
   readonly prior: Value;
   readonly priorPrivate: Uint8Array;
   /** The parts of the prior object that are assumed to be declared by other steps. */
-  readonly shared?: SharedParts;
+  readonly kept?: readonly Key[];
 }
 
 /**
@@ -45,7 +46,7 @@ interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decisi
 export async function forecastOperations(
   context: ProviderContext,
   kind: AnyStepImplementation,
-  { planned, decision, config, prior, priorPrivate, shared }: ForecastInput,
+  { planned, decision, config, prior, priorPrivate, kept }: ForecastInput,
   found: ReadResult<unknown>,
 ): Promise<readonly Operation[] | undefined> {
   if (kind.program !== undefined || !isWhollyKnown(config)) return undefined;
@@ -59,7 +60,7 @@ export async function forecastOperations(
     planned,
     config,
     plannedPrivate: priorPrivate,
-    shared,
+    kept,
     decision,
   });
   return (await decideOperations(work, found)).operations;

@@ -4,6 +4,7 @@ import type { Session } from "../../host/ssh/index.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import type { Value } from "../../values/value.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
@@ -36,8 +37,7 @@ export async function forecastRemoval(
   const operations = buildDeleteOperations(kind, {
     prior: applied,
     found,
-    createdContainer: data.holderMade,
-    createdParents: data.parents,
+    ownership: getStoredOwnership(data),
   });
   return {
     needsNoOperation: operations.length === 0,

@@ -21,6 +21,7 @@ import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-setti
 import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -78,8 +79,7 @@ export async function checkGuardedPlan(
       buildDeleteOperations(kind, {
         prior: applied,
         found,
-        createdContainer: data.holderMade,
-        createdParents: data.parents,
+        ownership: getStoredOwnership(data),
       });
     checks.push(check(request.login ?? getSshBlock(prior), { object: stored, operate }));
   }

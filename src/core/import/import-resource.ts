@@ -98,7 +98,7 @@ async function importOne(
   return {
     type,
     state: withSsh(withoutWriteOnly(schema, fromPlain(state, schemaType(schema))), ssh),
-    private: encodePrivate(schema, { ...noPrivateData, existedBefore: true, imported: true, secrets }),
+    private: encodePrivate(schema, { ...noPrivateData, imported: true, secrets }),
   };
 }
 

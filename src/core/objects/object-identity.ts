@@ -1,17 +1,20 @@
 /** @module Names the objects that an instance manages, so that instances match even if they spell a name differently. */
 
-import { getEndpoint } from "../../host/login/index.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
+import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
-import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
+import { isElements, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import type { PathStep } from "../../values/path.ts";
+import { at } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
-import { aliasKey } from "../read/canonical-names.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 
 /** The fields of a resource instance that determine which file, package or other object it manages. */
@@ -40,32 +43,6 @@ const managesObject = memoize(
   (schema: ResourceSchema): boolean =>
     Object.values(schema.attributes).some(({ identity }) => identity) || isSingleton(schema),
 );
-
-/**
- * Returns a comparison key for each object that an instance manages on its host. The keys include the host's address
- * but ignore jump hosts.
- */
-export function getIdentities({ type, planned, realNames }: InstanceObjectIdentity): readonly string[] {
-  const endpoint = getEndpoint(getFields(planned)?.get("ssh"));
-  const ids = endpoint === undefined ? [] : listObjectIds(type.schema, planned, realNames);
-  return ids.map((id) => JSON.stringify([type.name, id, endpoint]));
-}
-
-/**
- * Returns the comparison keys for both the canonical and the configured names of an instance's objects. Both are needed
- * because another instance's names may not have been resolved on the host, as with `-refresh=false`.
- */
-export function possibleIdentities({ type, planned, realNames }: InstanceObjectIdentity): readonly string[] {
-  const written = getIdentities({ type, planned });
-  const id = getFields(planned)?.get("id")?.data;
-  if (realNames === undefined || typeof id !== "string") return written;
-  const alias = realNames[aliasKey(id)];
-  return [
-    ...written,
-    ...getIdentities({ type, planned, realNames }),
-    ...(alias === undefined ? [] : getIdentities({ type, planned, realNames: { [id]: alias } })),
-  ];
-}
 
 /**
  * Checks whether a resource type manages something that exists exactly once per host, such as the hostname or time
@@ -128,3 +105,14 @@ export function withProvisionalId(
 
 const isAttributeStep = (step: PathStep, name: string): boolean =>
   "attribute" in step && step.attribute === name;
+
+/**
+ * Returns the configuration with its `id` filled in. Returns undefined if the ID is not known yet or `when` is false.
+ */
+export function configuredWithId(type: string, config: Value): Value | undefined {
+  const kind = kinds.get(type);
+  const fields = getFields(config)!;
+  if (kind === undefined || isSkippedByCondition(fields) === true) return undefined;
+  if (!getIdHooks(kind).from.every((name) => isWhollyKnown(fields.get(name)!))) return undefined;
+  return setPath(config, at("id"), () => stringValue(formatId(kind, plainObject(config))));
+}

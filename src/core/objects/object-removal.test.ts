@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { ownObject } from "../../model/created-keys.ts";
 import { kinds } from "../../resources/index.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { noPrivateData } from "../stored/private-data.ts";
@@ -9,7 +10,7 @@ const steps = [...kinds.values()].filter((kind): kind is AnyStepImplementation =
 /** Returns the reason to keep an object that Conn3x created and that has only default settings. */
 const defaultKeepReason = (kind: AnyStepImplementation) => {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
-  return getKeepReason(kind, unset, { ...noPrivateData, existedBefore: false });
+  return getKeepReason(kind, unset, { ...noPrivateData, created: [ownObject] });
 };
 
 test("keeps packages and services by default, and deletes the files that Conn3x created", () => {

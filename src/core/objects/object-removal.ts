@@ -3,6 +3,9 @@
  * the host.
  */
 
+import { ownObject, selectParts } from "../../model/created-keys.ts";
+import { includesKey } from "../../model/key.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -59,7 +62,7 @@ export function keepObject(
 export function getKeepReason(
   kind: AnyStepImplementation,
   prior: PlainObject,
-  { existedBefore, added = [], abandoned }: PrivateData,
+  { created, abandoned }: PrivateData,
   next?: Value,
 ): KeepOnHostReason | undefined {
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
@@ -69,7 +72,12 @@ export function getKeepReason(
   if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";
   if (prior.on_remove === "delete") return undefined;
   if (kind.schema.attributes.on_remove?.default === "keep") return "default";
-  return existedBefore === false || added.length > 0 ? undefined : "there_before";
+  if (includesKey(created, ownObject)) return undefined;
+  const claims =
+    created.length === 0
+      ? []
+      : kind.occupies.claims?.({ ...toObjectRequest(kind, prior), realNames: undefined });
+  return selectParts(claims ?? [], created).length > 0 ? undefined : "there_before";
 }
 
 /** Checks whether removing a stored step leaves its object on the host. See {@link getKeepReason}. */

@@ -1,6 +1,7 @@
 /** @module Describes how a planned removal makes its host less secure, from the kind's `removal.weakens` hook. */
 import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { kinds } from "../../resources/index.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -20,7 +21,7 @@ export function describeWeakening(change: PlannedObjectChange): readonly string[
   if (kind?.role !== "step" || kind.removal?.weakens === undefined || removesObject(change) !== "yes")
     return [];
   const prior = plainObject(unmarkDeep(change.before).value);
-  return prior.state === "absent" ? [] : kind.removal.weakens({ prior: withDefaults(kind, prior) });
+  return isDeclaredAbsent(prior) ? [] : kind.removal.weakens({ prior: withDefaults(kind, prior) });
 }
 
 /** Returns the address of the host that a stored object is on, with its port if that is not 22, or "a host". */

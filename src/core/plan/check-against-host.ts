@@ -6,6 +6,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { ownObject } from "../../model/created-keys.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
@@ -37,7 +38,6 @@ import {
 } from "../adoption/ignored-settings.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { listObjectClaims } from "../claims/old-claims.ts";
-import { getReleasedParts } from "../claims/shared-parts.ts";
 import {
   deferError,
   deferErrorsIfUsed,
@@ -49,6 +49,9 @@ import {
 import { forecastInvolvedPackages } from "../forecast/software-footprint.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { getEditHistory, hasCompleteEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
+import { listReleasedParts } from "../ownership/declared-objects.ts";
+import { getStoredOwnership } from "../ownership/get-ownership.ts";
+import { listOwnerClaims } from "../ownership/owner-claims.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
@@ -193,7 +196,7 @@ function runKindCheck(
 ): readonly Diagnostic[] {
   const prior = stored && {
     prior: stored,
-    createdPriorContainer: decodePrivate(kind.schema, priorPrivate).holderMade === true,
+    ownership: getStoredOwnership(decodePrivate(kind.schema, priorPrivate)),
   };
   const context = { ...prior, changes, removals, hasOtherChanges, ...run };
   return withholdContents(kind, checkStep(kind, { object, found, context }));
@@ -229,9 +232,13 @@ async function onlyReleasesParts({
   found,
 }: InspectedStep): Promise<boolean> {
   if (change.decision.action !== "update" || isNew || stored === undefined) return false;
-  const shared = getReleasedParts(kind, [stored, object], found.realNames);
-  if (!shared?.isWhole && !shared?.keys.length) return false;
-  return (await forecastOperations(context, kind, { ...change, shared }, found))?.length === 0;
+  const getClaims = (value: Value) => listOwnerClaims(kind, value, { realNames: found.realNames });
+  const kept = [
+    ...(stored.id === object.id ? [] : [ownObject]),
+    ...listReleasedParts(getClaims(change.prior), getClaims(change.planned)),
+  ];
+  if (kept.length === 0) return false;
+  return (await forecastOperations(context, kind, { ...change, kept }, found))?.length === 0;
 }
 
 /** Returns the details that the plan shows: the object to adopt, the side effects and the diffs. */

@@ -3,6 +3,7 @@ import type { Session } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { wholeTextAttributes } from "../../resources/framework/text/file-content.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
+import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -33,7 +34,7 @@ export async function describeRemoval(
   return kind.removal.describe({
     prior: withDefaults(kind, checked),
     facts: found.facts,
-    createdContainer: data.holderMade === true,
+    ownership: getStoredOwnership(data),
   });
 }
 

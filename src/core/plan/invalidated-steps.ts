@@ -31,7 +31,7 @@ export function mayInvalidate(earlierType: string, laterType: string): boolean {
   if (earlier?.role !== "step" || later?.role !== "step") return false;
   if (rewritesText(earlierType) && later.occupies.editedFile !== undefined) return true;
   if (earlier.occupies.reach === "accounts")
-    return later.occupies.reach === "paths" || later.occupies.otherPaths !== undefined;
+    return later.occupies.reach === "paths" || "user" in later.settings;
   if (earlierType === "conn3x_link") return later.occupies.reach === "paths";
   return laterType === "conn3x_link" && getPathOccupant(earlier.schema)?.fileType === "file";
 }
@@ -69,8 +69,7 @@ function listDependencies(kind: AnyStepImplementation, planned: Value): readonly
     if (need.type === "space") return [];
     if (kind.occupies.reach === "paths" && (need.attribute === "owner" || need.attribute === "group"))
       return [[`${need.type} ${need.name}`, need.attribute] as const];
-    const isInHome =
-      kind.occupies.otherPaths !== undefined && need.attribute === "user" && object.path === null;
+    const isInHome = "on_remove" in kind.settings && need.attribute === "user" && object.path === null;
     return isInHome ? [[`home ${need.name}`, "home directory"] as const] : [];
   });
   // A step that manages a directory or an absent path could delete files in the new location that no plan has listed.

@@ -15,16 +15,15 @@ import { listRunConditions } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
-import { recordPlannedProvenance } from "../claims/provenance.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { mayModifyHost } from "../forecast/planned-sequence.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { planLiveRead } from "../live-reads/plan-live-read.ts";
 import { withStoredPaths } from "../login/current-login.ts";
-import { recordPlannedMembers } from "../members/track-list-items.ts";
 import { inheritComputedValues } from "../objects/object-peers.ts";
 import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
+import { recordPlannedInstance } from "../ownership/step-scope.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
@@ -140,8 +139,7 @@ function recordPlanned(
   planned: Value,
   data: PrivateData,
 ): void {
-  recordPlannedMembers(context, kind, request, planned, data);
-  recordPlannedProvenance(context, kind, request, planned, data);
+  recordPlannedInstance(context, kind, request, planned, data);
   recordPlannedRestores(context, request.prior, planned, data);
 }
 

@@ -12,7 +12,6 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
-import { planInheritedDirectories } from "../claims/provenance.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
@@ -22,6 +21,7 @@ import {
 } from "../maintenance/before-action.ts";
 import { lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { planInheritedDirectories } from "../ownership/created-directories.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
@@ -109,7 +109,7 @@ export async function buildPlanResponse(
     private: withShownRemovals(
       kind,
       decision.action === "create"
-        ? planInheritedDirectories(context, kind, { planned, facts: checkResult.facts }, ownPrivate)
+        ? planInheritedDirectories(context, kind, planned, ownPrivate)
         : ownPrivate,
       (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
     ),

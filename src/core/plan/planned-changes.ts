@@ -3,8 +3,6 @@
  * steps provide.
  */
 import type { PlainObject } from "../../values/plain-data.ts";
-import { DirectoryRegistry } from "../claims/directory-registry.ts";
-import { createMemberRegistry, type ListItemRegistry } from "../members/list-item-registry.ts";
 import { HostRecord } from "./host-record.ts";
 
 /** The changes that one run plans to make on each host. */
@@ -29,26 +27,10 @@ export interface PlannedChanges {
   provide(host: string, type: string, names: readonly string[]): void;
   /** Returns the names of the objects of the given type that the run will provide on the host. */
   provided(host: string, type: string): ReadonlySet<string>;
-  /**
-   * Returns the registry that tracks which steps declare which list items, such as SSH keys, for one resource type on
-   * the host.
-   */
-  members(host: string, type: string): ListItemRegistry;
-  /**
-   * Postpones a function that writes to {@link created} or {@link directories} until one of them is used for the host.
-   * That never happens on a host without changes.
-   */
-  defer(host: string, record: () => void): void;
-  /** Runs the deferred functions of a host in order. Call it before any of their inputs changes. */
-  runDeferred(host: string): void;
-  /** Returns the keys of the objects that Conn3x has created on the host. See `src/core/claims/provenance.ts`. */
-  created(host: string): Set<string>;
   /** Returns the keys of the properties of the host that the run alters. See `invalidated-steps.ts`. */
   altered(host: string): Set<string>;
   /** Checks whether {@link altered} has been called for any host. */
   hasAltered(): boolean;
-  /** Returns the registry of the directories that Conn3x has created on the host. */
-  directories(host: string): DirectoryRegistry;
   /**
    * Returns the computed attributes that the first plan of an instance predicted, or `now` if this is its first plan.
    * OpenTofu plans again during the apply, after earlier steps have changed the host, and rejects values that differ
@@ -61,48 +43,18 @@ export function createPlannedChanges(): PlannedChanges {
   const byHost = new Map<string, Set<string>>();
   const [removed, provided] = [namesByKind(), namesByKind()];
   const predictions = new Map<string, PlainObject>();
-  const registries = new Map<string, ListItemRegistry>();
-  const createdKeys = new Map<string, Set<string>>();
-  const directories = new Map<string, DirectoryRegistry>();
   const alteredKeys = new Map<string, Set<string>>();
-  const deferred = new Map<string, (() => void)[]>();
-  const runDeferred = (host: string): void => {
-    const records = deferred.get(host);
-    if (records === undefined) return;
-    deferred.delete(host);
-    for (const record of records) record();
-  };
   const hosts = new Map<string, HostRecord>();
   return {
     on(host) {
       if (!hosts.has(host)) hosts.set(host, new HostRecord());
       return hosts.get(host)!;
     },
-    defer(host, record) {
-      if (!deferred.has(host)) deferred.set(host, []);
-      deferred.get(host)!.push(record);
-    },
-    runDeferred,
     altered(host) {
       if (!alteredKeys.has(host)) alteredKeys.set(host, new Set());
       return alteredKeys.get(host)!;
     },
     hasAltered: () => alteredKeys.size > 0,
-    directories(host) {
-      runDeferred(host);
-      if (!directories.has(host)) directories.set(host, new DirectoryRegistry());
-      return directories.get(host)!;
-    },
-    created(host) {
-      runDeferred(host);
-      if (!createdKeys.has(host)) createdKeys.set(host, new Set());
-      return createdKeys.get(host)!;
-    },
-    members(host, type) {
-      const key = `${host} ${type}`;
-      if (!registries.has(key)) registries.set(key, createMemberRegistry());
-      return registries.get(key)!;
-    },
     predicted(host, instance, now) {
       const key = `${host} ${instance}`;
       const values = { ...now, ...predictions.get(key) };

@@ -5,8 +5,10 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { listDirectories } from "../../model/created-keys.ts";
 import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import type { Ownership } from "../../resources/framework/ownership.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
@@ -22,8 +24,8 @@ import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { withRemovableMembers } from "../members/track-list-items.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -68,7 +70,8 @@ export async function checkRemoval(
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
     const [checkResult, left, edits, forecast, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {
-        stored: withRemovableMembers({ context, session, kind }, stored, data),
+        stored,
+        ownership: getRemovalOwnership({ context, session, kind }, { prior, data }),
         data,
         mayFollow,
       }),
@@ -77,7 +80,7 @@ export async function checkRemoval(
       forecastRemoval(context, kind, session, prior, data),
       describeRemoval(context, kind, session, { prior, priorPrivate }, data),
     ]);
-    const mayRemoveDirectories = [...(data.directories?.values() ?? [])].some((one) => one !== "existing");
+    const mayRemoveDirectories = listDirectories(data.created).length > 0;
     // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.
     const isRepeated =
       (forecast ?? edits).needsNoOperation &&
@@ -111,17 +114,15 @@ async function diffRemoval(
   if (found.state !== "present") return {};
   const stored = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
   const applied = await withRecoveredSecrets(context.hashes, kind, stored, found.facts, data);
-  const removed = withRemovableMembers({ context, session, kind }, applied, data);
   let needsNoOperation = false;
   const fileDiffs = diffStepFiles(kind, {
     facts: found.facts,
-    object: removed,
+    object: applied,
     getOperations: (known) => {
       const operations = buildDeleteOperations(kind, {
         prior: known,
         found,
-        createdContainer: data.holderMade,
-        createdParents: data.parents,
+        ownership: getStoredOwnership(data),
       });
       needsNoOperation = operations.length === 0;
       return operations;
@@ -136,6 +137,7 @@ async function diffRemoval(
 
 interface StoredObjectRemoval {
   readonly stored: PlainObject;
+  readonly ownership: Ownership;
   readonly data: PrivateData;
   readonly mayFollow: boolean;
 }
@@ -144,10 +146,14 @@ async function checkAbsentState(
   context: ProviderContext,
   kind: AnyStepImplementation,
   session: Session,
-  { stored, data, mayFollow }: StoredObjectRemoval,
+  { stored, ownership, data, mayFollow }: StoredObjectRemoval,
 ): Promise<PlanCheckResult> {
   if (kind.removal?.asSettings === undefined) return emptyCheckResult;
-  const gone = mergeValues(kind, stored, kind.removal.asSettings({ prior: withDefaults(kind, stored) }));
+  const gone = mergeValues(
+    kind,
+    stored,
+    kind.removal.asSettings({ prior: withDefaults(kind, stored), ownership }),
+  );
   const host = getHostIdentity(session);
   context.plannedChanges.recordRemovals(
     host,

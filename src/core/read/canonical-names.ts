@@ -17,14 +17,12 @@ export interface CanonicalNameCache {
   resolve(host: string, name: string): string;
 }
 
-/** @param beforeChange called with the host before its names change */
-export function createCanonicalNames(beforeChange?: (host: string) => void): CanonicalNameCache {
+export function createCanonicalNames(): CanonicalNameCache {
   const byHost = new Map<string, Record<string, string>>();
   const of = (host: string): RealNames => byHost.get(host) ?? {};
   return {
     record(host, names) {
       if (names === undefined) return;
-      beforeChange?.(host);
       byHost.set(host, Object.assign(byHost.get(host) ?? {}, names));
     },
     of,

@@ -7,12 +7,15 @@ import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagno
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import { compareHostIds, getEndpoint, getHostIdentity, mayBeClone } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { getConfiguredKey } from "../../model/claim.ts";
+import { selectParts, selectUnclaimed } from "../../model/created-keys.ts";
+import { includesKey } from "../../model/key.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
-import { createsContainer, observeObject } from "../../resources/framework/step-lifecycle.ts";
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -22,13 +25,13 @@ import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { type CachedRead, findCachedRead } from "../caching/cached-read.ts";
-import { shareDirectories } from "../claims/created-directories.ts";
 import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
-import { recordRefresh } from "../members/track-list-items.ts";
 import { recordPeer } from "../objects/object-peers.ts";
+import { listOwnerClaims } from "../ownership/owner-claims.ts";
+import { getHostRecord, recordGone } from "../ownership/step-scope.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import {
   getSession,
@@ -44,6 +47,7 @@ import {
   updatePrivate,
 } from "../stored/planned-private-data.ts";
 import {
+  createdObject,
   decodePrivate,
   encodePrivate,
   isReadablePrivate,
@@ -140,7 +144,7 @@ function startRead(
   const applied = lastApplied(request.current, data);
   const session = getSession(context, request.login ?? getSshBlock(request.current));
   if (why === "refresh") context.writes.startOver(getHostIdentity(session));
-  if (why === "refresh") recordRefresh({ context, session, kind });
+  if (why === "refresh") getHostRecord({ context, session, kind }).wasRefreshed = true;
   const cached = findCachedRead(context.cache(kind).reads, kind, applied);
   const pending = Promise.all([
     context.facts.read(session, kind, cached.object, "refresh"),
@@ -184,8 +188,8 @@ function finishRead(
       : compared;
   if (why === "refresh")
     recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
-  // A missing object leaves the state, but its directories must pass to the instance that creates it again.
-  if (isNull(response.state) && !response.rebuilt) shareDirectories({ context, session, kind }, data);
+  if (isNull(response.state) && !response.rebuilt)
+    recordGone({ context, session, kind }, request.current, data, "missing");
   return withWarning(withWarning(response, warning), invalidPrivateDataWarning(request));
 }
 
@@ -207,9 +211,10 @@ function buildUnchangedResponse(
   host: RefreshedFields,
   found: ReadResult<unknown>,
 ): ReadResponse | undefined {
-  const { applied, secrets, editedFiles, existedBefore } = decodePrivate(kind.schema, request.private);
+  const data = decodePrivate(kind.schema, request.private);
+  const { applied, secrets, editedFiles } = data;
   if (isLiveRead(kind) || applied.size > 0 || secrets.size > 0 || editedFiles !== undefined) return undefined;
-  const exact = cached.match(withholdSecretEdits(kind, cached.object, found), existedBefore === false);
+  const exact = cached.match(withholdSecretEdits(kind, cached.object, found), createdObject(data));
   if (exact === undefined) return undefined;
   const bytes = encodeRefreshed(kind.schema, request.private, host, exact);
   const response = { state: request.current, private: bytes, diagnostics: [] };
@@ -295,19 +300,22 @@ const unreadResponse = (request: ReadRequest, why: Diagnostic): ReadResponse => 
 });
 
 /**
- * Checks whether an interrupted create left the object half finished, such as a file system that is mounted but has no
- * fstab entry.
+ * Checks whether an interrupted change has left something behind, although the stored object is missing. Examples are a
+ * file system that is mounted but has no fstab entry, and an SSH key that has replaced the stored one.
  */
-const isPartlyCreated = (
+function isPartlyCreated(
   kind: AnyStepImplementation,
-  data: PrivateData,
-  planned: PlannedPrivateData,
+  applied: Value,
+  { created, unsettled }: PrivateData,
+  { creating }: PlannedPrivateData,
   found: ReadResult<unknown>,
-): boolean =>
-  planned.creating !== undefined &&
-  data.holderMade === true &&
-  found.state === "present" &&
-  createsContainer(kind, found) === false;
+): boolean {
+  if (found.state !== "present" || (creating === undefined && unsettled !== true)) return false;
+  const claims = listOwnerClaims(kind, applied, found);
+  return creating === undefined
+    ? selectParts(claims, selectUnclaimed(claims, created)).length > 0
+    : claims.some((claim) => claim.exists && includesKey(created, getConfiguredKey(claim)));
+}
 
 /**
  * Builds the refresh response, unless the host has an unconfirmed change. The state must not record such a change,
@@ -387,13 +395,11 @@ async function buildReadResponse(
   // Plan-time private data is only present during a refresh if an earlier run was interrupted while creating the
   // object.
   const planned = decodePlanned(request.private);
-  if (
-    found.state === "absent" ||
-    !belongsToInstance(kind, found.facts, object, data.existedBefore === false)
-  ) {
+  if (found.state === "absent" || !belongsToInstance(kind, found.facts, object, createdObject(data))) {
     const needsCleanup =
       request.isEnding && found.state === "present" && getExistence(kind, found.facts, object) === "remains";
-    if (needsCleanup || isPartlyCreated(kind, data, planned, found)) return unchangedResponse(request);
+    if (needsCleanup || isPartlyCreated(kind, applied, data, planned, found))
+      return unchangedResponse(request);
     return { state: nullValue(request.current.type), private: new Uint8Array(), diagnostics: [] };
   }
   // If the host's value is equivalent to the last applied one, keep the applied form. The state then returns to its

@@ -46,3 +46,18 @@ export const exactNames = (
       (entry): entry is [string, string] => entry[1] !== null,
     ),
   );
+
+/**
+ * Checks whether the managed object exists on the host. An unreadable object is assumed to exist, so that Conn3x does
+ * not record it as its own creation and delete it later.
+ * @param wasCreated whether Conn3x is known to have created the object
+ */
+export const countsAsExisting = (
+  kind: AnyStepImplementation,
+  found: ReadResult<unknown>,
+  desired: PlainObject,
+  wasCreated = false,
+): boolean =>
+  found.state === "present"
+    ? belongsToInstance(kind, found.facts, desired, wasCreated)
+    : found.state === "unreadable";

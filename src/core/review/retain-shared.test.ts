@@ -1,9 +1,11 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
+import { withHostIds } from "../read/canonical-names.ts";
 import type { Change } from "./change.ts";
 import { retainShared } from "./retain-shared.ts";
 
@@ -27,7 +29,9 @@ function findSharedObjects(ending: readonly Change[], staying: readonly Change[]
   const deletions = ending.map((one) => ({ ...one, decision, after: nullValue(one.after.type) }));
   const verdicts = [...retainShared([...deletions, ...staying])];
   return new Map(
-    verdicts.flatMap(([{ resource }, { retention }]) => (retention ? [[resource, retention]] : [])),
+    verdicts.flatMap(([{ resource }, { retention, retainedBy }]) =>
+      retention ? [[resource, { retainedBy, keeps: retention }]] : [],
+    ),
   );
 }
 
@@ -69,4 +73,137 @@ test.each<[kind: string, settings: PlainObject, path: string]>([
   expect(findSharedObjects([named], [plain]).get("named")).toEqual({ retainedBy: "plain", keeps: "shared" });
   expect(findSharedObjects([plain], [named]).get("plain")).toEqual({ retainedBy: "named", keeps: "shared" });
   expect(findSharedObjects([named], [file("other", "x")]).size).toBe(0);
+});
+
+/** Returns an unchanged instance. `server` is the identity of the database server, if the host was read for it. */
+function managed(name: string, address: string, settings: PlainObject, server?: string): Change {
+  const kind = kinds.get(`conn3x_${name}`)!;
+  const object = {
+    ...("name" in kind.schema.attributes && { name: "shop" }),
+    on_remove: "delete",
+    ...settings,
+  };
+  const id = formatId(kind, object);
+  const realNames = server === undefined ? undefined : { [id]: server };
+  return { ...planned(name, address, { ...object, id }), realNames, priorRealNames: realNames };
+}
+
+const findRetentions = (removed: readonly Change[], declared: readonly Change[]) =>
+  removed.map(({ resource }) => findSharedObjects(removed, declared).get(resource));
+
+test.each<[string, PlainObject, string | undefined, string | undefined, boolean]>([
+  ["postgresql_database", { login_port: 5432 }, undefined, "one", true],
+  ["postgresql_database", { login_host: "127.0.0.1" }, "one", undefined, true],
+  ["mysql_database", { login_host: "/run/mysqld/mysqld.sock" }, undefined, undefined, true],
+  ["mysql_database", { login_host: "/run/other.sock" }, "one", "two", false],
+  ["postgresql_database", { login_port: 5433 }, "one", undefined, false],
+  ["postgresql_database", { login_host: "db2.example.com" }, "one", undefined, false],
+  ["postgresql_database", { login_port: 5432, name: "other" }, "one", undefined, false],
+])(
+  "decides whether to keep a %s that is declared again with %j and read as %s and %s: %s",
+  (kind, edit, before, after, isKept) => {
+    expect(findRetentions([managed(kind, "old", {}, before)], [managed(kind, "new", edit, after)])).toEqual([
+      isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
+    ]);
+  },
+);
+
+test.each<[PlainObject, PlainObject, boolean]>([
+  [{}, { regexp: "^x=" }, true],
+  [{ regexp: "^x=" }, {}, true],
+  [{ regexp: "^x=" }, { regexp: "^#?x=" }, true],
+  [{}, { regexp: "^x=", line: "x=2" }, false],
+  [{}, { regexp: "^x=", path: "/etc/other" }, false],
+  [{}, { regexp: "^x=", state: "absent" }, false],
+])("decides whether to keep a line with %j that is declared again with %j: %s", (before, after, isKept) => {
+  const line = (address: string, settings: PlainObject) =>
+    managed("line", address, { path: "/etc/app", line: "x=1", regexp: null, ...settings });
+  expect(findRetentions([line("old", before)], [line("new", after)])).toEqual([
+    isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
+  ]);
+});
+
+test.each<[string, PlainObject, string, boolean]>([
+  ["known_host", { user: "kim" }, "/home/kim/.ssh/known_hosts", true],
+  ["known_host", { user: "root" }, "/root/.ssh/known_hosts", true],
+  ["known_host", { user: "kim" }, "/root/.ssh/known_hosts", false],
+  ["ssh_config_option", { user: "kim", host: "*" }, "/home/kim/.ssh/config", true],
+])(
+  "decides whether to keep a %s with %j that is declared again in %s: %s",
+  (kind, settings, path, isKept) => {
+    const declared = managed(kind, "new", { ...settings, user: null, path });
+    expect(findRetentions([managed(kind, "old", settings)], [declared])).toEqual([
+      isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
+    ]);
+  },
+);
+
+test.each([
+  ["user:1001", true],
+  ["user:1002", false],
+])(
+  "decides whether to keep an ACL entry for the name of user 1001 if a step declares %s: %s",
+  (other, isKept) => {
+    const read = (address: string, entry: string, numeric: string): Change => {
+      const [path, identifier] = ["/srv/f", { settings: {}, id: getIdHooks(kinds.get("conn3x_acl")!) }];
+      const found = withHostIds(
+        identifier,
+        { id: `${path}:${entry}`, path },
+        { state: "present", facts: { numeric } },
+      );
+      return {
+        ...managed("acl", address, { path, entry }),
+        realNames: found.realNames,
+        priorRealNames: found.realNames,
+      };
+    };
+    expect(findRetentions([read("old", "user:kim", "user:1001")], [read("new", other, other)])).toEqual([
+      isKept ? { retainedBy: "new", keeps: "shared" } : undefined,
+    ]);
+  },
+);
+
+describe("a list of authorized keys", () => {
+  const [first, second] = ["h", "i"].map(
+    (last) => `ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGU${last}`,
+  ) as [string, string];
+  const list = (address: string, ...keys: string[]) =>
+    managed("authorized_key", address, { user: "kim", path: null, key: keys.join("\n") });
+  const line = (address: string, key: string) =>
+    managed("line", address, { path: "/home/kim/.ssh/authorized_keys", line: key, regexp: null });
+
+  test.each<[string, Change, readonly Change[], string | undefined]>([
+    ["stays if a longer list has its key", list("old", first), [list("a", first, second)], "a"],
+    [
+      "stays if two steps have its keys",
+      list("old", first, second),
+      [line("a", first), list("b", second)],
+      "a",
+    ],
+    ["is removed if one key is not shared", list("old", first, second), [line("a", first)], undefined],
+    ["keeps the key of a removed line", line("old", second), [list("a", first, second)], "a"],
+  ])("%s", (_, removed, declared, holder) => {
+    expect(findRetentions([removed], declared)[0]?.retainedBy).toBe(holder);
+  });
+});
+
+test.each<[string, PlainObject, PlainObject, string]>([
+  ["hosts_entry", { name: "web" }, { name: "www" }, "host name:www"],
+  ["certificate", { path: "/a.crt", key_path: "/k" }, { path: "/b.crt", key_path: "/k" }, "private key:/k"],
+  [
+    "certificate",
+    { path: "/a.crt", key_path: "/k" },
+    { path: "/b.crt", ca_key_path: "/k" },
+    "private key:/k",
+  ],
+  ["user", { name: "a", home: "/srv", remove_home: true }, { name: "b", home: "/srv/b" }, "path:b"],
+])("removes a %s with %j, but leaves a part to a step with %j", (kind, own, other, part) => {
+  const stored = managed(kind, "old", own);
+  const removal: Change = {
+    ...stored,
+    decision: { ...noChangeDecision, action: "delete" },
+    after: nullValue(stored.after.type),
+  };
+  const { retention, kept } = retainShared([removal, managed(kind, "other", other)]).get(removal)!;
+  expect([retention, kept!.map((key) => key.at(-1))]).toEqual([undefined, [part]]);
 });

@@ -1,53 +1,120 @@
 /** @module Keeps the objects, and the parts of objects, that one instance gives up while another one declares them. */
-import { kinds } from "../../resources/index.ts";
+
+import { getEndpoint } from "../../host/login/index.ts";
+import { ownObject } from "../../model/created-keys.ts";
+import type { Key } from "../../model/key.ts";
+import { containsKey, isPathKey, subtractKeys, uniqueKeys } from "../../model/key.ts";
+import { upToDate } from "../../revision/forecast.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
-import { isNull } from "../../values/value.ts";
-import { findKeptParts, withKeptParts } from "../claims/shared-parts.ts";
-import { findRetentions } from "../objects/object-claims.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { changeDeletesData, getDataLossDeclaration } from "../objects/data-loss-warning.ts";
 import { keepObject, removesObject } from "../objects/object-removal.ts";
+import type { ReleasedObject } from "../ownership/declared-objects.ts";
+import {
+  changesId,
+  DeclaredObjects,
+  findReleasedObject,
+  mayRenameData,
+} from "../ownership/declared-objects.ts";
 import type { Change } from "./change.ts";
-import { toManagedObject } from "./instance-views.ts";
 import type { Verdict } from "./verdict.ts";
 
 /** Returns a verdict for each change that must keep something for another instance. */
 export function retainShared(changes: readonly Change[]): Map<Change, Verdict> {
   const verdicts = new Map<Change, Verdict>();
-  const changing = changes.filter(
-    (one) => one.decision.action !== "none" && !one.outside && kinds.has(one.type),
-  );
-  if (changing.length === 0) return verdicts;
-  const listPlanned = (matches: (change: Change) => boolean) =>
-    changes
-      .filter((one) => matches(one) && !isNull(one.after) && kinds.has(one.type))
-      .map((one) => toManagedObject(one, "after"));
-  const listDeclared = once(() => listPlanned(({ outside }) => outside !== "unselected"));
-  const unselected = listPlanned(({ outside }) => outside === "unselected");
-  const ending = changing.filter((change) => removesObject(change) !== "no");
-  const removed = ending.map((one) => ({
-    ...toManagedObject(one, "before"),
-    isDeletedLast: isDeletedLast(one.decision),
-  }));
-  const retentions = removed.length === 0 ? [] : findRetentions(removed, listDeclared(), unselected);
-  for (const [i, change] of ending.entries()) {
-    const retention = retentions[i];
-    if (retention === undefined) continue;
-    const decision = avoidingHost.has(change.decision.keeps)
-      ? change.decision
-      : keepObject(change, retention.keeps);
-    verdicts.set(change, { decision, retention });
-  }
-  const describe = (change: Change) => ({ ...change, getStored: () => toManagedObject(change, "before") });
-  for (const [change, keptParts] of findKeptParts(changing, describe, listDeclared, unselected)) {
-    const verdict = verdicts.get(change);
-    verdicts.set(change, {
-      ...verdict,
-      keptParts,
-      decision: withKeptParts((verdict ?? change).decision, keptParts),
-    });
+  const getHosts = once(() => {
+    const byHost = groupBy(changes, ({ after }) => getEndpoint(getFields(after)?.get("ssh")) ?? "");
+    return new Map([...byHost].map(([host, declared]) => [host, new DeclaredObjects(declared)]));
+  });
+  for (const change of changes) {
+    const released = change.outside ? undefined : findReleasedObject(change);
+    const host = released && getEndpoint(getSshBlock(change.before));
+    const declared = host === undefined ? undefined : getHosts().get(host);
+    const verdict = released && declared && decideVerdict(released, declared);
+    if (verdict !== undefined) verdicts.set(change, verdict);
   }
   return verdicts;
 }
+
+function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Verdict | undefined {
+  const { change } = released;
+  const { decision, subject } = change;
+  const isItself = (other: Change) => other.subject.address === subject.address;
+  const isSelected = ({ outside }: Change) => outside !== "unselected";
+  const byOthers = declared.release(released, (other) => !isItself(other) && isSelected(other));
+  // An unselected instance only prevents the loss of files and data. The next complete run restores anything else.
+  const byUnselected = declared.release(released, (other) => !isItself(other) && !isSelected(other));
+  const kept = uniqueKeys(
+    [...byOthers.kept, ...byUnselected.kept.filter(({ key }) => isPathKey(key))].map(({ key }) => key),
+  );
+
+  if (removesObject(change) !== "no") {
+    const byItself = declared.release(
+      released,
+      (other) => isItself(other) && (isDeletedLast(decision) || mayRenameData(released, other)),
+    );
+    const successors = [byOthers, byItself, ...(changeDeletesData(change) ? [byUnselected] : [])].flatMap(
+      ({ successor }) => successor ?? [],
+    );
+    const successor = successors.find(({ shares }) => shares === "object") ?? successors[0];
+    if (successor !== undefined) {
+      const holder = successor.step.change;
+      const keeps =
+        successor.shares === "contents" ? "managed_contents" : isItself(holder) ? "same_object" : "shared";
+      return {
+        decision: avoidingHost.has(decision.keeps) ? decision : keepObject(change, keeps),
+        retention: keeps,
+        retainedBy: holder.subject.address,
+        kept: [ownObject, ...kept],
+      };
+    }
+  } else if (released.isWhole && byOthers.successor !== undefined) {
+    const { fileDiffs: _, ...withoutDiffs } = withoutRemovals(decision);
+    return {
+      decision: withoutDiffs,
+      retainedBy: byOthers.successor.step.change.subject.address,
+      kept: [ownObject, ...kept],
+    };
+  }
+  return kept.length === 0 ? undefined : { decision: withKeptParts(released, kept), kept };
+}
+
+/** Adjusts a change that leaves its data, or all the parts that it gives up, to other steps. */
+function withKeptParts({ change, claims, isWhole, parts }: ReleasedObject, kept: readonly Key[]): Decision {
+  const { type, decision } = change;
+  const keepsData = claims.some(
+    ({ owns, key }) => owns === "data" && kept.some((one) => containsKey(key, one)),
+  );
+  if (keepsData && decision.keeps === undefined) {
+    const { location } = getDataLossDeclaration(type)!;
+    return {
+      ...decision,
+      keepsData,
+      besides: [
+        `keeps ${location}, because another step ${kept.some(isPathKey) ? "manages a path in it" : "uses it"}`,
+      ],
+    };
+  }
+  return !isWhole && !changesId(change) && subtractKeys(parts, kept).length === 0
+    ? withoutRemovals(decision)
+    : decision;
+}
+
+/** Marks an update as up to date if its only work was a removal that does not happen. */
+function withoutRemovals(decision: Decision): Decision {
+  const { fileDiffs: _diffs, besides: _besides, ...withoutEffects } = decision;
+  return decision.forecast?.outcome === "up_to_date_if_shared"
+    ? { ...withoutEffects, forecast: upToDate }
+    : decision;
+}
+
+/** Checks whether a change can delete data, or some of the files that its step has delivered to a directory. */
+export const mayDeleteContents = (change: Change): boolean =>
+  changeDeletesData(change) ||
+  findReleasedObject(change)?.claims.some(({ owns, key }) => owns === "parts" && isPathKey(key)) === true;
 
 /** The reasons that a retention must not replace, because they also keep the apply from contacting the host. */
 const avoidingHost: ReadonlySet<KeepOnHostReason | undefined> = new Set([

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { ownObject } from "../../model/created-keys.ts";
 import { type ResourceSchema, string } from "../../values/schema/schema.ts";
 import { stringValue } from "../../values/value.ts";
 import {
@@ -21,9 +22,7 @@ const toText = (bytes: Uint8Array): string => Buffer.from(bytes).toString();
 
 const persistent: PrivateData = {
   applied: new Map([["mode", stringValue("0644")]]),
-  existedBefore: false,
-  added: ["key"],
-  holderMade: true,
+  created: [ownObject, ["key file:a", "key:b"]],
   machine: { id: "m1" },
   readAt: "web1:22",
   secrets: new Map([["password", "hash"]]),
@@ -36,8 +35,8 @@ const persistent: PrivateData = {
 describe("the two codecs", () => {
   test("keep the format of existing states", () => {
     expect(toText(encodePrivate(schema, persistent))).toBe(
-      '{"added":["key"],"applied":{"mode":"0644"},"claimed":["mode"],"exact":{"path":"/a"},"existed_before":false,' +
-        '"holder_made":true,"imported":true,"machine":"m1","read_at":"web1:22","secrets":{"password":"hash"},"unsettled":true}',
+      '{"applied":{"mode":"0644"},"claimed":["mode"],"created":[[],["key file:a","key:b"]],"exact":{"path":"/a"},' +
+        '"imported":true,"machine":"m1","read_at":"web1:22","secrets":{"password":"hash"},"unsettled":true}',
     );
     expect(encodePrivate(schema, noPrivateData)).toHaveLength(0);
     expect(encodePlanned(schema, persistent, {})).toEqual(encodePrivate(schema, persistent));
@@ -68,16 +67,14 @@ describe("a planned create", () => {
 
   test("owns an existing object only if an interrupted run was creating the same object", () => {
     expect(toText(privateDataForCreate(schema, interrupted, "/a", true))).toBe(
-      '{"begun":true,"creating":"/a","existed_before":false}',
+      '{"begun":true,"created":[[]],"creating":"/a"}',
     );
-    expect(toText(privateDataForCreate(schema, interrupted, "/b", true))).toBe(
-      '{"creating":"/b","existed_before":true}',
-    );
+    expect(toText(privateDataForCreate(schema, interrupted, "/b", true))).toBe('{"creating":"/b"}');
   });
 
   test("keeps its origin when it was interrupted and the object is then deleted", () => {
     expect(toText(extractRemovedPrivateData(privateDataForDelete(schema, interrupted)))).toBe(
-      '{"existed_before":false}',
+      '{"created":[[]]}',
     );
   });
 });

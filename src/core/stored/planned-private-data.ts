@@ -4,9 +4,13 @@
  * {@link PrivateData}. Each decoder ignores the other's keys. A successful apply returns only the persistent part.
  * After an interrupted run, Conn3x's built-in engine recovers both parts from its crash recovery journal.
  */
+
+import { ownObject } from "../../model/created-keys.ts";
+import { uniqueKeys } from "../../model/key.ts";
 import { isStringArray } from "../../values/json/json-tree.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import {
+  createdObject,
   decodePrivate,
   decodePrivateField,
   encodePrivate,
@@ -86,12 +90,12 @@ export function privateDataForCreate(
   if (id === undefined) return encodePlanned(schema, noPrivateData, replaced);
   const before = decodePrivate(schema, prior);
   // The object did not exist before the interrupted create, so if it exists now, Conn3x created it.
-  const begun = creating === id && before.existedBefore === false;
-  const { holderMade = false, parents, directories } = before;
-  const origin = begun
-    ? { existedBefore: false, holderMade, ...(parents && { parents }), ...(directories && { directories }) }
-    : { existedBefore };
-  return encodePlanned(schema, { ...noPrivateData, ...origin }, { creating: id, begun, ...replaced });
+  const begun = creating === id && createdObject(before);
+  const created = uniqueKeys([
+    ...(existedBefore === false ? [ownObject] : []),
+    ...(creating === id ? before.created : []),
+  ]);
+  return encodePlanned(schema, { ...noPrivateData, created }, { creating: id, begun, ...replaced });
 }
 
 /** Returns the private data of the object that a delete removes. In a replacement, that is the old object. */

@@ -4,6 +4,9 @@
  * changes from drift. Temporary data that a plan passes to the apply is in `planned-private-data.ts`.
  */
 
+import { ownObject } from "../../model/created-keys.ts";
+import type { Key } from "../../model/key.ts";
+import { includesKey } from "../../model/key.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
@@ -13,7 +16,6 @@ import { memoize, memoizeByString } from "../../values/memoize.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { type DirectoryRecords, directoriesFromJson, directoriesToJson } from "./directory-records.ts";
 import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "./edited-file-records.ts";
 import { type KnownChangeRecords, knownChangeRecordsFromJson } from "./known-change-records.ts";
 import type { MachineId } from "./machine-id.ts";
@@ -27,19 +29,8 @@ const abandonReasons = ["host_gone", "host_removed", "host_replaced", "keep_on_r
 export interface PrivateData {
   /** The last applied values of the attributes that have drifted, keyed by attribute name. */
   readonly applied: ReadonlyMap<string, Value>;
-  /** Whether the object was on the host before the instance was created; undefined when that is not known. */
-  readonly existedBefore: boolean | undefined;
-  /**
-   * The list items, such as SSH keys, that Conn3x added (see `occupies.members`). If unset, {@link existedBefore}
-   * applies to the whole list.
-   */
-  readonly added?: readonly string[];
-  /** Whether Conn3x also created the object's container, such as the file that holds a line. */
-  readonly holderMade?: boolean;
-  /** The serialized keys of the parents that Conn3x created implicitly, such as an INI section. See `occupies.parents`. */
-  readonly parents?: readonly string[];
-  /** The origins of the directories on the way to the object. See `src/core/claims/created-directories.ts`. */
-  readonly directories?: DirectoryRecords;
+  /** The keys that were missing before Conn3x created them. See `src/model/created-keys.ts`. */
+  readonly created: readonly Key[];
   /**
    * The ID of the machine on which the object was created, from `MachineRegistry.getId`. Undefined if it is unknown.
    */
@@ -83,9 +74,12 @@ export interface PrivateData {
 
 export const noPrivateData: PrivateData = {
   applied: new Map(),
-  existedBefore: undefined,
+  created: [],
   secrets: new Map(),
 };
+
+/** Checks whether Conn3x is known to have created the object of an instance. */
+export const createdObject = ({ created }: PrivateData): boolean => includesKey(created, ownObject);
 
 /** Encodes private data for the state. The result is shared between instances, so callers must not modify it. */
 export const encodePrivate = (schema: ResourceSchema, data: PrivateData): Uint8Array =>
@@ -94,11 +88,7 @@ export const encodePrivate = (schema: ResourceSchema, data: PrivateData): Uint8A
 /** Converts private data to a JSON object. Fields with default values are omitted. */
 export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonObject {
   const json: Record<string, Json> = {};
-  if (data.existedBefore !== undefined) json.existed_before = data.existedBefore;
-  if (data.added !== undefined) json.added = [...data.added];
-  if (data.holderMade === true) json.holder_made = true;
-  if (data.parents !== undefined) json.parents = [...data.parents];
-  if (data.directories?.size) json.directories = directoriesToJson(data.directories);
+  if (data.created.length > 0) json.created = data.created;
   if (data.unsettled === true) json.unsettled = true;
   if (data.imported === true) json.imported = true;
   if (data.claimed !== undefined && data.claimed.length > 0) json.claimed = [...data.claimed];
@@ -150,24 +140,23 @@ function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData 
     const value = attribute === undefined ? undefined : fromJson(inner, attribute.type);
     if (value !== undefined && "value" in value) applied.set(name, value.value);
   }
-  const existed = json.existed_before;
   return {
     applied,
-    existedBefore: typeof existed === "boolean" ? existed : undefined,
+    created: Array.isArray(json.created) ? json.created.filter(isStoredKey) : [],
     secrets: toStringMap(json.secrets),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),
     ...(json.edited_files === undefined ? {} : { editedFiles: editedFilesFromJson(json.edited_files) }),
-    ...(json.directories === undefined ? {} : { directories: directoriesFromJson(json.directories) }),
-    ...(json.holder_made === true ? { holderMade: true } : {}),
     ...(json.unsettled === true ? { unsettled: true } : {}),
     ...(json.imported === true ? { imported: true } : {}),
     ...decodeHostFields(json),
-    ...(isStringArray(json.added) ? { added: json.added } : {}),
-    ...(isStringArray(json.parents) ? { parents: json.parents } : {}),
     ...(isStringArray(json.claimed) ? { claimed: json.claimed } : {}),
     ...(typeof json.read_at === "string" ? { readAt: json.read_at } : {}),
   };
 }
+
+/** A NUL character cannot be passed to a script on the host. */
+const isStoredKey = (json: Json): json is string[] =>
+  isStringArray(json) && !json.some((segment) => segment.includes("\0"));
 
 function decodeHostFields(json: JsonObject): Partial<PrivateData> {
   const { machine: id, host_key: hostKey, login_files: loginFiles, unread, abandoned } = json;

@@ -135,6 +135,18 @@ export function journalUpdate(
   if (revision !== undefined && isUnknown(revision)) store.beginUpdate(resource, key);
 }
 
+/** Replaces the private data of a stored instance whose update is about to change the host. */
+export function journalPriorPrivate(
+  { store }: ApplyContext,
+  { resource, key }: PlannedInstance,
+  data: Uint8Array,
+): void {
+  const { module, type, name } = splitResourceAddress(resource);
+  store.put(type, name, { ...store.state.get(resource, key)!, private: data }, module);
+  // Storing an instance ends its unfinished change.
+  store.beginUpdate(resource, key);
+}
+
 /** Returns a copy of an object in which every attribute that is not fully known is null. */
 export const withUnknownsAsNull = ({ type, data }: Value): Value => ({
   type,

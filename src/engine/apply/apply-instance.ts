@@ -21,6 +21,7 @@ import {
   failInstance,
   ignoreFailure,
   journalCreate,
+  journalPriorPrivate,
   journalUpdate,
   locateDiagnostics,
   reportAll,
@@ -121,7 +122,10 @@ async function planFinally(context: ApplyContext, instance: PlannedInstance, sel
   const begun = store.begun.resources.get(resource)?.instances.get(key);
   const recorded =
     decision.action === "update"
-      ? { unsettled: store.begun.isUpdating(resource, key) }
+      ? {
+          unsettled: store.begun.isUpdating(resource, key),
+          priorPrivate: store.state.get(resource, key)?.private ?? instance.priorPrivate,
+        }
       : { priorPrivate: begun?.private ?? instance.priorPrivate };
   return computeFinalPlan({ ...instance, ...recorded }, self, scopes, provider, true);
 }
@@ -237,9 +241,9 @@ async function applyWithRetries(
   for (let attempt = 1; ; attempt++) {
     const { type, prior, config, onBegin } = request;
     let { plannedPrivate } = request;
-    const trackPrivate = (seen: Uint8Array) => {
+    const trackPrivate: ApplyRequest["onBegin"] = (seen, object) => {
       plannedPrivate = seen;
-      return onBegin?.(seen);
+      return onBegin?.(seen, object);
     };
     const latest = await provider.applyResource(onBegin ? { ...request, onBegin: trackPrivate } : request);
     mayBeComplete ??= latest.mayBeComplete;
@@ -278,30 +282,17 @@ export function buildApplyRequest(
     plannedPrivate,
     sensitivePaths: marks.map(({ path }) => path),
     decision: { ...confirmOnboarding(context, instance), edits },
-    onBegin(seen) {
-      journalCreate(context, instance, { ...plan, plannedPrivate: seen });
+    onBegin(seen, object) {
+      if (object === "planned") journalCreate(context, instance, { ...plan, plannedPrivate: seen });
+      else journalPriorPrivate(context, instance, seen);
       return store.hasRemoteJournal ? () => store.durable().then(() => store.problem) : undefined;
     },
     ...(store.mayLoseJournal && { mayLoseJournal: true }),
     onProgress: createProgressReporter(context.events, subject),
     checked: true,
-    ...(updates && context.decided.forgotten.has(objectName(instance)) && { keepsObject: true }),
-    ...(updates && { shared: context.decided.verdicts.get(objectName(instance))?.keptParts?.shared }),
-    ...getInheritedPrivate(context, instance),
+    kept:
+      updates || decision.createFirst ? context.decided.verdicts.get(objectName(instance))?.kept : undefined,
   };
-}
-
-/**
- * In a create-before-destroy replacement, returns the old instance's private provider data for the new instance to
- * inherit. This only applies if both manage the same thing on the host, such as the same file.
- */
-function getInheritedPrivate(
-  { decided }: ApplyContext,
-  instance: PlannedInstance,
-): { readonly inheritedPrivate?: Uint8Array } {
-  const { decision, existing } = instance;
-  const isSame = decision.createFirst === true && decided.forgotten.has(objectName(instance));
-  return isSame ? { inheritedPrivate: existing!.private } : {};
 }
 
 /** Returns an error if the provider reported success with a null or partly unknown state (rules R2, R3). */

@@ -3,6 +3,7 @@
  */
 
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
+import { ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
@@ -63,7 +64,7 @@ export async function destroyObject(
     return;
   }
   const isForgotten = context.decided.forgotten.has(objectName(instance));
-  const shared = context.decided.verdicts.get(objectName(instance))?.keptParts?.shared;
+  const shared = context.decided.verdicts.get(objectName(instance))?.kept;
   const response = isForgotten
     ? createForgetResponse(instance)
     : await requestDelete(context, instance, shared);
@@ -101,7 +102,7 @@ export async function destroyObject(
 const requestDelete = (
   { provider, events }: ApplyContext,
   { type, subject, existing, plannedPrivate, decision }: PlannedInstance,
-  shared: ApplyRequest["shared"],
+  shared: ApplyRequest["kept"],
 ): Promise<ApplyResponse> =>
   provider.applyResource({
     type: type.name,
@@ -113,9 +114,9 @@ const requestDelete = (
     sensitivePaths: existing!.marks.map(({ path }) => path),
     onProgress: createProgressReporter(events, subject),
     checked: true,
-    shared,
+    kept: shared,
     ...((decision.keeps === "host_replaced" || (subject.role === "handler" && isIdle(decision))) && {
-      keepsObject: true,
+      kept: [ownObject],
     }),
     plannedPrivate: decision.action === "delete" ? plannedPrivate : existing!.private,
   });

@@ -58,7 +58,7 @@ export async function reviewInstances(
   problems.reportAll(describeRetentions(review));
   const getSuccessor = (instance: PlannedInstance) => {
     const verdict = verdicts.get(objectName(instance));
-    return (verdict?.retention ?? verdict?.keptParts)?.retainedBy;
+    return verdict?.retainedBy;
   };
   const notifiers = planning.shard?.importNotifiers(decided.filter((one) => !isDeletion(one)));
   return { instances: markIdleHandlers(decided, getSuccessor, notifiers), verdicts };

@@ -1,4 +1,4 @@
-/** @module Helps kinds to build their claims, and to read the parts that other steps still claim. */
+/** @module Helps kinds to build their claims. */
 
 import type { Claim } from "../../model/claim.ts";
 import { propertyKey } from "../../model/key.ts";
@@ -12,27 +12,6 @@ import { hasUnknown } from "./known-setting-values.ts";
  * `TYPE:NAME`, as in `["group:adm", "member:alice"]`. Keys are compared across all kinds.
  */
 export type ClaimKey = readonly string[];
-
-/** The parts of a step's previous object that other steps still declare, and that a change must therefore keep. */
-export interface SharedParts {
-  /** Whether an update moves the step to another object while another step declares the previous one. */
-  readonly isWhole: boolean;
-  /** The keys that other steps claim at or below the keys of the step's previous claims, and its shared list items. */
-  readonly keys: readonly ClaimKey[];
-}
-
-/**
- * The segment type of the shared keys that name a path which another step declares in the step's directory. The path is
- * relative to that directory.
- */
-export const declaredPathType = "declared-path";
-
-/** An object that a step creates implicitly if it is missing, such as the section of an INI key. */
-export interface ImplicitParent {
-  readonly key: ClaimKey;
-  /** Whether the object is on the host. */
-  readonly exists: boolean;
-}
 
 /** Returns the form of a key that is used for lookups and is stored in the state. */
 export const serializeClaimKey = (key: ClaimKey): string => JSON.stringify(key);
@@ -63,18 +42,3 @@ function formatUnordered(value: Plain): string {
   if (!Array.isArray(parts)) return value === null ? "" : JSON.stringify(String(value));
   return [...new Set(parts.map((part) => JSON.stringify(part)))].sort().join();
 }
-
-/** Returns the names of the objects of one type, such as `table`, among the parts that other steps still declare. */
-export const listSharedNames = (shared: SharedParts | undefined, type: string): readonly string[] => [
-  ...new Set(
-    (shared?.keys ?? []).flatMap((key) =>
-      key
-        .filter((segment) => segment.startsWith(`${type}:`))
-        .map((segment) => segment.slice(type.length + 1)),
-    ),
-  ),
-];
-
-/** Returns the relative paths in a step's directory that other steps declare, and that a change must not delete. */
-export const listSharedPaths = (shared: SharedParts | undefined): readonly string[] =>
-  listSharedNames(shared, declaredPathType);

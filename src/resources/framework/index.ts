@@ -9,10 +9,6 @@ export {
   type ClaimKey,
   claimSettings,
   getPathKey,
-  type ImplicitParent,
-  listSharedNames,
-  listSharedPaths,
-  type SharedParts,
 } from "./claim.ts";
 export type { Claim } from "../../model/claim.ts";
 export { getKeyPath, type Key, pathKey, propertyKey } from "../../model/key.ts";
@@ -55,7 +51,6 @@ export type {
   ClaimsRequest,
   IdHooks,
   IdRequest,
-  ListItemTrackingHooks,
   OccupancyHooks,
 } from "./occupancy-hooks.ts";
 export type {
@@ -272,3 +267,14 @@ export {
   ignoreSecretChanges,
 } from "../../values/schema/credential-settings.ts";
 export type { CredentialUse } from "../../values/schema/schema.ts";
+
+export { ownObject } from "../../model/created-keys.ts";
+export {
+  claimIfMissing,
+  claimParts,
+  isCreated,
+  isKeptDirectory,
+  listPartNames,
+  listPathsWithin,
+  type Ownership,
+} from "./ownership.ts";

@@ -3,7 +3,7 @@
  */
 import type { SettingChange } from "../../revision/setting-change.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { SharedParts } from "./claim.ts";
+import type { Ownership } from "./ownership.ts";
 
 /** The side effects of a change that the plan shows, such as the packages that an installation removes. */
 export interface SideEffects {
@@ -31,8 +31,6 @@ export interface PlannedRemovals {
    * planning.
    */
   readonly shown?: readonly string[];
-  /** The parts that the change must not remove. They are only known during the apply. */
-  readonly shared?: SharedParts;
 }
 
 /**
@@ -45,8 +43,8 @@ export interface PlanContext {
    * explicitly.
    */
   readonly prior?: PlainObject;
-  /** Whether Conn3x created the container of the prior object. See `OccupancyHooks.container`. */
-  readonly createdPriorContainer?: boolean;
+  /** The keys that Conn3x created for the prior object. The kept keys are not known yet. */
+  readonly ownership?: Ownership;
   /** The edits to the configuration since the last apply. Unlike `prior`, their old values do not include drift. */
   readonly changes?: readonly SettingChange[];
   readonly removals: PlannedRemovals;

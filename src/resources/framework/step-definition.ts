@@ -14,7 +14,6 @@ import type { ChangeAction, ContentChange } from "../../revision/plan-decision.t
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import type { Show } from "../../values/schema/schema.ts";
-import type { ClaimKey, SharedParts } from "./claim.ts";
 import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck } from "./host-check.ts";
@@ -24,6 +23,7 @@ import type { LocalTree } from "./local-tree.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { OccupancyHooks } from "./occupancy-hooks.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
+import type { Ownership } from "./ownership.ts";
 import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { PlanDetail } from "./plan-display.ts";
 import type { Requirement } from "./requirements/requirement.ts";
@@ -413,32 +413,18 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
   readonly changing: ChangeContext | undefined;
   /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
-  /** The parts that must be kept, because other steps still claim them. Read them with `listSharedNames`. */
-  readonly shared?: SharedParts | undefined;
-  /** Whether Conn3x created the container of the prior object. See {@link OccupancyHooks.container}. */
-  readonly createdPriorContainer: boolean;
+  /** Which parts of the prior object Conn3x created, and which ones other steps still need. */
+  readonly ownership: Ownership;
 }
 
 /** The input of {@link StepDefinition.delete}. */
 export interface DeleteRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S> {
   /** The object as it was last applied. */
   readonly prior: Stored<S>;
-  /**
-   * Whether Conn3x also created the object's parent, such as the file that contains a managed line. See
-   * {@link OccupancyHooks.createsContainer}.
-   */
-  readonly createdContainer: boolean;
-  /**
-   * Returns whether Conn3x created one of the {@link OccupancyHooks.parents}, for this step or for another one. Such a
-   * parent should be deleted if it is left empty.
-   */
-  readonly isCreatedParent: (key: ClaimKey) => boolean;
-  /** Whether the directory at the step's path must stay, because it existed before the step or another step needs it. */
-  readonly keepsDirectory: boolean;
+  /** Which keys Conn3x created, such as the file that holds a line, and which ones other steps still need. */
+  readonly ownership: Ownership;
   /** The objects that other steps plan to remove from the same host. */
   readonly removals: PlannedRemovals | undefined;
-  /** The parts that must be kept, because other steps still claim them. Read them with `listSharedNames`. */
-  readonly shared?: SharedParts | undefined;
 }
 
 /**
@@ -451,11 +437,6 @@ export interface DataLossHooks<S, F> {
    * setting's value.
    */
   readonly location: string;
-  /**
-   * Returns the directory that holds the data, if it is not one of the step's paths. If another step declares a path in it,
-   * `listSharedPaths` returns that path during the change, and the kind must keep the whole directory.
-   */
-  readonly directory?: (request: ObjectRequest<S>) => string | undefined;
   /** Returns whether destroying this resource causes data loss. Default: true. */
   readonly onDelete?: (request: { readonly prior: Stored<S> }) => boolean;
   /**
@@ -472,7 +453,7 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * Returns the settings that represent a deletion, such as `state = "absent"`. The plan runs its checks with these
    * settings.
    */
-  readonly asSettings?: (request: { readonly prior: Stored<S> }) => ReturnedValues<S, N>;
+  readonly asSettings?: (request: Pick<DeleteRequest<S, F>, "prior" | "ownership">) => ReturnedValues<S, N>;
   /**
    * Returns a check for anything that the deletion would leave behind, such as a running unit whose file is deleted.
    */
@@ -482,7 +463,7 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * modified on the host`. The plan shows them as side effects. The host is read with the purpose `plan_removal`.
    */
   readonly describe?: (
-    request: Pick<DeleteRequest<S, F>, "prior" | "facts" | "createdContainer">,
+    request: Pick<DeleteRequest<S, F>, "prior" | "facts" | "ownership">,
   ) => readonly string[];
   /**
    * If true, the plan calls `delete` without running the operations. A removal without operations is then shown as a

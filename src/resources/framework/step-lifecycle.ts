@@ -9,9 +9,7 @@ import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { listSecretForms } from "../../values/schema/attribute-flags.ts";
-import { serializeClaimKey } from "./claim.ts";
 import type { ReadResult } from "./fact-query.ts";
-import { getFacts } from "./fact-query.ts";
 import {
   createIsIgnored,
   createIsSet,
@@ -24,6 +22,8 @@ import {
 } from "./hook-requests.ts";
 import type { StepKind } from "./kind.ts";
 import type { Operation, Refusal } from "./operation.ts";
+import type { Ownership } from "./ownership.ts";
+import { soleOwnership } from "./ownership.ts";
 import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
 import { asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import type { ReadFailureRequest } from "./step-definition.ts";
@@ -79,13 +79,15 @@ interface ApplyInput {
   readonly prior?: PlainObject | undefined;
   readonly changing?: ChangeContext | undefined;
   readonly removals?: PlannedRemovals | undefined;
-  readonly createdPriorContainer?: boolean | undefined;
+  readonly ownership?: Ownership | undefined;
+  /** Whether the prior object stays for another step, so that the hook must not see it. */
+  readonly leavesPrior?: boolean;
 }
 
 /** Returns the operations that create or update an object. A failed read or an unmet precondition results in refusals. */
 export function buildApplyOperations(
   kind: StepKind,
-  { object, found, prior: stored, changing, removals, createdPriorContainer = false }: ApplyInput,
+  { object, found, prior: stored, changing, removals, ownership = soleOwnership, leavesPrior }: ApplyInput,
 ): readonly Operation[] {
   const prior = stored && withDefaults(kind, stored);
   if (isFailure(kind, found))
@@ -93,17 +95,16 @@ export function buildApplyOperations(
       asRefusal,
     );
   const desired = toDesired(kind, object, stored !== undefined && found.state === "present");
-  const shared = removals?.shared;
   const request = {
     ...toFactsRequest(kind, found),
-    prior: shared?.isWhole ? undefined : prior,
+    prior: leavesPrior ? undefined : prior,
     isSet: createIsSet(object),
     isIgnored: createIsIgnored(object),
   };
   const unmet = kind.preconditions?.({ ...request, planned: withDefaults(kind, object), known: desired });
   if (unmet?.length) return unmet.map(asRefusal);
   const wasSet = createIsSet(stored ?? {});
-  return kind.apply({ ...request, wasSet, desired, changing, removals, shared, createdPriorContainer });
+  return kind.apply({ ...request, wasSet, desired, changing, removals, ownership });
 }
 
 interface DeleteInput {
@@ -111,23 +112,13 @@ interface DeleteInput {
   readonly prior: PlainObject;
   readonly found: ReadResult<unknown>;
   readonly removals?: PlannedRemovals | undefined;
-  readonly createdContainer?: boolean | undefined;
-  /** The serialized keys of the `occupies.parents` that Conn3x created. */
-  readonly createdParents?: readonly string[] | undefined;
-  readonly keepsDirectory?: boolean | undefined;
+  readonly ownership?: Ownership | undefined;
 }
 
 /** Returns the operations that delete an object. A failed read results in refusals. */
 export function buildDeleteOperations(
   kind: StepKind,
-  {
-    prior,
-    found,
-    removals,
-    createdContainer = false,
-    createdParents = [],
-    keepsDirectory = false,
-  }: DeleteInput,
+  { prior, found, removals, ownership = soleOwnership }: DeleteInput,
 ): readonly Operation[] {
   if (isFailure(kind, found))
     return explainFailure(kind, prior, {
@@ -142,17 +133,10 @@ export function buildDeleteOperations(
       prior: withDefaults(kind, prior),
       isSet: createIsSet(prior),
       removals,
-      shared: removals?.shared,
-      createdContainer,
-      keepsDirectory,
-      isCreatedParent: (key) => createdParents.includes(serializeClaimKey(key)),
+      ownership,
     }) ?? []
   );
 }
-
-/** Calls `occupies.createsContainer` for the result of a read. */
-export const createsContainer = ({ occupies }: StepKind, found: ReadResult<unknown>): boolean | undefined =>
-  occupies.createsContainer?.({ facts: getFacts(found), isAbsent: found.state === "absent" });
 
 /**
  * Returns a `read.onFailure` hook that reports the reason for a failed read as an error.

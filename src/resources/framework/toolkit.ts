@@ -171,7 +171,7 @@ export {
   redactPrivateText,
 } from "./text/text-file.ts";
 export {
-  createsFile,
+  fileExists,
   putContent,
   putRequest,
   refuseUnreadableFile,
@@ -327,3 +327,5 @@ export { warnOfIgnoredName } from "./paths/ignored-names.ts";
 // Helpers for steps that only read their host.
 export { defineRead, readResult, readSettings, sensitiveRead } from "./reads/define-read.ts";
 export { defineRecordsQuery } from "./reads/records-query.ts";
+
+export { includesKey } from "../../model/key.ts";

@@ -67,3 +67,36 @@ grep -sE 'app2|db2|keepalive' /proc/mounts /etc/hosts /etc/fstab /etc/sysctl.d/*
     expect(left).toBe("");
   });
 });
+
+describeLab("a killed update", {}, () => {
+  const lab = labHosts(1);
+
+  test("loses the group that it added if the configuration is reverted", async () => {
+    const host = lab.hosts[0]!;
+    const cwd = mkdtempSync(join(tmpdir(), "conn3x-killed-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const configure = (groups: readonly string[]) =>
+      writeFileSync(
+        join(cwd, "main.circuit.hcl"),
+        `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}step "kim" {\nuser {\nname = "kim"\nappend = true\ngroups = ${JSON.stringify(groups)}\n}\n}\n}\n`,
+      );
+    const applyOriginal = async () => {
+      configure(["adm"]);
+      const { status, output } = await conn3x(cwd, "apply", "-auto-approve");
+      expect(status, output).toBe(0);
+    };
+    await applyOriginal();
+    // The wrapper holds back the response until the run has been killed.
+    await host.must(`gpasswd -a kim mail && mv /usr/bin/gpasswd /usr/bin/gpasswd.real
+printf '#!/bin/sh\\ngpasswd.real "$@"\\nwhile [ -e /usr/bin/gpasswd.real ]; do sleep 0.1; done\\n' >/usr/bin/gpasswd
+chmod +x /usr/bin/gpasswd`);
+    configure(["adm", "mail", "staff"]);
+    const child = spawn(process.execPath, [cliFile, "apply", "-auto-approve"], { cwd, stdio: "ignore" });
+    await expect.poll(() => host.must("id -nG kim"), { timeout: 30_000, interval: 200 }).toContain("staff");
+    child.kill("SIGKILL");
+    await once(child, "close");
+    await host.must("mv /usr/bin/gpasswd.real /usr/bin/gpasswd");
+    await applyOriginal();
+    expect(await host.must("id -nG kim")).toBe("kim adm mail\n");
+  });
+});

@@ -46,9 +46,9 @@ export async function reviewEnginePlan(
   );
   const review = reviewPlan([...changes, ...unselected], "complete");
   if (hasErrors(review.conflicts)) return { plan, errors: review.conflicts };
-  for (const [{ type, before }, { retention, keptParts, decision }] of review.verdicts) {
+  for (const [{ type, before }, { retention, kept, decision }] of review.verdicts) {
     if (retention !== undefined) log.keep(type, before, decision.keeps!);
-    if (keptParts !== undefined) log.keepParts(type, before, keptParts.shared);
+    if (kept !== undefined) log.keepParts(type, before, kept);
   }
   const errors = changes.flatMap((change, i) => {
     const found = review.verdicts.get(change)?.errors;

@@ -6,15 +6,16 @@
  * file format is not stable.
  */
 
+import type { Key } from "../../../core/index.ts";
 import {
   type DriftDescriptionsByAttribute,
   enforcedSettings,
+  ownObject,
   type PlannedInstance,
   type PlanResponse,
   type Provider,
   type ReadResponse,
   type RealNames,
-  type SharedParts,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
@@ -76,7 +77,7 @@ export interface ProviderSideChannel {
   /** Records that an object must stay on its host even if the engine requests its deletion. */
   keep(type: string, prior: Value, because: KeepOnHostReason): void;
   /** Records the parts of an object that its update or deletion must keep for other instances. */
-  keepParts(type: string, prior: Value, shared: SharedParts): void;
+  keepParts(type: string, prior: Value, shared: readonly Key[]): void;
   /** Returns the reason that was passed to {@link keep} for an object, or undefined if the object is not to be kept. */
   keepReason(type: string, prior: Value): KeepOnHostReason | undefined;
   /** The changes that are being applied. */
@@ -132,7 +133,7 @@ export interface SavedSideChannelData {
   readonly unread: readonly string[];
   readonly read: readonly string[];
   readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
-  readonly keptParts?: readonly (readonly [object: string, shared: SharedParts])[];
+  readonly keptParts?: readonly (readonly [object: string, shared: readonly Key[]])[];
   readonly differences?: readonly (readonly [object: string, differences: DriftDescriptionsByAttribute])[];
 }
 
@@ -268,8 +269,7 @@ export function createProviderLog(
         const response = await approved.apply(provider, {
           ...request,
           ...(login && { login }),
-          ...(toKeep.has(key) && { keepsObject: true }),
-          shared: keptParts.get(key),
+          kept: toKeep.has(key) ? [ownObject, ...(keptParts.get(key) ?? [])] : keptParts.get(key),
         });
         if (response.kept === true) kept.add(key);
         if (response.idle) idle.add(objectKey(request.type, request.planned));

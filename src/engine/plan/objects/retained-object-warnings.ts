@@ -4,7 +4,7 @@
  */
 
 import { splitResourceName } from "../../../compiler/index.ts";
-import type { KeptParts, PlanReview } from "../../../core/index.ts";
+import type { PlanReview } from "../../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
@@ -31,13 +31,15 @@ interface RetainedObject {
 
 /** Returns the warnings about the objects that a review leaves to other instances. */
 export function describeRetentions({ verdicts }: PlanReview): readonly Diagnostic[] {
-  const retained = [...verdicts].flatMap(([{ subject, decision }, { retention }]) =>
-    retention === undefined ? [] : { ...retention, address: subject.address, action: decision.action },
+  const retained = [...verdicts].flatMap(([{ subject, decision }, { retention, retainedBy }]) =>
+    retention === undefined
+      ? []
+      : { keeps: retention, retainedBy: retainedBy!, address: subject.address, action: decision.action },
   );
   return [
     ...retainedObjectWarnings(retained),
-    ...[...verdicts].flatMap(([{ subject }, { keptParts }]) =>
-      previousObjectWarning(subject.address, keptParts),
+    ...[...verdicts].flatMap(([{ subject }, { retention, retainedBy }]) =>
+      retention === undefined ? previousObjectWarning(subject.address, retainedBy) : [],
     ),
   ];
 }
@@ -55,14 +57,14 @@ export function retainedObjectWarnings(retained: readonly RetainedObject[]): rea
 }
 
 /** Returns a warning if an update moves a step to another object and leaves the previous one to another step. */
-const previousObjectWarning = (address: string, kept: KeptParts | undefined): readonly Diagnostic[] =>
-  kept?.retainedBy === undefined
+const previousObjectWarning = (address: string, retainedBy: string | undefined): readonly Diagnostic[] =>
+  retainedBy === undefined
     ? []
     : [
         warningDiagnostic(
           "object-not-deleted",
           "Object will not be deleted from the host",
-          `${displayNameFromAddress(address)} now manages another object. Its previous object stays on the host, because ${displayNameFromAddress(kept.retainedBy)} also manages it. To replace the object, change both steps.`,
+          `${displayNameFromAddress(address)} now manages another object. Its previous object stays on the host, because ${displayNameFromAddress(retainedBy)} also manages it. To replace the object, change both steps.`,
           locationFromAddress(address),
         ),
       ];

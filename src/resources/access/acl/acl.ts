@@ -10,10 +10,12 @@
  * See ansible-collections/ansible.posix#592, #688.
  */
 
+import type { Key } from "../../framework/index.ts";
 import {
   asRefusal,
   type CheckRequest,
   changePinnedPath,
+  claimIfMissing,
   type DeleteRequest,
   type Desired,
   type Diagnostic,
@@ -24,6 +26,7 @@ import {
   errorAt,
   forEachPinnedEntry,
   getPrivateFileRequirement,
+  isCreated,
   lines,
   missingProgramError,
   type Operation,
@@ -45,6 +48,7 @@ import {
   squattingCheckFunctions,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { normalizeSlashes } from "../../framework/toolkit.ts";
 import { claimAclEntry } from "./claims.ts";
 import editLibrary from "./edit.sh";
 import { formatEntry, matchesPermissions, normalisePermissions, parseEntry } from "./entry.ts";
@@ -76,9 +80,15 @@ export const aclKind = defineStep({
       alias: ({ settings, facts }) => `${settings.path}:${facts.numeric}`,
     },
     lock: pathLock,
-    createsContainer: ({ facts }) => facts?.needsDefaultAcl === true,
     reach: "paths",
-    claims: claimAclEntry,
+    claims: (request) => [
+      ...claimAclEntry(request),
+      claimIfMissing(
+        getDefaultAclKey(request.settings),
+        request.facts && request.facts.needsDefaultAcl !== true,
+        "entry",
+      ),
+    ],
   },
   read: {
     query: aclFacts,
@@ -324,13 +334,13 @@ find . -mindepth 1 -xdev -depth ${types} -print0 | ${forEachPinnedEntry(path, ac
 }
 
 /**
- * Returns the operations that remove the ACL entry on destroy. `createdContainer` is true if Conn3x had to create the
- * directory's default ACL when it added the entry.
+ * Returns the operations that remove the ACL entry on destroy. The default ACL is removed too if Conn3x had to
+ * create it for this entry.
  */
 function removeEntry({
   prior,
   facts,
-  createdContainer,
+  ownership,
 }: DeleteRequest<AclSettings, AclFacts>): readonly Operation[] {
   if (prior.state === "absent") return [];
   if (isBaseEntry(prior.entry))
@@ -338,5 +348,15 @@ function removeEntry({
   // With `recurse`, always process the whole directory tree. The earlier check only shows whether all files have the
   // ACL entry, so some files may have it even if that check failed.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;
-  return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, createdContainer);
+  return setEntry(
+    { ...prior, state: "absent" },
+    { ...facts, differsBelow },
+    isCreated(ownership, getDefaultAclKey(prior)),
+  );
 }
+
+/** Returns the key of the default ACL that a directory gets for the sake of one entry. */
+const getDefaultAclKey = ({ path, entry }: { readonly path: string; readonly entry: string }): Key => {
+  const parsed = parseEntry(entry);
+  return [`default ACL:${normalizeSlashes(path)}`, `entry:${parsed ? formatEntry(parsed) : entry}`];
+};

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { listMissingKeys } from "../../../model/created-keys.ts";
 import { at } from "../../../values/path.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
-import { toPlanRequest } from "../../framework/hook-requests.ts";
+import { toPlanRequest, toReadRequest } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import {
   buildApplyOperations,
@@ -50,7 +51,7 @@ test.each<[string, string, PlainObject, string[]]>([
       buildApplyOperations(kind, {
         object: keyStep(values),
         found: present(keyFile(text)),
-        prior: keyStep(),
+        prior: keyStep({ key: "" }),
       }),
     ),
   ).toEqual(operations);
@@ -67,8 +68,15 @@ test.each([
 });
 
 test("deletes only the declared key", () => {
+  const claims = kind.occupies.claims!({
+    ...toReadRequest(kind, keyStep(), keyFile(`${b}\n`)),
+    realNames: undefined,
+  });
+  const ownership = { created: listMissingKeys(claims), kept: [] };
   expect(
-    summarize(buildDeleteOperations(kind, { prior: keyStep(), found: present(keyFile(`${a}\n${b}\n`)) })),
+    summarize(
+      buildDeleteOperations(kind, { prior: keyStep(), ownership, found: present(keyFile(`${a}\n${b}\n`)) }),
+    ),
   ).toEqual([`${b}\n`, "renew_logins"]);
 });
 

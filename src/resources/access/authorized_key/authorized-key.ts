@@ -12,12 +12,12 @@
  */
 
 import { createHash } from "node:crypto";
+import type { Ownership } from "../../framework/index.ts";
 import {
   type ApplyRequest,
   asRefusal,
   type CheckRequest,
   type Config,
-  createsFile,
   type DeleteRequest,
   type Diagnostic,
   type Difference,
@@ -44,7 +44,7 @@ import {
   parseKeyLines,
   type SshPublicKeyLine,
 } from "../shared/openssh/public-key.ts";
-import { editSshFile, expandHome, listSshFilePath, sshFilesLock } from "../shared/openssh/ssh-file.ts";
+import { editSshFile, isCreatedSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
 import {
   checkFileIsUsed,
   checkRevocation,
@@ -63,7 +63,12 @@ import {
   revokeKeys,
 } from "./edit.ts";
 import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
-import { keyMembers, withoutKeysDeclaredIn } from "./key-tracking.ts";
+import {
+  listDeclaredMembers,
+  selectRemovableKeys,
+  withCreatedKeys,
+  withoutKeptKeys,
+} from "./key-tracking.ts";
 import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
 import { describeReplacedLines } from "./replaced-lines.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
@@ -90,11 +95,7 @@ export const authorizedKeyKind = defineStep({
       format: ({ settings }) => `${getKeyFileId(settings)}:${hashKeys(parseDeclaredKeys(settings))}`,
     },
     lock: sshFilesLock,
-    otherPaths: listSshFilePath,
-    members: keyMembers,
-    provides: keyMembers.declared,
-    container: ({ settings }) => expandHome(getKeyFileId(settings)),
-    createsContainer: createsFile,
+    provides: ({ settings }) => listDeclaredMembers(settings),
     claims: claimKeys,
   },
   read: {
@@ -128,7 +129,12 @@ export const authorizedKeyKind = defineStep({
   },
   apply: applyKeys,
   delete: deleteKeys,
-  removal: { asSettings: () => ({ state: "absent" }) },
+  removal: {
+    asSettings: ({ prior, ownership }) => ({
+      state: "absent",
+      key: selectRemovableKeys(prior, ownership).key,
+    }),
+  },
   import: {
     format: "USER/KEY, such as alice/ssh-ed25519 AAAA…",
     // The import ID must name a specific SSH key. If all of a user's keys were imported, the first apply would remove
@@ -181,10 +187,12 @@ function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagno
 function checkPlan({
   planned,
   facts,
-  prior,
+  prior: stored,
   context,
 }: CheckRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Diagnostic[] {
   if (context === undefined) return [];
+  // The settings of a removal already name all the keys that it revokes.
+  const prior = planned.state === "absent" && context.changes === undefined ? undefined : stored;
   if (!hasKnownKeySettings(planned)) return warnAboutSharedPath(facts, planned);
   const existing = checkExistingKeyOptions(facts, planned, prior);
   if (existing !== undefined) return [existing];
@@ -243,10 +251,12 @@ function applyKeys({
   desired,
   facts,
   prior,
+  ownership,
 }: ApplyRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
-  const existing = checkExistingKeyOptions(facts, desired, facts.stored);
+  const existing = checkExistingKeyOptions(facts, desired, prior);
   if (existing !== undefined) return [asRefusal(existing)];
-  if (desired.state !== "absent" || !isHomeMissing(facts)) return writeKeys(desired, facts, prior);
+  if (desired.state !== "absent" || !isHomeMissing(facts))
+    return writeKeys(desired, facts, prior && withCreatedKeys(prior, facts, ownership), ownership);
   const advice = 'If the user has no home directory, set "path" to the authorized keys file.';
   return [refuseMissingHome(desired.user, facts, advice)];
 }
@@ -258,9 +268,10 @@ function applyKeys({
 function deleteKeys({
   prior,
   facts,
-  createdContainer,
+  ownership,
 }: DeleteRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
-  if (!addsKeys(prior)) return [];
+  const revoked = withCreatedKeys(selectRemovableKeys(prior, ownership), facts, ownership);
+  if (!addsKeys(revoked)) return [];
   if (isHomeMissing(facts)) {
     const advice =
       "If the directory was deleted, remove this step from the state with `conn3x state rm ADDRESS` (or `tofu state rm`).";
@@ -270,18 +281,20 @@ function deleteKeys({
   return writeKeys(
     { ...prior, key: "", exclusive: false, state: "absent" },
     editable,
-    prior,
-    createdContainer,
+    revoked,
+    ownership,
+    isCreatedSshFile(ownership, facts),
   );
 }
 
 function writeKeys(
   desired: AuthorizedKeyStepValues,
   facts: UserAuthorizedKeysFiles,
-  prior?: AuthorizedKeyStepValues,
+  prior: AuthorizedKeyStepValues | undefined,
+  ownership: Ownership,
   createdFile?: boolean,
 ): readonly Operation[] {
-  const getPriorForFile = (path?: string) => prior && withoutKeysDeclaredIn(path, facts, prior);
+  const getPriorForFile = (path?: string) => prior && withoutKeptKeys(prior, ownership, path);
   const editPrimaryFile = (lines: readonly TextLine[]) =>
     editKeys(lines, desired, getPriorForFile(facts.path));
   const edits = editSshFile(locateKeyFile(desired), facts, editPrimaryFile, createdFile);
@@ -295,7 +308,7 @@ function writeKeys(
   // rate limit such as `ufw limit`.
   const after = new Set(editPrimaryFile(facts.lines).map(({ text }) => text));
   const removesLines = filesWithRevokedKeys.length > 0 || facts.lines.some(({ text }) => !after.has(text));
-  const problem = checkRevocation(facts, desired, prior);
+  const problem = checkRevocation(facts, desired, getPriorForFile(facts.path));
   return [
     ...edits,
     ...filesWithRevokedKeys.flatMap(({ path, found }) =>

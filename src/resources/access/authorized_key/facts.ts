@@ -65,16 +65,6 @@ export interface UserAuthorizedKeysFiles extends OpensshFileFacts {
    * key.
    */
   readonly isReadForRoot?: boolean;
-  /**
-   * Checks whether another step also manages an SSH key. The argument is the key file and the key's fingerprint,
-   * separated by a space. This function is only available during an update or destroy.
-   */
-  readonly isDeclared?: (member: string) => boolean;
-  /**
-   * The step's complete prior state, including any SSH keys that other steps also manage. It is only set during an
-   * update or destroy.
-   */
-  readonly stored?: AuthorizedKeyStepValues;
 }
 
 export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLocation> = {

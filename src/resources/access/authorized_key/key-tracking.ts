@@ -3,7 +3,9 @@
  * still manages it. A key is identified by its file and its fingerprint.
  */
 
-import type { ListItemTrackingHooks } from "../../framework/index.ts";
+import type { Key, Ownership, Stored } from "../../framework/index.ts";
+import { listPartNames, pathKey } from "../../framework/index.ts";
+import { includesKey } from "../../framework/toolkit.ts";
 import { formatKeyLine, getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
@@ -11,7 +13,7 @@ import { getKeyFileId, type UserAuthorizedKeysFiles } from "./facts.ts";
 import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
 /** Returns the name under which one key of a step is tracked. */
-export const formatMemberName = (settings: AuthorizedKeyStepValues, key: SshPublicKeyLine): string =>
+const formatMemberName = (settings: AuthorizedKeyStepValues, key: SshPublicKeyLine): string =>
   `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
 
 /** Returns an identifier of the form `FILE FINGERPRINT` for each SSH key that the step authorizes. */
@@ -20,38 +22,69 @@ export const listDeclaredMembers = (settings: AuthorizedKeyStepValues): readonly
     ? []
     : parseDeclaredKeys(settings).map((key) => formatMemberName(settings, key));
 
-export const keyMembers: ListItemTrackingHooks<AuthorizedKeySettings, UserAuthorizedKeysFiles> = {
-  declared: ({ settings }) => listDeclaredMembers(settings),
-  existing({ facts, settings }) {
-    // A key in a secondary file such as `authorized_keys2` only counts as already authorized if its options are
-    // identical. Different options would grant different access.
-    const keysInOtherFiles = parseKeyEntries(listPerUserFiles(facts).flatMap(getFileLines)).filter((entry) =>
-      parseDeclaredKeys(settings).some(
-        (declared) => declared.key === entry.key && formatKeyOptions(declared) === formatKeyOptions(entry),
-      ),
-    );
-    return [...parseKeyEntries(facts.lines), ...keysInOtherFiles].map((key) =>
-      formatMemberName(settings, key),
-    );
-  },
-  filter({ prior, keeps }) {
-    const remainingKeys = parseDeclaredKeys(prior).filter((key) => keeps(formatMemberName(prior, key)));
-    return { key: remainingKeys.map(formatKeyLine).join("\n") };
-  },
-  append: ({ prior, added }) => ({ key: [prior.key, added.key].join("\n") }),
-  withDeclared: ({ facts, isDeclared, prior }) => ({ ...facts, isDeclared, stored: prior }),
-};
+/** Returns the claim key of a step's key file as the settings name it. It survives a move of the home directory. */
+export const getKeyFileKey = (settings: AuthorizedKeyStepValues): Key => [
+  `key file:${getKeyFileId(settings)}`,
+];
 
-/**
- * Returns the prior state without the SSH keys that another step still manages in the file at `path`. This prevents
- * those keys from being revoked.
- */
-export function withoutKeysDeclaredIn(
-  path: string | undefined,
-  { isDeclared }: UserAuthorizedKeysFiles,
-  prior: AuthorizedKeyStepValues,
-): AuthorizedKeyStepValues {
-  if (path === undefined || isDeclared === undefined || prior.path !== null) return prior;
-  const revoked = parseDeclaredKeys(prior).filter((key) => !isDeclared(`${path} ${getKeyFingerprint(key)}`));
-  return { ...prior, key: revoked.map(formatKeyLine).join("\n") };
+/** Returns the keys, as `TYPE BASE64`, that already grant the access that a step declares. */
+export function listAuthorizedKeys(
+  facts: UserAuthorizedKeysFiles,
+  settings: AuthorizedKeyStepValues,
+): readonly string[] {
+  // A key in a secondary file such as `authorized_keys2` only counts as already authorized if its options are
+  // identical. Different options would grant different access.
+  const keysInOtherFiles = parseKeyEntries(listPerUserFiles(facts).flatMap(getFileLines)).filter((entry) =>
+    parseDeclaredKeys(settings).some(
+      (declared) => declared.key === entry.key && formatKeyOptions(declared) === formatKeyOptions(entry),
+    ),
+  );
+  return [...parseKeyEntries(facts.lines), ...keysInOtherFiles].map(({ key }) => key);
 }
+
+const listGrantedKeys = (settings: AuthorizedKeyStepValues) =>
+  settings.state === "absent" ? [] : parseDeclaredKeys(settings);
+
+const withKeys = (settings: AuthorizedKeyStepValues, keys: readonly SshPublicKeyLine[]) => ({
+  ...settings,
+  state: "present" as const,
+  key: keys.map(formatKeyLine).join("\n"),
+});
+
+function selectCreated(
+  keys: readonly SshPublicKeyLine[],
+  { created }: Ownership,
+): readonly SshPublicKeyLine[] {
+  const fingerprints = listPartNames(created, "key");
+  return keys.filter((key) => fingerprints.includes(getKeyFingerprint(key)));
+}
+
+/** Returns the prior settings without the keys that another step declares for the same user, or in the file at `path`. */
+export function withoutKeptKeys(prior: AuthorizedKeyStepValues, { kept }: Ownership, path?: string) {
+  const files = [getKeyFileKey(prior), ...(path === undefined ? [] : [pathKey(path)])];
+  const fingerprints = listPartNames(
+    kept.filter((key) => includesKey(files, key.slice(0, -1))),
+    "key",
+  );
+  return withKeys(
+    prior,
+    listGrantedKeys(prior).filter((key) => !fingerprints.includes(getKeyFingerprint(key))),
+  );
+}
+
+/** Returns the prior settings with only the keys that a removal revokes. By default, those that existed before stay. */
+export function selectRemovableKeys(prior: Stored<AuthorizedKeySettings>, ownership: Ownership) {
+  const keys = listGrantedKeys(prior);
+  return withoutKeptKeys(
+    withKeys(prior, prior.on_remove === "delete" ? keys : selectCreated(keys, ownership)),
+    ownership,
+  );
+}
+
+/** Completes the prior settings with the keys in the file that Conn3x has added for the step. */
+export const withCreatedKeys = (
+  prior: AuthorizedKeyStepValues,
+  { lines }: UserAuthorizedKeysFiles,
+  ownership: Ownership,
+): AuthorizedKeyStepValues =>
+  withKeys(prior, [...listGrantedKeys(prior), ...selectCreated(parseKeyEntries(lines), ownership)]);

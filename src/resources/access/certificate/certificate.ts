@@ -13,8 +13,10 @@
  */
 
 import { posix } from "node:path";
+import type { Key, Planned } from "../../framework/index.ts";
 import {
   type ApplyRequest,
+  claimIfMissing,
   type DeleteRequest,
   type Desired,
   type Displayed,
@@ -24,6 +26,7 @@ import {
   errorAt,
   getPrivateFileRequirement,
   hasAnyChange,
+  isCreated,
   knownStrings,
   listOldValues,
   listRevertedDrift,
@@ -48,6 +51,7 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
+import { includesKey, normalizeSlashes } from "../../framework/toolkit.ts";
 import { claimCertificate, listPrivateKeyNames } from "./claims.ts";
 import { getValidDays } from "./desired-fields.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";
@@ -91,11 +95,11 @@ step "server" {
     id: pathId,
     // Steps that share a private key run one at a time, so that the key is only generated once.
     lock: ({ settings }) => definiteValue(settings.key_path) ?? settings.path,
-    // The record is not shared with other certificates, because they may still need the key when this one is removed.
-    container: ({ settings }) => `key ${settings.key_path} of ${settings.path}`,
-    createsContainer: ({ facts }) => facts !== undefined && facts.key === undefined,
     reach: "paths",
-    claims: ({ settings, realNames }) => claimCertificate(settings, realNames),
+    claims: ({ settings, realNames, facts }) => [
+      ...claimCertificate(settings, realNames),
+      claimIfMissing(getGeneratedKey(settings), facts && facts.key !== undefined, "key_path"),
+    ],
   },
   read: {
     query: certificateFacts,
@@ -135,7 +139,9 @@ step "server" {
   removal: {
     dataLoss: { location: "a generated key file", onDelete: ({ prior }) => prior.key_path !== null },
     describe: (request) =>
-      request.createdContainer && request.facts.key !== undefined && !deletesKey(request)
+      isCreated(request.ownership, getGeneratedKey(request.prior)) &&
+      request.facts.key !== undefined &&
+      !deletesKey(request)
         ? [`keeps ${request.prior.key_path}, the private key that Conn3x generated`]
         : [],
   },
@@ -336,17 +342,17 @@ function getKeyRequirement(
 
 /**
  * Checks whether a removal deletes the private key. It does only if `on_remove` is `delete`, Conn3x generated the key
- * (`createdContainer`), and the key has not changed since.
+ * itself, and the key has not changed since.
  */
 const deletesKey = ({
   prior,
   facts: { key },
-  createdContainer,
-}: Pick<
-  DeleteRequest<CertificateSettings, CertificateFacts>,
-  "prior" | "facts" | "createdContainer"
->): boolean =>
-  prior.on_remove === "delete" && createdContainer && key !== undefined && key.sha256 === prior.key_sha256;
+  ownership,
+}: Pick<DeleteRequest<CertificateSettings, CertificateFacts>, "prior" | "facts" | "ownership">): boolean =>
+  prior.on_remove === "delete" &&
+  isCreated(ownership, getGeneratedKey(prior)) &&
+  key !== undefined &&
+  key.sha256 === prior.key_sha256;
 
 function removeCertificate(
   request: DeleteRequest<CertificateSettings, CertificateFacts>,
@@ -355,10 +361,10 @@ function removeCertificate(
     prior,
     facts: { pem, holdsKey },
     realNames,
-    shared,
+    ownership,
   } = request;
   const isShared = (path: string) =>
-    listPrivateKeyNames(path, realNames).some(([name]) => shared?.keys.some(([other]) => other === name));
+    listPrivateKeyNames(path, realNames).some((key) => includesKey(ownership.kept, key));
   const paths = [
     ...(pem === undefined || holdsKey ? [] : [prior.path]),
     ...(deletesKey(request) && prior.key_path !== null && !isShared(prior.key_path) ? [prior.key_path] : []),
@@ -370,3 +376,12 @@ function removeCertificate(
     dedicatedChannel: false,
   }));
 }
+
+/** The record of a generated key is not shared with other certificates, because they may still need the key. */
+const getGeneratedKey = ({
+  path,
+  key_path,
+}: Pick<Planned<CertificateSettings>, "path" | "key_path">): Key => [
+  `certificate:${normalizeSlashes(path)}`,
+  `generated key:${String(key_path)}`,
+];

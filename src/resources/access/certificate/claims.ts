@@ -50,6 +50,7 @@ export function claimCertificate(
       (key): Claim => ({
         key,
         role: setting === "key_path" ? "creates-if-missing" : "needs",
+        owns: setting === "key_path" ? "data" : undefined,
         value: "present",
         setting,
       }),

@@ -14,6 +14,7 @@ import {
   asAbsent,
   asRefusal,
   at,
+  claimIfMissing,
   type Desired,
   defineStep,
   isDesiredAbsent,
@@ -22,6 +23,7 @@ import {
   type Operation,
   type PartialValues,
   type Planned,
+  pathKey,
   type ReadRequest,
   type Stored,
   unconfirmedChangeLock,
@@ -74,6 +76,7 @@ step "close_the_rest" {
     id: { from: ["port", "protocol", "source", "zone"], format: ({ settings }) => formatId(settings) },
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
     lock: unconfirmedChangeLock,
+    claims: () => nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
     provides: ({ settings }) =>
       isRuleKnown(settings) && !isDesiredAbsent(settings) ? [formatRule(ruleFromSettings(settings))] : [],
     removes: ({ settings }) => (isDesiredAbsent(settings) ? [formatMatch(ruleFromSettings(settings))] : []),

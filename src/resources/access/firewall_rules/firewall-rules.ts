@@ -11,6 +11,7 @@ import {
   asRefusal,
   at,
   type CheckRequest,
+  claimIfMissing,
   defineStep,
   ignored,
   isPlainObject,
@@ -20,6 +21,7 @@ import {
   type Operation,
   type PartialValues,
   type Problems,
+  pathKey,
   reportReadFailure,
   script,
   unconfirmedChangeLock,
@@ -69,6 +71,7 @@ export const firewallRulesKind = defineStep({
     },
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
     lock: unconfirmedChangeLock,
+    claims: () => nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
     provides: ({ settings }) => knownStrings(settings.rules),
   },
   read: {

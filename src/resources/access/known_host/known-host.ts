@@ -13,7 +13,6 @@
 
 import {
   type Config,
-  createsFile,
   type Diagnostic,
   defineStep,
   definiteValue,
@@ -30,10 +29,9 @@ import {
 import {
   claimSshFileEntries,
   editSshFile,
-  expandHome,
+  isCreatedSshFile,
   isExternalEntry,
   listEditedSshFile,
-  listSshFilePath,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
 import { findHostKeys, parseHostKeys, setHostKeys } from "./edit.ts";
@@ -64,19 +62,16 @@ export const knownHostKind = defineStep({
     id: {
       from: ["user", "path", "name"],
       format: ({ settings }) => formatId(settings),
-      equivalent: ({ settings }) => expandHome(formatId(settings)),
     },
     lock: sshFilesLock,
-    otherPaths: listSshFilePath,
-    container: ({ settings }) => expandHome(locateKnownHosts(settings)),
-    createsContainer: createsFile,
-    claims: ({ settings, realNames }) => [
+    claims: ({ settings, ...host }) => [
       ...needAccounts(requireAccounts(settings, "user", "user")),
       ...(hasUnknown([settings.key, settings.state])
         ? []
-        : claimSshFileEntries(locateKnownHosts(settings), realNames, [
+        : claimSshFileEntries(locateKnownHosts(settings), host, [
             {
               part: `host:${getHostName(settings)}`,
+              identifies: true,
               isAbsent: settings.state === "absent",
               setting: "key",
               edit: (lines) => setHostKeys(lines, getHostName(settings), listDeclaredKeys(settings), false),
@@ -124,14 +119,14 @@ export const knownHostKind = defineStep({
       ...filterSecondFile(facts, name, (key) => keys.includes(key)),
     ];
   },
-  delete({ prior, facts, createdContainer }) {
+  delete({ prior, facts, ownership }) {
     const [name, keys] = [getHostName(prior), listDeclaredKeys(prior)];
     return [
       ...editSshFile(
         locateKnownHosts(prior),
         facts,
         (lines) => setHostKeys(lines, name, subtractStrings(findHostKeys(lines, name), keys), false),
-        createdContainer,
+        isCreatedSshFile(ownership, facts),
       ),
       // Conn3x never adds keys to the second file, so they existed before the step.
       ...(prior.on_remove === "delete" ? filterSecondFile(facts, name, (key) => !keys.includes(key)) : []),

@@ -13,7 +13,6 @@
 import {
   asRefusal,
   type CheckRequest,
-  createsFile,
   type Diagnostic,
   defineStep,
   definiteValue,
@@ -42,10 +41,9 @@ import {
   claimSshFileEntries,
   createLocator,
   editSshFile,
-  expandHome,
+  isCreatedSshFile,
   isExternalEntry,
   listEditedSshFile,
-  listSshFilePath,
   type OpensshFileFacts,
   sshFileFacts,
   sshFilesLock,
@@ -115,19 +113,16 @@ export const sshConfigOptionKind = defineStep({
     id: {
       from: ["user", "path", "host", "name"],
       format: ({ settings }) => formatId(settings),
-      equivalent: ({ settings }) => expandHome(formatId(settings)),
     },
     lock: sshFilesLock,
-    otherPaths: listSshFilePath,
-    container: ({ settings }) => expandHome(locate(settings)),
-    createsContainer: createsFile,
-    claims: ({ settings, realNames }) => [
+    claims: ({ settings, ...host }) => [
       ...needAccounts(requireAccounts(settings, "user", "user")),
       ...(hasUnknown([settings.value, settings.state])
         ? []
-        : claimSshFileEntries(locate(settings), realNames, [
+        : claimSshFileEntries(locate(settings), host, [
             {
               part: `option:${String(settings.host)} ${settings.name}`,
+              identifies: true,
               isAbsent: settings.state === "absent",
               setting: "value",
               edit: (lines) => editLines(lines, settings),
@@ -188,13 +183,13 @@ export const sshConfigOptionKind = defineStep({
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;
     return editSshFile(locate(desired), facts, (lines) => editLines(lines, desired));
   },
-  delete: ({ prior, facts, createdContainer }) =>
+  delete: ({ prior, facts, ownership }) =>
     editSshFile(
       locate(prior),
       facts,
       (lines) =>
         editLines(lines, prior, subtractStrings(listActualValues(lines, prior), listDeclaredValues(prior))),
-      createdContainer,
+      isCreatedSshFile(ownership, facts),
     ),
   import: {
     format: "HOST/KEYWORD or USER/HOST/KEYWORD",

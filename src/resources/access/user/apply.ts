@@ -3,11 +3,13 @@
  * tools.
  */
 
+import type { Ownership } from "../../framework/index.ts";
 import {
   asRefusal,
   type Desired,
   findUsersByPrimaryGroup,
   isDesiredAbsent,
+  listPartNames,
   type Operation,
   type PlanContext,
   type Script,
@@ -27,16 +29,12 @@ import type { ShadowEntry, UserFacts } from "./facts.ts";
 import { requirePrivateHome, requireUnsharedHome } from "./home-check.ts";
 import { parseExpiryDay, type UserSettings } from "./schema.ts";
 
-/**
- * Returns the operations that create, change or delete the user.
- *
- * @param sharedGroups the groups in which other steps still require the user
- */
+/** Returns the operations that create, change or delete the user. */
 export function applyUser(
   desired: Desired<UserSettings>,
   facts: UserFacts,
   changes?: PlanContext["changes"],
-  sharedGroups: readonly string[] = [],
+  ownership?: Ownership,
 ): readonly Operation[] {
   const { name } = desired;
   const problem = findUserProblem(desired, facts) ?? findMissingGroup(desired, facts);
@@ -58,12 +56,18 @@ export function applyUser(
     );
     return deletesSshdUser(desired, facts) ? [...deletion, renewAccountLogins()] : deletion;
   }
-  const { joining, leaving } = diffUserGroups(desired, facts, changes);
+  const { joining, leaving } = diffUserGroups(
+    desired,
+    facts,
+    changes,
+    listPartNames(ownership?.created ?? [], "group"),
+  );
+  const sharedGroups = ownership && leaving.length > 0 ? listPartNames(ownership.kept, "group") : [];
   const operations = [
     ...buildPasswdOperations(tools, desired, facts),
     ...buildAccountOperations(tools, `change the user ${name}`, [
       ...buildShadowCommands(tools, desired, (user && shadow) ?? initialShadowEntry),
-      // Groups come last, because a failed update is not recorded, and `append` would then never revoke a new membership.
+      // Groups come last, so that an account gains no privileges if another change fails.
       ...joining.map((group) => tools.setMember(group, name, true)),
       ...subtractStrings(leaving, sharedGroups).map((group) => tools.setMember(group, name, false)),
     ]),

@@ -54,12 +54,14 @@ const ignoresGroups = ({ drift }: Planned<UserSettings> & { readonly drift?: Pla
  * Returns the supplementary groups that the user must join and leave.
  *
  * @param changes the edits to the configuration. With `append`, or if `groups` is no longer set, the user leaves only
- *   the groups that these edits removed from `groups`.
+ *   the groups that these edits removed from `groups`, and those in `added`.
+ * @param added the groups that Conn3x has added the user to
  */
 export function diffUserGroups(
   planned: Planned<UserSettings>,
   { database }: ExistingUserAccount,
   changes: PlanContext["changes"] = [],
+  added: readonly string[] = [],
 ) {
   const desiredGroups = planned.groups === null ? [] : definiteValue(planned.groups);
   const append = planned.groups === null || definiteValue(planned.append);
@@ -69,7 +71,9 @@ export function diffUserGroups(
     return { joining: [], leaving: [] };
   const currentGroups = database.groupsOf(planned.name);
   const formerGroups = changes.flatMap(({ path, before }) => (getRootName(path) === "groups" ? before : []));
-  const managed = append ? currentGroups.filter((group) => formerGroups.includes(group)) : currentGroups;
+  const managed = append
+    ? currentGroups.filter((group) => formerGroups.includes(group) || added.includes(group))
+    : currentGroups;
   return {
     joining: subtractStrings(desiredGroups, currentGroups),
     leaving: subtractStrings(managed, desiredGroups),

@@ -15,24 +15,27 @@
  */
 
 import { createHash } from "node:crypto";
+import type { Claim, Ownership, Planned } from "../../framework/index.ts";
 import {
   asAbsent,
   type BatchPredictRequest,
+  claimIfMissing,
+  claimParts,
   type Desired,
   defineStep,
   findGroupById,
+  isCreated,
   isDesiredAbsent,
-  listSharedNames,
-  listSharedPaths,
+  listPathsWithin,
   mayBeDesiredAbsent,
   nameImport,
   needAccounts,
   normalizeSlashes,
   type PartialValues,
+  pathKey,
   type ReadRequest,
   type ReadResult,
   requireAccounts,
-  type SharedParts,
   subtractStrings,
 } from "../../framework/index.ts";
 import { accountsLock } from "../shared/accounts/account-script-builder.ts";
@@ -45,7 +48,7 @@ import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
 import { formatExpiryDay, type UserSettings, userSettings } from "./schema.ts";
 
 /** Returns the key of the group that is created with a user who has no `group`. */
-const getPrivateGroupKey = (name: string) => [`group:${name}`];
+const getPrivateGroupKey = (name: string) => [`private group:${name}`];
 
 export const userKind = defineStep({
   name: "user",
@@ -62,22 +65,17 @@ export const userKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: accountsLock,
-    parents: ({ settings: { name, group }, facts: { user, database } }) => [
-      {
-        key: getPrivateGroupKey(name),
-        exists: user !== undefined || group !== null || database.groups.has(name),
-      },
-    ],
-    otherPaths: ({ settings: { home } }) => (typeof home === "string" ? [home] : []),
     provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
     reach: "accounts",
-    claims: ({ settings }) => [
+    claims: ({ settings, facts }) => [
       ...claimAccount("user", {
         ...settings,
         number: settings.uid,
         listed: settings.groups,
         isComplete: settings.append === false,
+        existing: facts?.database.groupsOf(settings.name),
       }),
+      ...claimBelongings(settings, facts),
       ...needAccounts(requireAccounts(settings, "group", "group")),
       ...needAccounts(requireAccounts(settings, "groups", "group")),
     ],
@@ -101,19 +99,17 @@ export const userKind = defineStep({
     check: checkUserPlan,
     sideEffects: ({ planned, facts, changes }) => ({ text: describeSideEffects(planned, facts, changes) }),
   },
-  apply: ({ desired, facts, changing, shared }) =>
-    applyUser(keepSharedHome(desired, shared), facts, changing?.changes, listSharedNames(shared, "group")),
-  delete({ prior, facts, isCreatedParent, shared }) {
+  apply: ({ desired, facts, changing, ownership }) =>
+    applyUser(keepSharedHome(desired, ownership), facts, changing?.changes, ownership),
+  delete({ prior, facts, ownership }) {
     if (isDesiredAbsent(prior)) return [];
-    const cleanup = isCreatedParent(getPrivateGroupKey(prior.name)) ? deleteFormerGroup(facts) : [];
-    return [...applyUser(keepSharedHome(asAbsent(prior), shared), facts), ...cleanup];
+    const cleanup = isCreated(ownership, getPrivateGroupKey(prior.name)) ? deleteFormerGroup(facts) : [];
+    return [...applyUser(keepSharedHome(asAbsent(prior), ownership), facts), ...cleanup];
   },
   removal: {
     asSettings: () => ({ state: "absent" as const }),
     dataLoss: {
       location: "the home directory",
-      directory: ({ settings }) =>
-        isDesiredAbsent(settings) || typeof settings.home !== "string" ? undefined : settings.home,
       onDelete: ({ prior }) => prior.remove_home === true && !isDesiredAbsent(prior),
       // If `remove_home` is unknown until apply, assume that the home directory will be deleted.
       onApply: ({ config, facts }) =>
@@ -128,12 +124,26 @@ export const userKind = defineStep({
   },
 });
 
+/** Returns the claims on the memberships, the private group and the home directory, which go with the account. */
+function claimBelongings(settings: Planned<UserSettings>, facts: UserFacts | undefined): readonly Claim[] {
+  const { name, group, home } = settings;
+  if (isDesiredAbsent(settings)) return [];
+  const needsNoGroup =
+    facts && (facts.user !== undefined || group !== null || facts.database.groups.has(name));
+  return [
+    claimParts([`user:${name}`], "name"),
+    claimIfMissing(getPrivateGroupKey(name), needsNoGroup, "name"),
+    ...(typeof home === "string" && home.startsWith("/")
+      ? [{ ...claimIfMissing(pathKey(home), undefined, "home"), owns: "data" as const }]
+      : []),
+  ];
+}
+
 /** Turns `remove_home` off if another step declares a path in the home directory. The account is still deleted. */
-const keepSharedHome = (
-  desired: Desired<UserSettings>,
-  shared: SharedParts | undefined,
-): Desired<UserSettings> =>
-  listSharedPaths(shared).length > 0 ? { ...desired, remove_home: false } : desired;
+const keepSharedHome = (desired: Desired<UserSettings>, ownership: Ownership): Desired<UserSettings> =>
+  desired.remove_home && listPathsWithin(ownership.kept, "/").length > 0
+    ? { ...desired, remove_home: false }
+    : desired;
 
 /**
  * Returns the cached account data if it is still valid after the earlier users in the same batch have been applied.

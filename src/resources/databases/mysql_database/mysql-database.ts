@@ -27,7 +27,7 @@ import {
   type Stored,
   string,
 } from "../../framework/index.ts";
-import { claimDropped, claimOnServer } from "../shared/claims.ts";
+import { claimDropped, claimOnServer, claimPresumedDatabase } from "../shared/claims.ts";
 import { defineSqlQuery, executeSql } from "../shared/client.ts";
 import {
   databaseDataLoss,
@@ -144,12 +144,14 @@ export const mysqlDatabaseKind = defineStep({
       ({ name }) => name,
       ({ name }, { ignoresCase }) => (ignoresCase ? name.toLowerCase() : name),
     ),
-    claims: ({ settings, realNames }) =>
-      claimOnServer(
+    claims: ({ settings, realNames }) => [
+      ...claimOnServer(
         settings,
         realNames,
         settings.state === "absent" ? [claimDropped(`database:${settings.name}`)] : [],
       ),
+      claimPresumedDatabase("MySQL", settings, realNames),
+    ],
   },
   read: {
     query: databaseFacts,

@@ -27,7 +27,7 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
-import { claimDropped, claimExisting, claimOnServer } from "../shared/claims.ts";
+import { claimDropped, claimExisting, claimOnServer, claimPresumedDatabase } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import {
   databaseDataLoss,
@@ -88,14 +88,16 @@ export const postgresqlDatabaseKind = defineStep({
   occupies: {
     id: createServerIdHooks<DatabaseSettings>(["name"], ({ name }) => name),
     lock: postgresqlLock,
-    claims: ({ settings, realNames }) =>
-      claimOnServer(
+    claims: ({ settings, realNames }) => [
+      ...claimOnServer(
         settings,
         realNames,
         settings.state === "absent"
           ? [claimDropped(`database:${settings.name}`)]
           : claimExisting("role", knownStrings([settings.owner]), "owner"),
       ),
+      claimPresumedDatabase("PostgreSQL", settings, realNames),
+    ],
   },
   read: {
     query: postgresqlFacts<DatabaseFacts, PostgresqlDatabaseQueryKey, Planned<DatabaseSettings>>(

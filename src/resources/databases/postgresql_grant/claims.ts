@@ -13,8 +13,9 @@ const allPrivileges = {
 export const claimGrant = (
   grant: Planned<GrantSettings>,
   realNames: RealNames | undefined,
+  existing: readonly string[] = [],
 ): readonly Claim[] =>
-  claimOnServer(grant, realNames, [...claimRequirements(grant), ...claimPrivileges(grant)]);
+  claimOnServer(grant, realNames, [...claimRequirements(grant), ...claimPrivileges(grant, existing)]);
 
 /** Returns the objects that must exist for a grant. A step that only revokes privileges can precede their removal. */
 const claimRequirements = ({
@@ -31,7 +32,8 @@ const claimRequirements = ({
         ...claimExisting("database", [database], "database"),
       ];
 
-function claimPrivileges(grant: Planned<GrantSettings>): readonly Claim[] {
+/** @param existing the key segments of the tables or sequences on which the role already has privileges */
+function claimPrivileges(grant: Planned<GrantSettings>, existing: readonly string[]): readonly Claim[] {
   const { role, database, schema, on, object, creator, privileges, grant_option } = grant;
   if (!Array.isArray(privileges) || typeof grant_option !== "boolean") return [];
   const names = knownStrings(privileges).map((name) => name.toUpperCase().replace(/^TEMP$/, "TEMPORARY"));
@@ -47,7 +49,11 @@ function claimPrivileges(grant: Planned<GrantSettings>): readonly Claim[] {
   const setting = "privileges";
   if (on === type)
     return [{ key: [...key, `${type}:${String(object)}`], role: "sets", value, identifies: true, setting }];
-  if (type !== undefined) return [{ key, role: "sets", value, scope: "recursive", setting }];
+  if (type !== undefined)
+    return [
+      { key, role: "sets", value, scope: "recursive", owns: "parts", setting },
+      ...existing.map((part): Claim => ({ key: [...key, part], role: "needs", exists: true, setting })),
+    ];
   // The meaning of ALL for the other objects depends on the server.
   return [
     {

@@ -23,7 +23,7 @@ import {
   isSameSet,
   knownSettings,
   knownStrings,
-  listSharedNames,
+  listPartNames,
   type ModifyRequest,
   type Operation,
   type PartialValues,
@@ -114,8 +114,7 @@ export const postgresqlGrantKind = defineStep({
   validate: checkGrant,
   occupies: {
     id: createServerIdHooks<GrantSettings>(identity, formatGrantId),
-    claims: ({ settings, realNames }) => claimGrant(settings, realNames),
-    existingParts: ({ facts }) => facts.parts ?? [],
+    claims: ({ settings, realNames, facts }) => claimGrant(settings, realNames, facts?.parts),
     lock: postgresqlLock,
   },
   read: {
@@ -138,11 +137,11 @@ export const postgresqlGrantKind = defineStep({
   },
   apply: ({ desired, facts }) => changePrivileges(withRecordedCreator(desired), facts),
   // The step never grants database-wide defaults, so removing it does not revoke them.
-  delete: ({ prior, facts, shared }) =>
+  delete: ({ prior, facts, ownership }) =>
     changePrivileges(
       { ...withRecordedCreator(prior), privileges: [] },
       { ...facts, inherited: [] },
-      ["table", "sequence"].flatMap((type) => listSharedNames(shared, type)),
+      ["table", "sequence"].flatMap((type) => listPartNames(ownership.kept, type)),
     ),
   removal: { forecast: true },
   import: {

@@ -28,3 +28,30 @@ export const claimDropped = (segment: string): Claim => ({
 /** Returns the claims that the objects which a setting names must exist. */
 export const claimExisting = (type: string, names: readonly string[], setting: string): readonly Claim[] =>
   names.map((name) => ({ key: [`${type}:${name}`], role: "needs", setting }));
+
+/** The default ports of MySQL and PostgreSQL. */
+const defaultPorts: readonly unknown[] = [3306, 5432];
+
+/**
+ * Returns a second name for a database, which is the same for all usual ways to reach a local server. It prevents the loss
+ * of data if one of two steps has not read the server's ID, as with `-refresh=false`.
+ */
+export function claimPresumedDatabase(
+  product: string,
+  settings: Pick<Planned<DatabaseConnectionSchema>, "login_host" | "login_port"> & { readonly name: string },
+  realNames: RealNames | undefined,
+): Claim {
+  const host = String(settings.login_host ?? "localhost").toLowerCase();
+  const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
+  const port = defaultPorts.includes(settings.login_port) ? null : settings.login_port;
+  const [canonical] = Object.values(realNames ?? {});
+  return {
+    key: [`${product} address:${isLocal ? "" : host}:${String(port ?? "")}`, `database:${settings.name}`],
+    role: "sets",
+    identifies: true,
+    isInitialOnly: true,
+    value: canonical,
+    accepts: (other) => canonical === undefined || other === canonical,
+    setting: "name",
+  };
+}

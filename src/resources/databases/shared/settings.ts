@@ -102,9 +102,6 @@ export type DatabaseConnectionSettings = Pick<
 
 const serverSettingNames = ["login_host", "login_port"] as const;
 
-/** The default ports of PostgreSQL and MySQL. */
-const defaultPorts = [5432, 3306];
-
 export const loginSettingNames = [...serverSettingNames, "login_user", "login_password"] as const;
 
 /** Identifies the database server that a query result came from. */
@@ -137,13 +134,6 @@ export const createServerIdHooks = <
     return `${format(settings)}${host || port ? ` at ${host ?? "localhost"}${port ? `:${port}` : ""}` : ""}`;
   },
   canonical: ({ settings, facts }) => `${canonicalName(settings, facts)} on server ${facts.serverId}`,
-  presumed({ settings }) {
-    const { login_host, login_port } = settings as DatabaseConnectionSettings;
-    const host = (login_host ?? "localhost").toLowerCase();
-    const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
-    const port = login_port !== null && defaultPorts.includes(login_port) ? null : login_port;
-    return JSON.stringify([format(settings), isLocal ? null : host, port]);
-  },
 });
 
 /**

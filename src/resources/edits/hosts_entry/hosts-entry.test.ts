@@ -88,12 +88,12 @@ test("leaves an alias in place if another step declares it as its name", () => {
     ...toObjectRequest(hostsEntryKind, { ...entry, name: "SQL" }),
     realNames: undefined,
   }).map(({ key }) => key);
-  const removals = { named: new Set<string>(), shared: { isWhole: false, keys } };
+  const ownership = { created: [], kept: keys };
   const found = present(textFile("10.0.0.9 db sql\n"));
   expect(
-    buildApplyOperations(hostsEntryKind, { object: entry, found, prior: entry, removals }),
+    buildApplyOperations(hostsEntryKind, { object: entry, found, prior: entry, ownership }),
   ).toMatchObject([{ content: Buffer.from("10.0.0.1\tdb\n10.0.0.9\tsql\n") }]);
-  expect(
-    buildDeleteOperations(hostsEntryKind, { prior: entry, found, createdContainer: false, removals }),
-  ).toMatchObject([{ content: Buffer.from("10.0.0.9\tsql\n") }]);
+  expect(buildDeleteOperations(hostsEntryKind, { prior: entry, found, ownership })).toMatchObject([
+    { content: Buffer.from("10.0.0.9\tsql\n") },
+  ]);
 });

@@ -14,6 +14,7 @@ import {
   type Config,
   checkLineLength,
   checkPresence,
+  claimParts,
   type DeleteRequest,
   type Diagnostic,
   defineStep,
@@ -21,7 +22,7 @@ import {
   filePartHooks,
   fileUnlessAbsent,
   knownStrings,
-  listSharedNames,
+  listPartNames,
   nameImport,
   type Stored,
   type TextFile,
@@ -56,13 +57,13 @@ export const hostsEntryKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
     provides: ({ settings }) => [settings.name],
     paths: [{ pattern: hostsFile, occupies: fileUnlessAbsent() }],
-    // The claim on the table as a whole makes the names of all other steps part of a request's `shared`.
-    claims: ({ settings }) => [
-      ...file.occupies.claims({ settings }).map((claim) => ({ ...claim, setting: "name" })),
+    // The claim on the table as a whole makes the names of all other steps part of `ownership.kept`.
+    claims: ({ settings, facts }) => [
+      ...file.occupies.claims({ settings, facts }).map((claim) => ({ ...claim, setting: "name" })),
       ...(settings.state === "absent"
         ? []
         : ([
-            { key: [tableSegment], role: "creates-if-missing", value: "", setting: "name" },
+            claimParts([tableSegment], "name"),
             {
               key: [tableSegment, `host name:${settings.name.toLowerCase()}`],
               role: "sets",
@@ -85,10 +86,10 @@ export const hostsEntryKind = defineStep({
       ];
     },
   },
-  apply: ({ desired, facts, prior, shared }) =>
+  apply: ({ desired, facts, prior, ownership }) =>
     file.apply({
       facts,
-      desired: prior === undefined ? desired : withOwnAliases(desired, { facts, shared }),
+      desired: prior === undefined ? desired : withOwnAliases(desired, { facts, ownership }),
     }),
   delete: ({ prior, ...request }) =>
     file.delete({
@@ -105,11 +106,11 @@ export const hostsEntryKind = defineStep({
  */
 function withOwnAliases<S extends Pick<Stored<HostsEntrySettings>, "name" | "aliases" | "state">>(
   settings: S,
-  { facts: { content }, shared }: Pick<DeleteRequest<HostsEntrySettings, TextFile>, "facts" | "shared">,
+  { facts: { content }, ownership }: Pick<DeleteRequest<HostsEntrySettings, TextFile>, "facts" | "ownership">,
 ): S {
   if (settings.aliases !== null || settings.state === "absent" || content === undefined) return settings;
   const aliases = findOwnAliases(content, settings);
-  const declared = listSharedNames(shared, "host name");
+  const declared = listPartNames(ownership.kept, "host name");
   return aliases?.some((alias) => declared.includes(alias.toLowerCase()))
     ? settings
     : { ...settings, aliases };

@@ -3,17 +3,18 @@ import { mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { listMissingKeys } from "../../../model/created-keys.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { type Show, showValues } from "../../../values/schema/schema.ts";
 import { ResponseError } from "../../framework/fact-query.ts";
-import { toReadRequest, validateConfig } from "../../framework/hook-requests.ts";
+import { toObjectRequest, toReadRequest, validateConfig } from "../../framework/hook-requests.ts";
+import { pathKey } from "../../framework/index.ts";
 import { maxContentBytes } from "../../framework/paths/file-contents.ts";
 import type { PathQueryKey } from "../../framework/paths/path-query-key.ts";
 import {
   buildApplyOperations,
   buildDeleteOperations,
   checkStep,
-  createsContainer,
   observeObject,
 } from "../../framework/step-lifecycle.ts";
 import { regularFile } from "../../framework/text/testing/files.ts";
@@ -278,9 +279,14 @@ describe("file created for the line", () => {
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
   test("counts the file as created only if it was missing", () => {
-    expect(createsContainer(lineKind, file(undefined))).toBe(true);
-    expect(createsContainer(lineKind, file(""))).toBe(false);
-    expect(createsContainer(lineKind, { state: "unreadable", why: "" })).toBe(false);
+    const request = toObjectRequest(lineKind, lineObject({ path: "/f", line: "a", create: true }));
+    const listMissing = (facts: unknown) =>
+      listMissingKeys(lineKind.occupies.claims!({ ...request, realNames: undefined, facts }));
+    expect([{ content: undefined }, { content: Buffer.alloc(0) }, undefined].map(listMissing)).toEqual([
+      [pathKey("/f")],
+      [],
+      [],
+    ]);
   });
 
   test("deletes the file with its last line, even through a link, unless it has other content", () => {
@@ -288,7 +294,7 @@ describe("file created for the line", () => {
       buildDeleteOperations(lineKind, {
         prior: lineObject({ path, line: "a", follow: true }),
         found: file(content),
-        createdContainer: wasCreated,
+        ownership: { created: wasCreated ? [pathKey(path)] : [], kept: [] },
       }).flatMap((operation) => {
         if (operation.do === "put") writeFileSync(operation.path, operation.content as Buffer);
         if (operation.do !== "script") return [];
@@ -310,7 +316,7 @@ describe("file created for the line", () => {
     const [removal] = buildDeleteOperations(lineKind, {
       prior: lineObject({ path: join(root, "plain"), line: "a" }),
       found: file("a\n"),
-      createdContainer: true,
+      ownership: { created: [pathKey(join(root, "plain"))], kept: [] },
     });
     if (removal?.do !== "script") throw new Error("not a script");
     writeFileSync(join(root, "plain"), "written meanwhile");

@@ -13,7 +13,6 @@ import {
   checkWrite,
   claimFilePart,
   compileRegexp,
-  createsFile,
   type DeleteRequest,
   type Diagnostic,
   defineStep,
@@ -26,10 +25,12 @@ import {
   getDefaultCreateMode,
   hasUnknown,
   importByRegexp,
+  isCreated,
   type ModifyRequest,
   type Operation,
   type PartialValues,
   type Planned,
+  pathKey,
   type ReadRequest,
   refuseEdit,
   refuseUnreadableFile,
@@ -63,17 +64,10 @@ export const lineKind = defineStep({
       // The resource ID is the path plus `regexp`, or the path plus a hash of `line` if `regexp` is not set.
       from: ["path", "regexp", "line"],
       format: ({ settings, isSet }) => formatId(isSet("line") ? settings : { ...settings, line: null }),
-      // Treat two steps with the same `line` text as duplicates even if their `regexp` differs, because destroying
-      // either one would delete that line.
-      equivalent: ({ settings: { path, line, state, backrefs }, isSet }) =>
-        isSet("line") && typeof line === "string" && state !== "absent" && backrefs !== true
-          ? formatId({ path, line, regexp: null })
-          : undefined,
     },
     lock: ({ settings }) => settings.path,
     editedFile: ({ settings }) => settings.path,
-    createsContainer: createsFile,
-    claims({ settings, isSet }) {
+    claims({ settings, isSet, facts: file }) {
       const { line, regexp, state, backrefs, insert_after, insert_before } = settings;
       const isKnown = !hasUnknown([line, regexp, state, backrefs, insert_after, insert_before]);
       const name = definiteValue(regexp) ?? hashLine(isSet("line") ? String(line) : "");
@@ -81,6 +75,7 @@ export const lineKind = defineStep({
         settings,
         `line:${name}`,
         isKnown ? (facts) => writeLine(settings, facts) : undefined,
+        file,
       );
     },
   },
@@ -217,7 +212,7 @@ function writeLine(
 function deleteLine({
   prior,
   facts,
-  createdContainer,
+  ownership,
 }: DeleteRequest<LineSettings, TextFile>): readonly Operation[] {
   const { content } = facts;
   const line = prior.line ?? (prior.secret_intact === true ? listCandidates(prior, facts)[0] : undefined);
@@ -230,5 +225,10 @@ function deleteLine({
   )
     return [];
   const rest = removeUnwantedLines(content, byText);
-  return writeRemainder(facts, rest, toWriteOptions({ ...prior, validate: null }), createdContainer);
+  return writeRemainder(
+    facts,
+    rest,
+    toWriteOptions({ ...prior, validate: null }),
+    isCreated(ownership, pathKey(prior.path)),
+  );
 }

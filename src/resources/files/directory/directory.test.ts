@@ -16,6 +16,7 @@ import type { PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../../framework/fact-query.ts";
 import { mergeValues, toPlanRequest, toReadRequest, withDefaults } from "../../framework/hook-requests.ts";
 import { keptResponse, type Operation } from "../../framework/operation.ts";
+import { soleOwnership } from "../../framework/ownership.ts";
 import type { PathFacts } from "../../framework/paths/path-facts.ts";
 import { buildApplyOperations, buildDeleteOperations, checkStep } from "../../framework/step-lifecycle.ts";
 import { directoryKind } from "./directory.ts";
@@ -208,6 +209,7 @@ test.each([
     directoryKind,
     directoryObject("/srv", { on_remove: onRemove, purge: true }),
     directoryKind.removal!.asSettings!({
+      ownership: soleOwnership,
       prior: withDefaults(directoryKind, directoryObject("/srv", { on_remove: onRemove, purge: true })),
     }),
   );

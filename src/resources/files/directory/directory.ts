@@ -26,6 +26,7 @@ import {
   type FailureCause,
   getRootName,
   hasUnknown,
+  isKeptDirectory,
   keptResponse,
   lines,
   type Operation,
@@ -291,7 +292,7 @@ const setContents = (desired: Desired<DirectorySettings>): Operation => ({
 function removeDirectory({
   prior: { path, on_remove },
   facts,
-  keepsDirectory,
+  ownership,
 }: DeleteRequest<DirectorySettings, DirectoryFacts | null>): readonly Operation[] {
   if (facts === null) return [];
   const purpose = `remove the directory ${path}`;
@@ -300,7 +301,7 @@ function removeDirectory({
   if (on_remove === "delete")
     return [{ do: "script", script: removeWithContents(path), purpose, dedicatedChannel: true }];
   // Another step still needs the directory, and removes it later.
-  if (keepsDirectory) return [];
+  if (isKeptDirectory(ownership, path)) return [];
   return [{ do: "script", script: removeIfEmpty(path), purpose, dedicatedChannel: false }];
 }
 

@@ -15,15 +15,18 @@ import {
   knownStrings,
   needAccounts,
   normalizeSlashes,
+  pathKey,
   propertyKey,
   requireOwnerAndGroup,
 } from "../../framework/index.ts";
 import { claimPurge } from "../directory/claims.ts";
 import { parseEntry } from "./entry.ts";
+import type { TreeFacts } from "./facts.ts";
+import { listParents, parseManifest } from "./manifest.ts";
 import type { TreeSettings } from "./schema.ts";
 
 /** Returns the claims on the directory of a tree and on the entries that it copies. */
-export function claimTree(request: ClaimsRequest<TreeSettings>): readonly Claim[] {
+export function claimTree(request: ClaimsRequest<TreeSettings, TreeFacts>): readonly Claim[] {
   const { settings } = request;
   const { path, follow, purge, exclude } = settings;
   const files = isPlainObject(settings.files) ? settings.files : {};
@@ -46,11 +49,30 @@ export function claimTree(request: ClaimsRequest<TreeSettings>): readonly Claim[
       type: "directory",
       followsLinks: follow === true,
       entries,
+      owns: "parts",
     }),
+    ...claimAdoptedEntries(request),
     claimUnlistedFiles(path, "tree", "source"),
     ...needAccounts(requireOwnerAndGroup(settings)),
     ...(purge === true ? [claimPurge(settings, "exclude", isSpared)] : []),
   ];
+}
+
+/** Reports which entries of an adopted tree exist. A missing directory stands for everything that is copied into it. */
+function claimAdoptedEntries({
+  settings,
+  facts,
+  wasCreated,
+}: ClaimsRequest<TreeSettings, TreeFacts>): readonly Claim[] {
+  if (facts === undefined || wasCreated) return [];
+  return [...parseManifest(settings).keys()]
+    .filter((name) => listParents(name).every((parent) => facts.entries.has(parent)))
+    .map((name) => ({
+      key: pathKey(`${settings.path}/${name}`),
+      role: "delivers",
+      exists: facts.entries.has(name),
+      setting: "source",
+    }));
 }
 
 const remedy =

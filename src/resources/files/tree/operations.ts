@@ -3,6 +3,7 @@
  * `file`, `directory` or `link` step. The core sends many such operations as one stream (see `TreeUploadPart`).
  */
 
+import type { Ownership } from "../../framework/index.ts";
 import {
   type DeleteRequest,
   definiteValue,
@@ -12,14 +13,17 @@ import {
   enterDirectory,
   type FailureCause,
   forEachEntry,
+  isCreated,
+  isKeptDirectory,
   knownStrings,
   lines,
-  listSharedPaths,
+  listPathsWithin,
   makeLink,
   memoize,
   normalizeSlashes,
   notMovedFunction,
   type Operation,
+  ownObject,
   type Planned,
   type PutOperation,
   parseMode,
@@ -255,14 +259,12 @@ function purge(tree: PlannedTreeSettings, leaves: readonly Buffer[]): readonly O
 export function removeTree({
   prior,
   facts,
-  createdContainer,
-  keepsDirectory,
-  shared,
+  ownership,
 }: DeleteRequest<TreeSettings, TreeFacts | null>): readonly Operation[] {
   if (facts === null) return [];
   const root = getRootPath(prior);
-  const sharedNames = new Set(listSharedPaths(shared));
-  const copiedEntries = [...parseManifest(prior)].filter(([name, { type }]) => {
+  const sharedNames = new Set(listPathsWithin(ownership.kept, root));
+  const copiedEntries = listOwnEntries(prior, ownership).filter(([name, { type }]) => {
     const existing = facts.entries.get(name);
     return existing !== undefined && getEntryType(existing) === type && !sharedNames.has(name);
   });
@@ -272,17 +274,35 @@ export function removeTree({
     purpose: `remove the directory ${root}`,
     dedicatedChannel: false,
   };
-  const kept = new Set(prior.on_remove === "delete" ? [] : listModifiedFiles(prior, facts));
+  const kept = new Set(prior.on_remove === "delete" ? [] : listModifiedFiles(prior, facts, ownership));
   const removable = copiedEntries.map(([name]) => name).filter((name) => !kept.has(name));
   const removals = removeEntries(prior, removable);
   if (removable.length < copiedEntries.length)
     return [...removals, quickScript(`keep the modified files in ${root}`, reportKept)];
-  return [...removals, ...(createdContainer && !keepsDirectory ? [removeRoot] : [])];
+  return [
+    ...removals,
+    ...(isCreated(ownership, ownObject) && !isKeptDirectory(ownership, root) ? [removeRoot] : []),
+  ];
+}
+
+/** Returns the entries that a removal may delete. By default, an adopted tree keeps those that existed before. */
+function listOwnEntries(
+  prior: Stored<TreeSettings>,
+  ownership: Ownership,
+): readonly (readonly [string, TreeEntry])[] {
+  const entries = [...parseManifest(prior)];
+  if (prior.on_remove === "delete" || isCreated(ownership, ownObject)) return entries;
+  const created = new Set(listPathsWithin(ownership.created, prior.path));
+  return entries.filter(([name]) => [name, ...listParents(name)].some((one) => created.has(one)));
 }
 
 /** Returns the names of the copied files whose content has changed on the host. */
-const listModifiedFiles = (prior: Stored<TreeSettings>, facts: TreeFacts): readonly string[] =>
-  [...parseManifest(prior)].flatMap(([name, entry]) => {
+const listModifiedFiles = (
+  prior: Stored<TreeSettings>,
+  facts: TreeFacts,
+  ownership: Ownership,
+): readonly string[] =>
+  listOwnEntries(prior, ownership).flatMap(([name, entry]) => {
     const existing = facts.entries.get(name);
     const isFile = entry.type === "file" && existing !== undefined && getEntryType(existing) === "file";
     return isFile && existing.sha256 !== entry.sha256 ? [name] : [];
@@ -292,7 +312,8 @@ const listModifiedFiles = (prior: Stored<TreeSettings>, facts: TreeFacts): reado
 export function describeTreeRemoval({
   prior,
   facts,
-}: Pick<DeleteRequest<TreeSettings, TreeFacts>, "prior" | "facts">): readonly string[] {
-  const paths = listModifiedFiles(prior, facts).map((name) => `${getRootPath(prior)}/${name}`);
+  ownership,
+}: Pick<DeleteRequest<TreeSettings, TreeFacts>, "prior" | "facts" | "ownership">): readonly string[] {
+  const paths = listModifiedFiles(prior, facts, ownership).map((name) => `${getRootPath(prior)}/${name}`);
   return prior.on_remove === "delete" ? describeLostEdits(paths) : describeKeptFiles(paths);
 }

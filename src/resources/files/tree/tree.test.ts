@@ -1,12 +1,13 @@
 import { describe, expect, test } from "vitest";
+import { directoryKey } from "../../../model/created-keys.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { withDefaults } from "../../framework/hook-requests.ts";
+import { soleOwnership } from "../../framework/ownership.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import {
   buildApplyOperations,
   buildDeleteOperations,
   checkStep,
-  createsContainer,
   observeObject,
 } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
@@ -78,20 +79,16 @@ test("refuses to replace a directory with a file", () => {
   ]);
 });
 
-test("counts the root as created only if it was absent", () => {
-  expect(
-    [parse({}), parse({ unreadable: "is not a directory" }), intact].map((found) =>
-      createsContainer(treeKind, found),
-    ),
-  ).toEqual([true, false, false]);
-});
-
 test("deletes the root only if the step created it", () => {
   const entries = { purpose: "remove copied files from /srv/site" };
-  expect(buildDeleteOperations(treeKind, { prior: object(), found: intact })).toMatchObject([entries]);
-  expect(
-    buildDeleteOperations(treeKind, { prior: object(), found: intact, createdContainer: true }),
-  ).toMatchObject([entries, { purpose: "remove the directory /srv/site" }]);
+  const ownership = { ...soleOwnership, kept: [directoryKey("/srv/site")] };
+  expect(buildDeleteOperations(treeKind, { prior: object(), found: intact, ownership })).toMatchObject([
+    entries,
+  ]);
+  expect(buildDeleteOperations(treeKind, { prior: object(), found: intact })).toMatchObject([
+    entries,
+    { purpose: "remove the directory /srv/site" },
+  ]);
 });
 
 test("builds the next query although the host has listed a name with a NUL character", () => {

@@ -23,7 +23,7 @@ import {
   describeEach,
   describeLaterEdits,
   hasUnknown,
-  listSharedPaths,
+  listPathsWithin,
   type Planned,
   type Problems,
   pathImport,
@@ -49,7 +49,7 @@ import { type TreeSettings, treeSettings } from "./schema.ts";
 export const treeKind = defineStep({
   name: "tree",
   description:
-    "Copies the files, links and subdirectories of a directory on the controller to a directory on the host. Files are compared by hash, only changed files are transferred, and each file is written atomically. Entries that are deleted from the source are also removed from the host. The directory at `path` is created if it does not exist. If it already exists, its owner and mode are left unchanged. When you remove the step, files whose content has changed on the host are kept, unless `on_remove` is `delete`. Managed files are hashed whatever their size, so a user who can write to one can delay a plan with a huge sparse file.",
+    "Copies the files, links and subdirectories of a directory on the controller to a directory on the host. Files are compared by hash, only changed files are transferred, and each file is written atomically. Entries that are deleted from the source are also removed from the host. The directory at `path` is created if it does not exist. If it already exists, its owner and mode are left unchanged. When you remove the step, files that existed before it or whose content has changed on the host are kept, unless `on_remove` is `delete`. Managed files are hashed whatever their size, so a user who can write to one can delay a plan with a huge sparse file.",
   example: `step "site" {
   tree {
     path    = "/srv/site"
@@ -63,7 +63,6 @@ export const treeKind = defineStep({
     id: realPathId,
     lock: pathLock,
     displaces: ({ settings, facts }) => listExtraEntries(facts, settings).map(String).sort(),
-    createsContainer: ({ isAbsent }) => isAbsent,
     reach: "paths",
     claims: claimTree,
   },
@@ -95,7 +94,12 @@ export const treeKind = defineStep({
     needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: (request) =>
-    updateTree(withEditedFiles(request), request.facts, request.prior, listSharedPaths(request.shared)),
+    updateTree(
+      withEditedFiles(request),
+      request.facts,
+      request.prior,
+      listPathsWithin(request.ownership.kept, request.desired.path),
+    ),
   delete: removeTree,
   removal: { describe: describeTreeRemoval },
   import: pathImport,

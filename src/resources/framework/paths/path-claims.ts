@@ -11,7 +11,7 @@ import type { MaybeUnknown } from "../../../values/plain-data.ts";
 type OptionalString = MaybeUnknown<string> | null | undefined;
 
 /** Describes how a step uses a path. */
-export interface PathUse extends Pick<Claim, "followsLinks" | "entries"> {
+export interface PathUse extends Pick<Claim, "followsLinks" | "entries" | "exists" | "owns"> {
   /** Defaults to `sets`. */
   readonly role?: Role;
   /** By default, any file type will do. */
@@ -142,5 +142,5 @@ export const claimEdit = (
 });
 
 /** Returns the claims on a file to which a step adds an entry, and which it creates if necessary. */
-export const claimSharedFile = (path: OptionalString, setting: string): readonly Claim[] =>
-  claimPath(path, { role: "creates-if-missing", type: "file", followsLinks: true, setting });
+export const claimSharedFile = (path: OptionalString, setting: string, exists?: boolean): readonly Claim[] =>
+  claimPath(path, { role: "creates-if-missing", type: "file", followsLinks: true, setting, exists });

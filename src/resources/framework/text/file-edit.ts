@@ -11,6 +11,7 @@ import { claimEdit, claimPath } from "../paths/path-claims.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../step-lifecycle.ts";
 import { diffEditedFiles } from "./file-diffs.ts";
 import type { TextFile } from "./text-file.ts";
+import { fileExists } from "./write.ts";
 
 /**
  * Returns a file's content after applying a step that edits it, or undefined if the edit is refused or a setting is
@@ -76,13 +77,19 @@ export function claimFilePart(
   }: { readonly path: string } & { readonly [K in "state" | "create" | "follow"]?: Plain | undefined },
   part: string,
   write: ((facts: TextFile) => readonly Operation[]) | undefined,
+  file?: TextFile,
 ): readonly Claim[] {
   const [isAbsent, followsLinks] = [state === "absent", follow === true];
   const edit = (content: Buffer) => write && getContentAfter(write({ content }), content);
   return [
     ...(isAbsent
       ? []
-      : claimPath(path, { role: create ? "creates-if-missing" : "needs", type: "file", followsLinks })),
+      : claimPath(path, {
+          role: create ? "creates-if-missing" : "needs",
+          type: "file",
+          followsLinks,
+          exists: fileExists(file),
+        })),
     claimEdit(path, part, { edit, isAbsent, followsLinks, setting: "path" }),
   ];
 }

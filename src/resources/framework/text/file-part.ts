@@ -7,13 +7,16 @@ import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { Claim } from "../../../model/claim.ts";
+import { pathKey } from "../../../model/key.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
 import type { Occupies } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { ClaimKey, ImplicitParent } from "../claim.ts";
+import type { ClaimKey } from "../claim.ts";
 import { hasUnknown } from "../known-setting-values.ts";
 import type { Operation, Refusal } from "../operation.ts";
+import type { Ownership } from "../ownership.ts";
+import { claimIfMissing, isCreated } from "../ownership.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "../paths/file-write-settings.ts";
 import { requireOwnerAndGroup } from "../paths/settings.ts";
 import { asOptional } from "../requirements/check-requirement.ts";
@@ -38,7 +41,6 @@ import {
 import type { TextFile } from "./text-file.ts";
 import { EditError, tryEdit } from "./text-file.ts";
 import {
-  createsFile,
   editFailureRefusal,
   type FileWriteOptions,
   refuseUnreadableFile,
@@ -123,14 +125,13 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
         writeOptions(part, settings).path,
       editedFile: ({ settings }: { readonly settings: CommonFilePartSettings }) =>
         writeOptions(part, settings).path,
-      claims: ({ settings }: { readonly settings: PlannedFilePartSettings<L, V> }) =>
-        claimPart(part, settings),
-      createsContainer: createsFile,
-      parents: ({
+      claims: ({
         settings,
         facts,
-      }: RequestWithFileFacts<{ readonly settings: PlannedFilePartSettings<L, V> }>) =>
-        findParents(part, settings, facts),
+      }: {
+        readonly settings: PlannedFilePartSettings<L, V>;
+        readonly facts?: TextFile | undefined;
+      }) => [...claimPart(part, settings, facts), ...(facts ? claimParents(part, settings, facts) : [])],
     },
     read: {
       query: defineTextFileQuery((settings: CommonFilePartSettings) => {
@@ -191,7 +192,11 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
 
 const empty = Buffer.alloc(0);
 
-function claimPart<L, V>(part: FilePart<L, V>, settings: PlannedFilePartSettings<L, V>): readonly Claim[] {
+function claimPart<L, V>(
+  part: FilePart<L, V>,
+  settings: PlannedFilePartSettings<L, V>,
+  file: TextFile | undefined,
+): readonly Claim[] {
   const { state, create, insert_after, insert_before }: CommonFilePartSettings = settings;
   const { path, follow } = writeOptions(part, settings);
   return claimFilePart(
@@ -200,6 +205,7 @@ function claimPart<L, V>(part: FilePart<L, V>, settings: PlannedFilePartSettings
     isKnown(part, settings) && ![state, insert_after, insert_before].some(hasUnknown)
       ? (facts) => writePart(part, settings, facts)
       : undefined,
+    file,
   );
 }
 
@@ -369,30 +375,28 @@ export function checkWrite(
 const listParents = <L, V>(part: FilePart<L, V>, settings: KnownFilePartSettings<L, V>) =>
   (part.parents?.(settings) ?? []).map((parent) => ({
     ...parent,
-    key: [`file:${writeOptions(part, settings).path}`, ...parent.key],
+    key: [...pathKey(writeOptions(part, settings).path), ...parent.key],
   }));
 
-function findParents<L, V>(
+function claimParents<L, V>(
   part: FilePart<L, V>,
   settings: PlannedFilePartSettings<L, V>,
   { content = empty }: TextFile,
-): readonly ImplicitParent[] {
+): readonly Claim[] {
   if (settings.state === "absent" || !isKnown(part, settings)) return [];
-  return listParents(part, settings).map(({ key, exists }) => ({
-    key,
-    exists: tryEdit(() => exists(content)) !== false,
-  }));
+  return listParents(part, settings).map(({ key, exists }) =>
+    claimIfMissing(key, tryEdit(() => exists(content)) !== false, "path"),
+  );
 }
 
 type DeletePartRequest<L, V> = RequestWithFileFacts<{
   readonly prior: KnownFilePartSettings<L, V>;
-  readonly createdContainer: boolean;
-  readonly isCreatedParent: (key: ClaimKey) => boolean;
+  readonly ownership: Ownership;
 }>;
 
 function deletePart<L, V>(
   part: FilePart<L, V>,
-  { prior, facts, createdContainer: createdFile, isCreatedParent }: DeletePartRequest<L, V>,
+  { prior, facts, ownership }: DeletePartRequest<L, V>,
 ): readonly Operation[] {
   if (prior.state === "absent") return [];
   // Skip validation, because the validating program may already have been uninstalled.
@@ -400,13 +404,14 @@ function deletePart<L, V>(
   const { content = empty } = facts;
   const rest = tryEdit(() =>
     listParents(part, prior)
-      .filter(({ key }) => isCreatedParent(key))
+      .filter(({ key }) => isCreated(ownership, key))
       .reduceRight(
         (remaining, { removeIfEmpty }) => removeIfEmpty(remaining),
         part.find(content, prior) === undefined ? content : part.unset(content, prior),
       ),
   );
   if (rest instanceof EditError) return [refuseEdit(target.path, rest)];
+  const createdFile = isCreated(ownership, pathKey(target.path));
   return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);
 }
 

@@ -162,13 +162,6 @@ export function writeRemainder(
 }
 
 /**
- * Returns whether the file is missing, in which case adding an entry also creates it. This implements
- * `occupies.createsContainer` for steps that edit part of a file.
- */
-export const createsFile = ({ facts }: { readonly facts: TextFile | undefined }): boolean =>
-  facts !== undefined && facts.content === undefined;
-
-/**
  * Implements `read.onFailure` for a file. An unreadable file fails the plan as well as an apply or destroy. The provider
  * reports an unsafe path in the plan itself.
  */
@@ -189,3 +182,7 @@ export const editFailureRefusal = (name: string, found: ReadResult<unknown>): Re
   summary: "Cannot edit the file",
   detail: `On the host, ${name} ${found.state === "unreadable" ? found.why : "was not found"}.`,
 });
+
+/** Returns the `exists` of the claim on a file, which is undefined if the file has not been read. */
+export const fileExists = (facts: TextFile | undefined): boolean | undefined =>
+  facts && facts.content !== undefined;

@@ -9,23 +9,26 @@
  * - A `%` truncates the command without any warning.
  */
 
+import type { Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
+  claimIfMissing,
   claimSharedFile,
   claimWholeFile,
-  createsFile,
   type DeleteRequest,
   type Desired,
   defineStep,
   driftedValues,
   errorAt,
   findDifferingSettings,
+  isCreated,
   knownEntries,
   missingProgramError,
   needAccounts,
   type Operation,
   type Planned,
   type Problems,
+  pathKey,
   putContent,
   raw,
   removeText,
@@ -41,6 +44,7 @@ import {
   withEntry,
   writeRemainder,
 } from "../../framework/index.ts";
+import { fileExists } from "../../framework/toolkit.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import { formatCronFile, formatCrontabLine, matchesJob, withMarkedJob } from "./job.ts";
@@ -52,6 +56,9 @@ const getTableName = ({
 }: {
   readonly settings: Planned<CronSettings>;
 }): string => (crontab ? `crontab ${crontab}` : cronFile(name));
+
+const getTableKey = ({ name, crontab }: Pick<Planned<CronSettings>, "name" | "crontab">): Key =>
+  crontab ? [`crontab:${String(crontab)}`] : pathKey(cronFile(name));
 
 export const cronKind = defineStep({
   name: "cron",
@@ -81,14 +88,17 @@ export const cronKind = defineStep({
       },
     ],
     lock: getTableName,
-    container: getTableName,
-    createsContainer: ({ facts }) => facts?.lacksCrontab === true || createsFile({ facts: facts?.table }),
-    claims({ settings, isSet }) {
+    claims({ settings, isSet, facts }) {
       const path = settings.crontab === null ? `/etc/cron.d/${settings.name}` : null;
       return [
         ...(settings.marker === null
           ? claimWholeFile(path, "cron", { setting: "name" })
           : claimSharedFile(path, "name")),
+        claimIfMissing(
+          getTableKey(settings),
+          facts && !facts.lacksCrontab && fileExists(facts.table),
+          "name",
+        ),
         ...(["user", "crontab"] as const)
           .filter(isSet)
           .flatMap((setting) => needAccounts(requireAccounts(settings, setting, "user"))),
@@ -191,7 +201,7 @@ function writeJob({
 function removeJob({
   prior: { name, crontab, marker },
   facts: { table, job },
-  createdContainer: createdCrontab,
+  ownership,
 }: DeleteRequest<CronSettings, CronFacts>): readonly Operation[] {
   if (crontab === null && marker === null) return removeText(table, { path: cronFile(name), follow: false });
   if (job === undefined) return [];
@@ -199,6 +209,7 @@ function removeJob({
     marker === null
       ? withEntry(table, matchesJob(name), undefined)
       : withMarkedJob(table, marker, undefined, false);
+  const createdCrontab = isCreated(ownership, getTableKey({ name, crontab }));
   if (crontab === null) return writeRemainder(table, rest, systemFile(cronFile(name)), createdCrontab);
   if (rest.length > 0 || !createdCrontab) return [installCrontab(crontab, rest, false)];
   const remove = script`${crontabFunction}

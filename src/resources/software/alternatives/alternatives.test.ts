@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { toReadRequest, withDefaults } from "../../framework/hook-requests.ts";
+import { soleOwnership } from "../../framework/ownership.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import {
   buildApplyOperations,
@@ -48,12 +49,14 @@ test("sets the priority of the selected program if the path is externally manage
   ]);
 });
 
+const registered = { created: [["alternatives:editor", "candidate:/bin/nano"]], kept: [] };
+
 test("unregisters the program on deletion only if the step registered it", () => {
   const { object: prior, found } = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
-  expect(buildDeleteOperations(kind, { prior, found, createdContainer: true })).toMatchObject([
+  expect(buildDeleteOperations(kind, { prior, found, ownership: registered })).toMatchObject([
     scriptContaining("--remove editor /bin/nano"),
   ]);
-  expect(buildDeleteOperations(kind, { prior, found, createdContainer: false })).toMatchObject([
+  expect(buildDeleteOperations(kind, { prior, found, ownership: soleOwnership })).toMatchObject([
     { script: { text: expect.stringMatching(/--auto editor$/) } },
   ]);
 });
@@ -62,11 +65,11 @@ test("states the priority of a program that stays registered after the deletion"
   const { object: prior, found } = read({ name, path: "/bin/nano", link: "/usr/bin/editor" });
   const facts = found.state === "present" && found.facts;
   expect(
-    kind.removal!.describe!({ prior: withDefaults(kind, prior), facts, createdContainer: false }),
+    kind.removal!.describe!({ prior: withDefaults(kind, prior), facts, ownership: soleOwnership }),
   ).toEqual(["keeps /bin/nano registered with priority 40"]);
-  expect(
-    kind.removal!.describe!({ prior: withDefaults(kind, prior), facts, createdContainer: true }),
-  ).toEqual([]);
+  expect(kind.removal!.describe!({ prior: withDefaults(kind, prior), facts, ownership: registered })).toEqual(
+    [],
+  );
 });
 
 test.each([
@@ -82,7 +85,7 @@ test.each([
     path: "/bin/nano",
     link: "/usr/bin/editor",
   });
-  const context = { prior: { ...planned, name }, createdPriorContainer: created };
+  const context = { prior: { ...planned, name }, ownership: created ? registered : soleOwnership };
   const run = { removals: { named: new Set<string>() }, hasOtherChanges: false };
   expect(checkStep(kind, { object: planned, found, context: { ...context, ...run } })).toMatchObject(errors);
 });

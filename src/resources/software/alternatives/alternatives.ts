@@ -13,11 +13,13 @@
 
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
+import type { Ownership } from "../../framework/index.ts";
 import {
   type ApplyRequest,
   at,
   type CheckRequest,
   type Claim,
+  claimIfMissing,
   claimLink,
   claimPath,
   type DeleteRequest,
@@ -32,6 +34,7 @@ import {
   knownEntries,
   lines,
   listOldValues,
+  listPartNames,
   markBlocking,
   missingProgramError,
   nameImport,
@@ -67,9 +70,12 @@ export const alternativesKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "packages",
     reach: "configuration",
-    container: ({ settings }) => `${settings.name} ${settings.path}`,
-    createsContainer: ({ facts }) => facts?.isRegistered === false,
-    claims: ({ settings }) => [
+    claims: ({ settings, facts }) => [
+      claimIfMissing(
+        [`alternatives:${settings.name}`, `candidate:${String(settings.path)}`],
+        facts?.isRegistered,
+        "name",
+      ),
       ...claimLinks(settings),
       ...claimPath(settings.path, { role: "needs", followsLinks: true }),
     ],
@@ -99,8 +105,8 @@ export const alternativesKind = defineStep({
   delete: restoreAutomaticMode,
   removal: {
     forecast: true,
-    describe: ({ prior: { path, link }, facts, createdContainer: wasRegistered }) =>
-      path === null || (wasRegistered && link !== null) ? [] : describeKeptCandidate(path, facts),
+    describe: ({ prior: { path, link }, facts, ownership }) =>
+      path === null || (hasRegistered(ownership) && link !== null) ? [] : describeKeptCandidate(path, facts),
   },
   import: nameImport,
   display: { removal: () => "returns to automatic mode" },
@@ -150,7 +156,9 @@ function checkLinkIsFree({
   );
   if (prior?.name !== linkOwner.name) return [error];
   // Changing the name deletes the old group only if the step registered its only alternative.
-  return context?.createdPriorContainer && linkOwner.candidates.size === 1 ? [] : [markBlocking(error)];
+  return context?.ownership && hasRegistered(context.ownership) && linkOwner.candidates.size === 1
+    ? []
+    : [markBlocking(error)];
 }
 
 /**
@@ -254,14 +262,17 @@ function selectAlternative({
   desired,
   facts,
   changing,
-  createdPriorContainer: wasRegistered,
+  ownership,
 }: ApplyRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
   const { name } = desired;
   const { group, selected } = facts;
   const path = definiteValue(desired.path) ?? selected;
   if (path === undefined) return [];
   const install = buildInstallArguments(desired, path, group);
-  const unregister = listOldValues(wasRegistered && desired.link !== null ? changing?.changes : [], "path")
+  const unregister = listOldValues(
+    hasRegistered(ownership) && desired.link !== null ? changing?.changes : [],
+    "path",
+  )
     .filter((old) => old !== path && group?.candidates.has(old))
     .map((old) => script`update-alternatives --remove ${name} ${old}`);
   if (install === undefined && group?.isManual && selected === path && unregister.length === 0) return [];
@@ -291,12 +302,12 @@ ${install === undefined ? script`:` : script`update-alternatives --install ${ins
 function restoreAutomaticMode({
   prior,
   facts,
-  createdContainer: wasRegistered,
+  ownership,
 }: DeleteRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
   const { name, path } = prior;
   if (facts.group === undefined) return [];
   const unregisters =
-    wasRegistered && prior.link !== null && path !== null && facts.group.candidates.has(path);
+    hasRegistered(ownership) && prior.link !== null && path !== null && facts.group.candidates.has(path);
   if (!facts.group.isManual && !unregisters) return [];
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [
@@ -307,3 +318,6 @@ function restoreAutomaticMode({
     ),
   ];
 }
+
+/** Checks whether Conn3x registered the program that the step last selected. */
+const hasRegistered = ({ created }: Ownership): boolean => listPartNames(created, "candidate").length > 0;

@@ -27,9 +27,10 @@ import {
   describeLostEdits,
   errorAt,
   getPathKey,
+  isKeptDirectory,
   knownEntries,
+  listPathsWithin,
   listRevertedDrift,
-  listSharedPaths,
   type ModifyRequest,
   needAccounts,
   type Operation,
@@ -94,7 +95,12 @@ export const archiveKind = defineStep({
           group: settings.group ?? undefined,
         },
       ),
-      ...claimPath(settings.path, { role: "creates-if-missing", type: "directory", followsLinks: true }),
+      ...claimPath(settings.path, {
+        role: "creates-if-missing",
+        type: "directory",
+        followsLinks: true,
+        owns: "parts",
+      }),
       {
         ...claimUnlistedFiles(settings.path, `archive ${String(settings.name ?? "")}`, "differing"),
         remedy: 'Add the file to the "exclude" list of the archive, or use another path.',
@@ -254,14 +260,14 @@ function planArchive({ diff, localFiles }: ModifyRequest<ArchiveSettings>): void
 function applyArchive({
   desired,
   facts,
-  shared,
+  ownership,
 }: ApplyRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   const { manifest, fingerprint, differing } = facts;
   const wanted = computeFingerprint(desired);
   if (fingerprint === wanted && (differing.length === 0 || desired.differing === null)) return [];
   const unpack: Operation = {
     do: "script",
-    script: installArchive(desired, manifest, wanted, listSharedPaths(shared)),
+    script: installArchive(desired, manifest, wanted, listPathsWithin(ownership.kept, desired.path)),
     purpose: `extract the archive into ${desired.path}`,
     dedicatedChannel: true,
     timeout: getTimeout(desired),
@@ -280,8 +286,7 @@ function applyArchive({
 function deleteArchive({
   prior: { path, on_remove },
   facts,
-  keepsDirectory,
-  shared,
+  ownership,
 }: DeleteRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   const { manifest } = facts;
   if (facts.hasStaleManifest)
@@ -292,9 +297,9 @@ function deleteArchive({
       do: "script",
       script: uninstallArchive(path, manifest, {
         keepsModified: on_remove !== "delete",
-        keepsDirectory,
+        keepsDirectory: isKeptDirectory(ownership, path),
         edited: facts.edited,
-        sharedNames: listSharedPaths(shared),
+        sharedNames: listPathsWithin(ownership.kept, path),
       }),
       purpose: `remove the archive's files from ${path}`,
       dedicatedChannel: true,

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { listFlaggedSettings, withDefaults } from "../../framework/hook-requests.ts";
+import { soleOwnership } from "../../framework/ownership.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { asRemoval, scriptContaining, withHostOutput } from "../shared/host-output.test-helper.ts";
@@ -58,7 +59,7 @@ test("states that a deletion with rename = false leaves the diverted file in pla
     return kind.removal!.describe!({
       prior: withDefaults(kind, prior),
       facts: found.state === "present" && found.facts,
-      createdContainer: false,
+      ownership: soleOwnership,
     });
   };
   expect(describe(false)).toContain("keeps /etc/issue.distrib, if it exists, because rename is false");

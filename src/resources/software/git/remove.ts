@@ -4,6 +4,7 @@ import {
   describeLostEdits,
   enterDirectory,
   type FollowUpHooks,
+  isKeptDirectory,
   lines,
   type Operation,
   raw,
@@ -79,7 +80,7 @@ export function describeRemoval({
 export function deleteCheckout({
   prior,
   facts,
-  keepsDirectory,
+  ownership,
 }: DeleteRequest<GitSettings, GitFacts>): readonly Operation[] {
   const { path } = prior;
   if (facts.checkout === undefined) return [];
@@ -94,7 +95,7 @@ export function deleteCheckout({
 ${asOwnerFunctions}
 c3x_find_owner
 c3x_as_user ${isDisposable.text} >/dev/null) || { ${reportKept}; exit; }
-${removeWithContents(path, keepsDirectory)}`;
+${removeWithContents(path, isKeptDirectory(ownership, path))}`;
   const remove = prior.on_remove === "delete" ? removeWithContents(path) : ifDisposable;
   return [
     {

@@ -20,6 +20,7 @@ import {
   errorAt,
   getPathKey,
   hasAnyChange,
+  isKeptDirectory,
   knownEntries,
   listRevertedDrift,
   type ModifyRequest,
@@ -216,13 +217,13 @@ function applyEnvironment(
 function deleteEnvironment({
   prior: { path, on_remove },
   facts,
-  keepsDirectory,
+  ownership,
 }: DeleteRequest<PythonEnvironmentSettings, VirtualenvFacts>): readonly Operation[] {
   if (!exists(facts)) return [];
   const removeDirectory = script`name=\${PWD##*/}
 # shellcheck disable=SC2015 # The directory is kept if either command fails.
 cd -P .. && rmdir -- "./$name" 2>/dev/null || ${reportKept}`;
-  const ownsDirectory = on_remove === "delete" || !keepsDirectory;
+  const ownsDirectory = on_remove === "delete" || !isKeptDirectory(ownership, path);
   const remove = script`${runAsOwner({ path, owner: null }, emptyEnvironment)}
 ${ownsDirectory ? removeDirectory : script`c3x_is_empty || ${reportKept}`}`;
   return [

@@ -57,7 +57,7 @@ test.each([true, false])("deletes the key only if the step created it: %s", (cre
   const operations = buildDeleteOperations(kind, {
     prior: vendor({ key: "KEY" }),
     found: present(facts(enabled)),
-    createdContainer: createdKey,
+    ownership: { created: createdKey ? [["signing key:vendor"]] : [], kept: [] },
   });
   expect(operations).toMatchObject([scriptContaining("/etc/apt/sources.list.d/vendor.sources")]);
   expect(JSON.stringify(operations).includes("/etc/apt/keyrings/vendor.asc")).toBe(createdKey);

@@ -10,9 +10,11 @@
  * - A package from the new repository is not found, because the package lists count as current.
  */
 
+import type { Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
   type Claim,
+  claimIfMissing,
   claimSettings,
   claimWholeFile,
   computeSha256,
@@ -21,6 +23,7 @@ import {
   errorAt,
   hasAnyChange,
   hasUnknown,
+  isCreated,
   knownStrings,
   type ModifyRequest,
   nameImport,
@@ -80,8 +83,8 @@ export const repositoryKind = defineStep({
     lock: () => "packages",
     reach: "repositories",
     provides: ({ settings }) => [settings.name],
-    createsContainer: ({ facts }) => facts?.keySha256 === null,
-    claims: ({ settings }) => [
+    claims: ({ settings, facts }) => [
+      claimIfMissing(getSigningKey(settings.name), facts && facts.keySha256 !== null, "name"),
       ...claimSettings([`repository:${settings.name}`], {
         url: settings.url,
         suites: settings.suites,
@@ -122,8 +125,12 @@ export const repositoryKind = defineStep({
   preconditions: ({ planned, facts }) => facts.format.check?.(planned),
   plan: { modify: planFiles },
   apply: setUpRepository,
-  delete({ prior, facts, createdContainer }) {
-    const script = deleteRepository(prior, facts, createdContainer || prior.on_remove === "delete");
+  delete({ prior, facts, ownership }) {
+    const script = deleteRepository(
+      prior,
+      facts,
+      isCreated(ownership, getSigningKey(prior.name)) || prior.on_remove === "delete",
+    );
     return [
       { do: "script", script, purpose: `remove the repository ${prior.name}`, dedicatedChannel: false },
     ];
@@ -243,3 +250,5 @@ function claimFiles({ name, key, key_url, key_name }: Planned<RepositorySettings
   ]);
   return [...new Set(paths)].flatMap((path) => claimWholeFile(path, "repository", { setting: "name" }));
 }
+
+const getSigningKey = (name: string): Key => [`signing key:${name}`];

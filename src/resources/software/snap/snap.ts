@@ -8,11 +8,13 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import type { Claim } from "../../framework/index.ts";
 import {
+  claimParts,
   type Desired,
   defineStep,
   knownEntries,
-  listSharedNames,
+  listPartNames,
   missingProgramError,
   nameImport,
   type Operation,
@@ -43,13 +45,17 @@ export const snapKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "snap",
     reach: "software",
-    claims: ({ settings: { name, options } }) =>
-      knownEntries(options).map(([option, value]) => ({
-        key: [`snap:${name}`, `option:${option}`],
-        role: "sets",
-        value,
-        setting: "options",
-      })),
+    claims: ({ settings: { name, options } }) => [
+      claimParts([`snap:${name}`], "name"),
+      ...knownEntries(options).map(
+        ([option, value]): Claim => ({
+          key: [`snap:${name}`, `option:${option}`],
+          role: "sets",
+          value,
+          setting: "options",
+        }),
+      ),
+    ],
   },
   read: {
     query: snapFacts,
@@ -59,8 +65,8 @@ export const snapKind = defineStep({
   },
   preconditions: ({ planned, facts }) =>
     facts.hasSnap || planned.state !== "present" ? [] : [missingProgramError("name", "snapd")],
-  apply: ({ desired, facts, prior, shared }) =>
-    buildOperations(desired, facts, prior && withoutOptions(prior, listSharedNames(shared, "option"))),
+  apply: ({ desired, facts, prior, ownership }) =>
+    buildOperations(desired, facts, prior && withoutOptions(prior, listPartNames(ownership.kept, "option"))),
   delete: ({ prior, facts }) =>
     prior.state === "absent" ? [] : buildOperations({ ...prior, state: "absent" }, facts),
   import: nameImport,

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { withDefaults } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { soleOwnership } from "../../framework/ownership.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import {
   buildApplyOperations,
@@ -80,13 +81,13 @@ test.each([
 
 test("names the unlisted volumes that a removal keeps", () => {
   expect(
-    lvmKind.removal!.describe!({ prior: withDefaults(lvmKind, group()), facts, createdContainer: false }),
+    lvmKind.removal!.describe!({ prior: withDefaults(lvmKind, group()), facts, ownership: soleOwnership }),
   ).toEqual([expect.stringMatching(/^keeps \/dev\/data\/db /)]);
   expect(
     lvmKind.removal!.describe!({
       prior: withDefaults(lvmKind, group({ volumes: { db: "2G" } })),
       facts,
-      createdContainer: false,
+      ownership: soleOwnership,
     }),
   ).toEqual([]);
 });

@@ -9,6 +9,7 @@
  */
 
 import {
+  claimIfMissing,
   claimPath,
   claimSharedFile,
   commonFileSystemTypes,
@@ -46,6 +47,7 @@ import {
   desiredMountState,
   entryValues,
   findCoveredMountError,
+  getLiveMountKey,
   needsFreshMount,
   plannedEntry,
   removeMount,
@@ -72,8 +74,12 @@ export const mountKind = defineStorageStep(
       id: realPathId,
       paths: [{ pattern: fstabPath, occupies: sharedFile }],
       lock: () => fstabPath,
-      createsContainer: ({ facts }) => facts !== undefined && facts.live === undefined,
-      claims: ({ settings }) => [
+      claims: ({ settings, facts }) => [
+        // Unmounting erases a tmpfs, so another spelling of the path must not cause it.
+        {
+          ...claimIfMissing(getLiveMountKey(settings.path), facts && facts.live !== undefined, "path"),
+          owns: "data",
+        },
         ...claimMountUnit(settings),
         ...claimPath(settings.path, { role: "creates-if-missing", followsLinks: true }),
         ...claimSharedFile(fstabPath, "path"),

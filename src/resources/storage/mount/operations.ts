@@ -1,5 +1,6 @@
 /** @module Builds the operations that mount, remount or unmount a file system and update its fstab entry. */
 
+import type { Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
   asRefusal,
@@ -11,10 +12,12 @@ import {
   excerpt,
   type FstabEntry,
   findDifferingSettings,
+  isCreated,
   isRequiredAtBoot,
   normalizeSlashes,
   type Operation,
   type PartialValues,
+  pathKey,
   type Stored,
   script,
   slowScript,
@@ -239,9 +242,9 @@ const unmount = ({ path, options }: Pick<FstabEntry, "path" | "options">): Opera
 export function removeMount({
   prior,
   facts,
-  createdContainer: createdMount,
+  ownership,
 }: DeleteRequest<MountSettings, MountFacts>): readonly Operation[] {
-  const mustUnmount = createdMount || prior.on_remove === "delete";
+  const mustUnmount = isCreated(ownership, getLiveMountKey(prior.path)) || prior.on_remove === "delete";
   if (mustUnmount && facts.cover !== undefined) return [asRefusal(coveredMountError(facts.cover))];
   // Unmount only the file system that this step manages. If a different one has since been mounted on the path, leave
   // it alone.
@@ -252,3 +255,6 @@ export function removeMount({
     ...writeEntry(facts, undefined),
   ];
 }
+
+/** Returns the key of a mounted file system, as opposed to its entry in fstab. */
+export const getLiveMountKey = (path: string): Key => [...pathKey(path), "mounted file system:"];

@@ -5,9 +5,11 @@ import {
   type DeleteRequest,
   definiteValue,
   type FstabEntry,
+  isCreated,
   lines,
   normalizeSlashes,
   type Operation,
+  pathKey,
   quickScript,
   raw,
   removeFileAt,
@@ -152,10 +154,13 @@ ${body}`,
 export function removeSwap({
   prior,
   facts,
-  createdContainer: createdFile,
+  ownership,
 }: DeleteRequest<SwapSettings, SwapFacts>): readonly Operation[] {
   const path = normalizeSlashes(prior.path);
-  const deletes = isSwap(facts) && facts.size !== undefined && (createdFile || prior.on_remove === "delete");
+  const deletes =
+    isSwap(facts) &&
+    facts.size !== undefined &&
+    (isCreated(ownership, pathKey(path)) || prior.on_remove === "delete");
   return [
     ...(facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
     ...writeEntry(facts, undefined),

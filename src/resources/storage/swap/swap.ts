@@ -56,11 +56,14 @@ export const swapKind = defineStorageStep(
       id: { ...pathId, alias: uuidAlias },
       paths: [{ pattern: fstabPath, occupies: sharedFile }],
       lock: () => fstabPath,
-      createsContainer: ({ facts }) => facts?.device.state === "missing",
-      claims: ({ settings }) => [
+      claims: ({ settings, facts }) => [
         claimDeviceContent(settings.path, "swap", "path"),
         { key: propertyKey(pathKey(settings.path), "content"), role: "sets", value: "swap", setting: "path" },
-        ...claimPath(settings.path, { role: "creates-if-missing", followsLinks: true }),
+        ...claimPath(settings.path, {
+          role: "creates-if-missing",
+          followsLinks: true,
+          exists: facts && facts.device.state !== "missing",
+        }),
         ...claimSharedFile(fstabPath, "path"),
         ...claimSwapEntry(settings),
       ],

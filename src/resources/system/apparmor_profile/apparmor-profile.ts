@@ -11,6 +11,7 @@
 
 import {
   type ApplyRequest,
+  claimIfMissing,
   claimPath,
   claimWholeFile,
   type Desired,
@@ -28,6 +29,7 @@ import {
   type Operation,
   type PartialValues,
   type Problems,
+  pathKey,
   quickScript,
   type ReadRequest,
   redactPrivateText,
@@ -77,17 +79,19 @@ export const apparmorProfileKind = defineStep({
       },
     ],
     lock: ({ settings }) => policyPath(settings),
-    otherPaths: ({ settings }) =>
-      Object.values(linkDirectories).map((name) => `${policyDirectory}/${name}/${settings.name}`),
-    claims: ({ settings }) =>
-      settings.content === null
+    claims: ({ settings }) => [
+      ...Object.values(linkDirectories).map((name) =>
+        claimIfMissing(pathKey(`${policyDirectory}/${name}/${settings.name}`), undefined, "name"),
+      ),
+      ...(settings.content === null
         ? claimPath(policyPath(settings), {
             role: "needs",
             type: "file",
             followsLinks: true,
             setting: "name",
           })
-        : claimWholeFile(policyPath(settings), "apparmor_profile", { setting: "name" }),
+        : claimWholeFile(policyPath(settings), "apparmor_profile", { setting: "name" })),
+    ],
   },
   read: {
     query: apparmorFacts,

@@ -9,17 +9,20 @@
  * Reported in ansible-collections/community.general#5142, #8090.
  */
 
+import type { Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
   bool,
   type Claim,
   claimEdit,
+  claimIfMissing,
   claimSettings,
   type DeleteRequest,
   defineStep,
   didYouMean,
   errorAt,
   getFileText,
+  isCreated,
   markPersistentIfMisspelled,
   matching,
   nameImport,
@@ -85,8 +88,11 @@ export const localeKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => listPath,
     reach: "configuration",
-    createsContainer: ({ facts }) => facts?.available === false,
-    claims: ({ settings }) => [...claimLocale(settings), ...claimDefaultEntry(settings)],
+    claims: ({ settings, facts }) => [
+      claimIfMissing(getCompiledKey(settings.name), facts?.available, "name"),
+      ...claimLocale(settings),
+      ...claimDefaultEntry(settings),
+    ],
   },
   read: {
     query: localeFacts,
@@ -206,14 +212,16 @@ const writeDefault = (
   { settings: { path, file } }: LocaleFacts,
 ): readonly Operation[] => writeText(file, withShellVariable(file, "LANG", name), systemFile(path));
 
+const getCompiledKey = (name: string): Key => [`compiled locale:${normalizeLocale(name)}`];
+
 function removeLocale({
   prior,
   facts,
-  createdContainer: wasGenerated,
+  ownership,
 }: DeleteRequest<LocaleSettings, LocaleFacts>): readonly Operation[] {
   const { name } = prior;
   const [listed = name, charmap = ""] = findLocaleEntry(name, facts) ?? [];
-  const deletes = wasGenerated || prior.on_remove === "delete";
+  const deletes = isCreated(ownership, getCompiledKey(name)) || prior.on_remove === "delete";
   const operations = facts.isDefault && deletes ? [...writeDefault(undefined, facts)] : [];
   if (isBuiltIn(name)) return operations;
   if (facts.list.content !== undefined && !facts.unlisted)

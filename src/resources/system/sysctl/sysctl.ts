@@ -16,7 +16,6 @@ import {
   type Claim,
   claimEdit,
   claimSharedFile,
-  createsFile,
   type DeleteRequest,
   type Desired,
   defineStep,
@@ -24,12 +23,14 @@ import {
   driftedValues,
   errorAt,
   ignored,
+  isCreated,
   type ModifyRequest,
   markPersistentIfMisspelled,
   type Operation,
   type PartialValues,
   type Planned,
   type Problems,
+  pathKey,
   predictFile,
   quickScript,
   type ReadRequest,
@@ -49,6 +50,7 @@ import {
   writeRemainder,
   writeText,
 } from "../../framework/index.ts";
+import { fileExists } from "../../framework/toolkit.ts";
 import { type SysctlFacts, sysctlFacts } from "./facts.ts";
 import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
 import { dottedName, normalizeValue, parseAssignment, procPath } from "./syntax.ts";
@@ -76,9 +78,10 @@ export const sysctlKind = defineStep({
     ],
     lock: ({ settings }) => configPath(settings),
     reach: "configuration",
-    container: ({ settings }) => configPath(settings),
-    createsContainer: ({ facts }) => createsFile({ facts: facts?.file }),
-    claims: ({ settings }) => [...claimAliasedValue(settings), ...claimAssignment(settings)],
+    claims: ({ settings, facts }) => [
+      ...claimAliasedValue(settings),
+      ...claimAssignment(settings, fileExists(facts?.file)),
+    ],
   },
   read: {
     query: sysctlFacts,
@@ -127,7 +130,10 @@ function claimAliasedValue({ name, value }: Planned<SysctlSettings>): readonly C
     : [{ key: [key], role: "sets", value: normalizeValue(value), setting: "value" }];
 }
 
-function claimAssignment({ name, value, file, path }: Planned<SysctlSettings>): readonly Claim[] {
+function claimAssignment(
+  { name, value, file, path }: Planned<SysctlSettings>,
+  exists: boolean | undefined,
+): readonly Claim[] {
   if (typeof file !== "string" || path instanceof Unknown) return [];
   const isEntry = matchesAssignment(dottedName(name));
   const edit = (content: Buffer) => {
@@ -139,7 +145,7 @@ function claimAssignment({ name, value, file, path }: Planned<SysctlSettings>): 
   };
   const target = configPath({ file, path });
   return [
-    ...claimSharedFile(target, path === null ? "file" : "path"),
+    ...claimSharedFile(target, path === null ? "file" : "path", exists),
     claimEdit(target, `parameter:${dottedName(name)}`, { edit, setting: "value" }),
   ];
 }
@@ -284,7 +290,7 @@ function removeLine({
   prior,
   facts: { file },
   isSet,
-  createdContainer,
+  ownership,
 }: DeleteRequest<SysctlSettings, SysctlFacts>): readonly Operation[] {
   const rest = withEntry(file, matchesAssignment(dottedName(prior.name)), undefined);
   // An empty file with a custom name is kept unless Conn3x created it, because it may be masking a vendor file of the
@@ -293,6 +299,6 @@ function removeLine({
     file,
     rest,
     systemFile(configPath(prior)),
-    createdContainer || !(isSet("file") || isSet("path")),
+    isCreated(ownership, pathKey(configPath(prior))) || !(isSet("file") || isSet("path")),
   );
 }

@@ -16,12 +16,19 @@ interface AccountMemberships {
   readonly listed: MaybeUnknown<readonly MaybeUnknown<string>[]> | null;
   /** Whether the step removes all other memberships. */
   readonly isComplete: boolean;
+  /** The groups that a user has on the host, if it has been read. */
+  readonly existing?: readonly string[] | undefined;
 }
 
 /** A membership has a key below the user and a key below the group, because either one can list all its memberships. */
-const claimMembership = (user: string, group: string, setting: string): readonly Claim[] => [
+const claimMembership = (
+  user: string,
+  group: string,
+  setting: string,
+  exists?: boolean,
+): readonly Claim[] => [
   { key: [`group:${group}`, `member:${user}`], role: "sets", value: "member", setting },
-  { key: [`user:${user}`, `group:${group}`], role: "sets", value: "member", setting },
+  { key: [`user:${user}`, `group:${group}`], role: "sets", value: "member", setting, exists },
 ];
 
 /** Returns the claims of a step that manages a user or a group. */
@@ -44,7 +51,9 @@ export function claimAccount(type: "user" | "group", account: AccountMemberships
       ? [{ key, role: "sets", scope: "exclusive", setting } as const]
       : []),
     ...known.flatMap((other) =>
-      type === "user" ? claimMembership(name, other, setting) : claimMembership(other, name, setting),
+      type === "user"
+        ? claimMembership(name, other, setting, account.existing?.includes(other))
+        : claimMembership(other, name, setting),
     ),
   ];
 }

@@ -3,6 +3,7 @@
  * user who owns the directory may be malicious, so that user's symbolic links are never followed.
  */
 
+import type { ClaimsRequest, Ownership } from "../../../framework/index.ts";
 import {
   asRefusal,
   buildRecordsScript,
@@ -16,6 +17,7 @@ import {
   type FactQuery,
   fileUnlessAbsent,
   insertLine,
+  isCreated,
   joinLines,
   lines,
   type MaybeUnknown,
@@ -24,10 +26,10 @@ import {
   type Operation,
   parseRecords,
   parseTextFile,
+  pathKey,
   printablePath,
   printTextFileFunction,
   type ReadResult,
-  type RealNames,
   raw,
   removeExtraSlashes,
   type Script,
@@ -41,6 +43,7 @@ import {
   writeRemainder,
   writeText,
 } from "../../../framework/index.ts";
+import { fileExists } from "../../../framework/toolkit.ts";
 import homeFileLibrary from "./home-file.sh";
 
 export interface OpensshFileFacts extends TextFile {
@@ -114,22 +117,26 @@ export const expandHome = (id: string): string =>
  */
 export function claimSshFileEntries(
   location: string,
-  realNames: RealNames | undefined,
+  { realNames, facts }: Pick<ClaimsRequest<never, OpensshFileFacts>, "realNames" | "facts">,
   entries: readonly SshFileEntry[],
 ): readonly Claim[] {
   const reported = realNames?.[location] ?? location;
   const path = expandHome(reported);
-  const isCreated = !splitHomeLocation(reported) && entries.some(({ isAbsent }) => !isAbsent);
+  const createsFile = !splitHomeLocation(reported) && entries.some(({ isAbsent }) => !isAbsent);
   return [
-    ...(isCreated ? claimSharedFile(path, "path") : []),
+    ...(createsFile ? claimSharedFile(path, "path", fileExists(facts)) : []),
     ...entries.map(({ part, edit, ...use }) =>
       claimEdit(path, part, { ...use, edit: (content) => joinLines(edit(splitLines(content))) }),
     ),
   ];
 }
 
+/** Checks whether Conn3x created an OpenSSH file, which is then deleted with its last entry. */
+export const isCreatedSshFile = (ownership: Ownership, { path }: OpensshFileFacts): boolean =>
+  path !== undefined && isCreated(ownership, pathKey(path));
+
 /** An entry that a step adds to an OpenSSH file, or removes from it. */
-export interface SshFileEntry {
+export interface SshFileEntry extends Pick<Claim, "identifies" | "exists"> {
   /** A key segment that names the entry. */
   readonly part: string;
   readonly isAbsent: boolean;
@@ -207,13 +214,6 @@ export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown
  * such as `~alice/.ssh/config` cannot be resolved until the host has been queried.
  */
 export const sshFilesLock = (): string => "/~/.ssh";
-
-/** Implements `occupies.otherPaths` for a step that edits one OpenSSH file. */
-export const listSshFilePath = ({
-  facts,
-}: {
-  readonly facts: OpensshFileFacts | undefined;
-}): readonly string[] => (facts?.path === undefined ? [] : [facts.path]);
 
 /** Implements `plan.editedFiles` for a step that edits one OpenSSH file. */
 export const listEditedSshFile = ({ facts }: { readonly facts: OpensshFileFacts }) =>

@@ -1,7 +1,7 @@
 /** @module Test helpers that apply a kind's edits to file content in memory. */
 import { expect } from "vitest";
+import { isPathKey } from "../../../../model/key.ts";
 import type { PlainObject } from "../../../../values/plain-data.ts";
-import { serializeClaimKey } from "../../claim.ts";
 import { toReadRequest, withoutUndefined } from "../../hook-requests.ts";
 import type { StepKind } from "../../kind.ts";
 import {
@@ -31,14 +31,16 @@ export function createEditTester(kind: StepKind, defaults: PlainObject = {}) {
     },
     /** Returns the content after the removal of a step that has created all of its parents. */
     remove(text: string, settings: PlainObject = {}): string {
-      const parents = kind.occupies.parents!(toReadRequest(kind, desired(settings), textFile(text))).map(
-        ({ key }) => serializeClaimKey(key),
-      );
+      const created = kind.occupies.claims!({
+        ...toReadRequest(kind, desired(settings), textFile(text)),
+        realNames: undefined,
+      })
+        .map(({ key }) => key)
+        .filter((key) => !isPathKey(key));
       const [operation] = buildDeleteOperations(kind, {
         prior: desired(settings),
         found: found(text),
-        createdContainer: false,
-        createdParents: parents,
+        ownership: { created, kept: [] },
       });
       return operation?.do === "put" ? String(operation.content) : "unchanged";
     },

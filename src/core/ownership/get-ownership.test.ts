@@ -1,0 +1,56 @@
+import { expect, test } from "vitest";
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import { kinds } from "../../resources/index.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { fromPlain } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { nullValue } from "../../values/value.ts";
+import { createPlannedChanges } from "../plan/planned-changes.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { createCanonicalNames } from "../read/canonical-names.ts";
+import { noPrivateData } from "../stored/private-data.ts";
+import { isWrittenByAnother } from "./get-ownership.ts";
+import { recordGone, recordInstance } from "./step-scope.ts";
+
+/** Returns a new run that has applied an object with the revision `new`. */
+function afterWriting(name: string, settings: PlainObject) {
+  const kind = kinds.get(`conn3x_${name}`) as StepKind;
+  const context = {
+    plannedChanges: createPlannedChanges(),
+    names: createCanonicalNames(),
+  } as ProviderContext;
+  const session = { login: { host: "h", port: 22 } } as Session;
+  const scope = { context, session, kind };
+  const build = (more?: PlainObject) => {
+    const object = { ...settings, revision: "old", ...more };
+    return fromPlain({ ...object, id: formatId(kind, object) }, schemaType(kind.schema));
+  };
+  const planned = build({ revision: "new" });
+  recordInstance(scope, { prior: nullValue(planned.type), planned, data: noPrivateData, stage: "applied" });
+  context.names.record(getHostIdentity(session), { "/var/run/a": "/run/a" });
+  return { scope, build };
+}
+
+test.each<[string, PlainObject, PlainObject, boolean]>([
+  ["file", { path: "/a" }, {}, true],
+  ["file", { path: "/a" }, { revision: "new" }, false],
+  ["file", { path: "/a" }, { path: "/b" }, false],
+  ["file", { path: "/run/a" }, { path: "/var/run/a" }, true],
+  ["line", { path: "/run/a", regexp: "^a", line: "a" }, { path: "/var/run/a" }, true],
+  ["command", { run: "true" }, {}, false],
+])(
+  "after a %s with %j was applied, another instance wrote the one with %j: %s",
+  (kind, settings, edit, isWritten) => {
+    const { scope, build } = afterWriting(kind, settings);
+    expect(isWrittenByAnother(scope, build(edit))).toBe(isWritten);
+  },
+);
+
+test("forgets that an object was written once it is deleted", () => {
+  const { scope, build } = afterWriting("file", { path: "/a" });
+  recordGone(scope, build({ revision: "new" }), noPrivateData, "deleted");
+  expect(isWrittenByAnother(scope, build())).toBe(false);
+});

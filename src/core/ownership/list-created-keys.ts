@@ -1,0 +1,131 @@
+/** @module Determines which keys Conn3x will have created for a step, from the facts that were read before its apply. */
+import type { Claim } from "../../model/claim.ts";
+import { getConfiguredKey } from "../../model/claim.ts";
+import {
+  directoryKey,
+  handedOverKey,
+  listDirectories,
+  listMissingKeys,
+  ownObject,
+  selectParts,
+  selectUnclaimed,
+} from "../../model/created-keys.ts";
+import type { Key } from "../../model/key.ts";
+import { getKeyPath, includesKey, isPathKey, pathKey, subtractKeys, uniqueKeys } from "../../model/key.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
+import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { claimIfMissing } from "../../resources/framework/ownership.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
+import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
+import type { StepApplyContext } from "../apply/converge.ts";
+import { continuesOwnObject, isCreate } from "../apply/converge.ts";
+import type { InitialHostState } from "../apply/initial-host-state.ts";
+import { countsAsExisting } from "../read/step-facts.ts";
+import type { PrivateData } from "../stored/private-data.ts";
+import { createdObject, decodePrivate, lastApplied } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { inheritDirectories, selectPathClaims } from "./created-directories.ts";
+import { findTwins, getUpdateOwnership, leavesPriorObject } from "./get-ownership.ts";
+import { getOwnerRevision } from "./host-owners.ts";
+import { getHostRecord, getOwners, listClaimsOnHost } from "./step-scope.ts";
+
+/**
+ * Returns the list to store once a create or an update has succeeded: the keys that are missing now, and those that the
+ * step still claims among its own and other steps' lists. It lacks the directories that the operations will report.
+ */
+export function listCreatedKeys(work: StepApplyContext, before: InitialHostState): readonly Key[] {
+  const { context, kind, request, desired } = work;
+  const found = context.deliveries.findOriginal(work) ?? before.found;
+  const [facts, exists] = [getFacts(found), countsAsExisting(kind, found, desired)];
+  const listWithFacts = (wasCreated: boolean) =>
+    listClaimsOnHost(work, request.planned, { facts, wasCreated });
+  if (before.recreate)
+    return [...(exists ? [] : [ownObject]), ...uniqueKeys(listMissingKeys(listWithFacts(!exists)))];
+
+  const data = decodePrivate(kind.schema, request.plannedPrivate);
+  const isNew = isCreate(request) || startsNewObject(work, data, found);
+  const inherits = isNew && exists && facts !== undefined && inheritsObject(work, listWithFacts(true));
+  const isOwn = isNew ? !exists || inherits || continuesOwnObject(kind, request) : createdObject(data);
+  const claims = listWithFacts(isOwn);
+  const directories = listDirectories(data.created).map(directoryKey);
+  const others = subtractKeys(data.created, [ownObject, ...directories]);
+  const released = facts === undefined ? [] : selectUnclaimed(claims, others);
+  // The apply may fail before the step that takes over a part has recorded it.
+  const handedOver = released.length === 0 ? [] : getUpdateOwnership(work, { ...request, data, facts }).kept;
+  return uniqueKeys([
+    ...(isOwn ? [ownObject] : []),
+    ...subtractKeys(others, released),
+    ...released.filter((key) => includesKey(handedOver, key)).map(handedOverKey),
+    ...listMissingKeys(claims),
+    ...inheritKeys(work, claims, isOwn),
+    ...directories,
+    ...inheritDirectories(work, claims, inherits),
+  ]);
+}
+
+/** OpenTofu and Terraform on their own cannot keep an object for another step, so only its creator may delete it. */
+function inheritsObject(work: StepApplyContext, claims: readonly Claim[]): boolean {
+  const { created } = getOwners(work);
+  if (work.context.engine !== "standalone" && created.hasObject(claims)) return true;
+  // The file or directory of a delivering step may exist only because one of its later edits created it.
+  const isCreatedRoot = (file: string) =>
+    selectPathClaims(claims)
+      .map(({ key }) => getKeyPath(key)!)
+      .some((root) => root === file || created.directories.has(root));
+  return parseLaterEdits(work.desired.later_edits).some(
+    ({ path }) => created.has(claimIfMissing(pathKey(path), true, "later_edits")) && isCreatedRoot(path),
+  );
+}
+
+/** Returns the existing keys of a step that Conn3x created for another step, or may have. */
+function inheritKeys(work: StepApplyContext, claims: readonly Claim[], isOwn: boolean): readonly Key[] {
+  const { context, request } = work;
+  // A step deletes nothing that it merely needs, except for a file that it leaves empty.
+  const existing = claims.filter(({ exists, role, key }) => exists && (role !== "needs" || isPathKey(key)));
+  if (existing.length === 0) return [];
+  const { created } = getOwners(work);
+  const inherited = existing.filter((claim) => created.has(claim)).map(getConfiguredKey);
+  if (context.engine === "embedded") return inherited;
+  const parts = selectParts(claims, existing.map(getConfiguredKey));
+  if (isCreate(request)) {
+    const isCopy = [...findTwins(work, claims)].some(
+      ({ revision, status }) =>
+        revision !== undefined && revision !== getOwnerRevision(request.prior) && status !== "leaving",
+    );
+    return context.engine === "standalone" && isCopy ? subtractKeys(inherited, parts) : inherited;
+  }
+  // A process that only applies a plan may not have seen the step that a part comes from. An SSH key must stay revocable.
+  const hasUnknownOrigins = isOwn && !getHostRecord(work).wasRefreshed;
+  return [
+    ...inherited,
+    ...(hasUnknownOrigins ? selectUnclaimed(listClaimsOnHost(work, request.prior), parts) : []),
+  ];
+}
+
+/**
+ * Checks whether the recorded origin does not describe the object of an update. That is the case if the step leaves its
+ * object to another one, if it kept the object absent, if its entry in a file has disappeared since the refresh, or if
+ * it moves to an existing entry.
+ */
+function startsNewObject(
+  { kind, desired, request }: StepApplyContext,
+  data: PrivateData,
+  found: ReadResult<unknown>,
+): boolean {
+  // An interrupted update may have created the new object itself.
+  if (leavesPriorObject(request) && data.unsettled !== true) return true;
+  const prior = plainObject(lastApplied(request.prior, data));
+  if (desired.on_remove === undefined || isDeclaredAbsent(desired)) return false;
+  if (isDeclaredAbsent(prior)) return true;
+  // Other kinds may read different facts with the new settings, so an adopted object could appear to be missing.
+  if (kind.occupies.editedFile === undefined) return false;
+  if (!countsAsExisting(kind, found, desired)) return !countsAsExisting(kind, found, prior);
+  // If the only work is to remove the previous entry, the desired entry is a different one.
+  return (
+    formatId(kind, prior) !== formatId(kind, desired) &&
+    buildApplyOperations(kind, { object: desired, found }).length === 0 &&
+    buildApplyOperations(kind, { object: desired, found, prior }).length > 0
+  );
+}

@@ -1,0 +1,78 @@
+/** @module Connects one step to the record of its host. */
+
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { Session } from "../../host/ssh/index.ts";
+import type { Claim } from "../../model/claim.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import { isNull, nullValue } from "../../values/value.ts";
+import type { Value } from "../../values/value-representation.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import type { ClaimsOptions } from "../claims/list-claims.ts";
+import type { HostRecord } from "../plan/host-record.ts";
+import type { PlanRequest } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { findSession } from "../provider-context.ts";
+import type { PrivateData } from "../stored/private-data.ts";
+import { noPrivateData } from "../stored/private-data.ts";
+import type { HostOwners, RecordedInstance } from "./host-owners.ts";
+import { listOwnerClaims } from "./owner-claims.ts";
+
+/** The kind and the host of an instance. */
+export interface StepScope {
+  readonly context: ProviderContext;
+  readonly session: Session;
+  readonly kind: StepKind;
+}
+
+export const getHostRecord = ({ context, session }: StepScope): HostRecord =>
+  context.plannedChanges.on(getHostIdentity(session));
+
+/** Returns the current model of a step's host. */
+export const getOwners = (scope: StepScope): HostOwners =>
+  getHostRecord(scope).buildOwners(scope.context.names.of(getHostIdentity(scope.session)));
+
+/** Returns the claims of an object, with all names that its host has reported so far. */
+export const listClaimsOnHost = (
+  { context, session, kind }: StepScope,
+  object: Value,
+  options?: Pick<ClaimsOptions, "facts" | "wasCreated">,
+): readonly Claim[] =>
+  listOwnerClaims(kind, object, { ...options, realNames: context.names.of(getHostIdentity(session)) });
+
+/** Records what has happened to an instance. */
+export function recordInstance(scope: StepScope, instance: Omit<RecordedInstance, "kind">): void {
+  getHostRecord(scope).instances.push({ kind: scope.kind, ...instance });
+}
+
+/** Records that a stored object is no longer on its host. */
+export const recordGone = (
+  scope: StepScope,
+  prior: Value,
+  data: PrivateData,
+  stage: "deleted" | "missing",
+): void => recordInstance(scope, { prior, planned: nullValue(prior.type), data, stage });
+
+/** Records a planned instance, even if it has no change. Does nothing if the host's address is unknown. */
+export function recordPlannedInstance(
+  context: ProviderContext,
+  kind: Kind,
+  { prior, login, forgets }: PlanRequest,
+  planned: Value,
+  data: PrivateData,
+): void {
+  if (kind.role === "action") return;
+  const from = isNull(prior) ? undefined : findSession(context, login ?? getSshBlock(prior));
+  const to = isNull(planned) ? undefined : findSession(context, getSshBlock(planned));
+  const record = (session: Session | undefined, objects: Pick<RecordedInstance, "prior" | "planned">) =>
+    session &&
+    recordInstance(
+      { context, session, kind },
+      { ...objects, data, stage: forgets ? "forgotten" : "planned" },
+    );
+  if (!from || !to || getHostIdentity(from) === getHostIdentity(to)) record(from ?? to, { prior, planned });
+  else {
+    record(from, { prior, planned: nullValue(prior.type) });
+    // The stored origin does not describe the object at another address.
+    recordInstance({ context, session: to, kind }, { prior, planned, data: noPrivateData, stage: "planned" });
+  }
+}

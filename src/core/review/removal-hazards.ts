@@ -1,0 +1,81 @@
+/** @module Reports the removals of anything that is still declared, for an engine that cannot be told to keep it. */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getEndpoint } from "../../host/login/index.ts";
+import { includesKey } from "../../model/key.ts";
+import { isNull } from "../../values/value.ts";
+import type { Value } from "../../values/value-representation.ts";
+import { getSshBlock } from "../apply/apply-response.ts";
+import { removalDeletesData } from "../objects/data-loss-warning.ts";
+import { removesObject } from "../objects/object-removal.ts";
+import { describeStoredHost } from "../objects/weakened-security.ts";
+import type { ReleasedObject } from "../ownership/declared-objects.ts";
+import { DeclaredObjects, findReleasedObject, mayRenameData } from "../ownership/declared-objects.ts";
+import type { Change } from "./change.ts";
+import { describeObject } from "./describe-object.ts";
+
+/** Returns a function to call for each change of a plan. A hazard is reported for the change that comes second. */
+export function createHazardCheck(): (change: Change) => readonly Diagnostic[] {
+  const hosts = new Map<string | undefined, { declared: DeclaredObjects; released: ReleasedObject[] }>();
+  const getHost = (object: Value) => {
+    const host = getEndpoint(getSshBlock(object));
+    if (!hosts.has(host)) hosts.set(host, { declared: new DeclaredObjects(), released: [] });
+    return hosts.get(host)!;
+  };
+  return (change) => {
+    const hazards: Diagnostic[] = [];
+    const own = change.decision.keeps === undefined ? findReleasedObject(change) : undefined;
+    if (own !== undefined) {
+      const { declared, released } = getHost(change.before);
+      hazards.push(...listHazards(own, declared));
+      released.push(own);
+    }
+    if (isNull(change.after)) return hazards;
+    const { declared, released } = getHost(change.after);
+    declared.add(change);
+    if (released.length === 0) return hazards;
+    const added = new DeclaredObjects([change]);
+    return [...hazards, ...released.flatMap((one) => listHazards(one, added))];
+  };
+}
+
+function listHazards(released: ReleasedObject, declared: DeclaredObjects): readonly Diagnostic[] {
+  const { change, parts } = released;
+  const removes = removesObject(change);
+  if (removes === "possibly") return [];
+  const { successor, kept } = declared.release(
+    released,
+    (other) => other.resource !== change.resource || mayRenameData(released, other),
+  );
+  const isWhole =
+    removes === "yes" && successor !== undefined && (successor.shares !== "entry" || parts.length === 0);
+  if (isWhole) return [declaredObjectHazard(change, successor.step.change)];
+  // The provider sees a changing instance again during the apply, and keeps or restores its parts.
+  const lost = kept.filter(({ key, step }) => !step.isChanging && includesKey(parts, key));
+  return [...new Set(lost.map(({ key }) => key.at(-1)!))].map((part) =>
+    warningDiagnostic(
+      "declared-entry-may-be-deleted",
+      "Entry that is still declared may be deleted",
+      `${describeObject(change.type, change.before)} on ${describeStoredHost(change.before)} no longer declares the ${part.replace(":", " ")}, but another instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run "conn3x apply -engine=tofu" (or -engine=terraform) instead, and do not use a saved plan.`,
+    ),
+  );
+}
+
+/** Returns an error if the removal would delete data, and a warning otherwise. */
+function declaredObjectHazard(removed: Change, holder: Change): Diagnostic {
+  const owner = holder.resource === removed.resource ? "its replacement" : "another instance";
+  const problem = `This plan removes ${describeObject(removed.type, removed.before)} and deletes it from the host, but ${owner} still declares the same object as ${describeObject(holder.type, holder.after)}.`;
+  const advice = `To keep the object, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again. If the instance was only renamed, add a moved block.`;
+  return removalDeletesData(removed.type, removed.before)
+    ? errorDiagnostic(
+        "declared-object-deletion",
+        "Cannot delete an object that is still declared",
+        `${problem} Its data would be lost. ${advice}`,
+      )
+    : warningDiagnostic(
+        "declared-object-may-be-deleted",
+        "Object that is still declared may be deleted",
+        `${problem} It may be missing until the next apply. ${advice}`,
+      );
+}

@@ -1,0 +1,142 @@
+/**
+ * @module Records which keys were missing before Conn3x created them. Each step stores one list of such keys. A step
+ * that claims a key from another step's list inherits it, so the last step can delete it, whichever one created it (G4).
+ */
+
+import { removeExtraSlashes } from "../values/host-path.ts";
+import type { Claim } from "./claim.ts";
+import { getConfiguredKey, getEntryText, isEntry } from "./claim.ts";
+import type { Key } from "./key.ts";
+import {
+  containsKey,
+  getFileKey,
+  getObjectKey,
+  getProperty,
+  includesKey,
+  propertyKey,
+  serializeKey,
+  subtractKeys,
+} from "./key.ts";
+
+/**
+ * Stands for a step's own object in a list of created or kept keys. It does not contain the step's ID, so it survives
+ * an update that changes the ID, and most steps store the same list.
+ */
+export const ownObject: Key = [];
+
+const directoryPrefix = "directory:";
+
+/**
+ * Returns the key for a directory in a list of created or kept keys. It differs from the key of the path, because a file
+ * in the same place has another origin. It equals the key that the ID of a directory's own step implies, so that step
+ * inherits a directory that was created as a parent.
+ */
+export const directoryKey = (path: string): Key => [`${directoryPrefix}${removeExtraSlashes(path)}`];
+
+/** Returns the paths of the directories among some keys. */
+export const listDirectories = (keys: readonly Key[]): readonly string[] =>
+  keys.flatMap((key) =>
+    key.length === 1 && key[0]!.startsWith(`${directoryPrefix}/`)
+      ? key[0]!.slice(directoryPrefix.length)
+      : [],
+  );
+
+/** Returns the record of a created part that its step has left to another one. Only that step may still delete it. */
+export const handedOverKey = (key: Key): Key => propertyKey(key, "handed over");
+
+/** Returns the keys that are parts of a step's object, according to its claims. */
+export function selectParts(claims: readonly Claim[], keys: readonly Key[]): readonly Key[] {
+  const wholes = claims.filter(({ owns }) => owns === "parts").map(getConfiguredKey);
+  return keys.filter(
+    (key) =>
+      getProperty(key) === undefined &&
+      wholes.some((whole) => key.length > whole.length && containsKey(whole, key)),
+  );
+}
+
+/** Returns the keys that a step neither needs nor creates. An edit counts for its file, even if it only deletes an entry. */
+export const selectUnclaimed = (claims: readonly Claim[], keys: readonly Key[]): readonly Key[] =>
+  subtractKeys(keys, [
+    ...claims.filter(({ role }) => role !== "forbids").map(getConfiguredKey),
+    ...claims
+      .filter(({ edit }) => edit)
+      .map(getConfiguredKey)
+      .map(getFileKey),
+  ]);
+
+/** Returns the keys that a step is about to create, from claims that were made with facts. */
+export const listMissingKeys = (claims: readonly Claim[]): readonly Key[] =>
+  claims
+    .filter(({ exists, role }) => exists === false && role !== "needs" && role !== "forbids")
+    .map(getConfiguredKey);
+
+/** The keys that Conn3x has created on one host, for any step. */
+export class CreatedKeys {
+  readonly #names = new Set<string>();
+  /** The paths of the created directories. */
+  readonly directories = new Set<string>();
+
+  /** Adds the list that a step has stored. */
+  add(claims: readonly Claim[], created: readonly Key[]): void {
+    for (const path of listDirectories(created)) this.directories.add(path);
+    const listed = new Set(created.map((key) => serializeKey(getObjectKey(key))));
+    for (const name of [
+      ...listed,
+      ...claims.filter((claim) => listed.has(serializeKey(getConfiguredKey(claim)))).flatMap(listNames),
+      ...(includesKey(created, ownObject)
+        ? [
+            ...listObjectNames(claims),
+            ...claims.filter(isRecursive).map(({ key, value }) => nameEverythingBelow(key, value)),
+          ]
+        : []),
+    ])
+      this.#names.add(name);
+  }
+
+  /** Forgets a deleted object, because an object that later appears in its place has another origin. */
+  delete(claims: readonly Claim[]): void {
+    for (const name of listObjectNames(claims)) this.#names.delete(name);
+  }
+
+  /** Checks whether Conn3x created the key of a claim, or an entry with the same text. */
+  has(claim: Claim): boolean {
+    return listNames(claim).some((name) => this.#names.has(name));
+  }
+
+  /** Checks whether Conn3x created a step's object: by that name, as part of a recursive claim, or part by part. */
+  hasObject(claims: readonly Claim[]): boolean {
+    const asParts = claims.flatMap(({ identifies, key, value }) =>
+      identifies ? nameEverythingBelow(key.slice(0, -1), value) : [],
+    );
+    return (
+      [...listObjectNames(claims), ...asParts].some((name) => this.#names.has(name)) ||
+      claims.filter(isRecursive).some((whole) => {
+        const parts = claims.filter(({ key, exists }) => exists && containsKey(whole.key, key));
+        return parts.length > 0 && parts.every((part) => this.has(part));
+      })
+    );
+  }
+}
+
+const isRecursive = ({ scope, key }: Claim): boolean =>
+  scope === "recursive" && getProperty(key) === undefined;
+
+const nameEverythingBelow = (key: Key, value: string | undefined): string =>
+  `below ${serializeKey(key)} ${value}`;
+
+/** An entry is also named by its text, which is the same for steps of different kinds. That name is never stored. */
+function nameByText(claim: Claim): readonly string[] {
+  const text = isEntry(claim) ? getEntryText(claim) : undefined;
+  return text ? [`${serializeKey(getFileKey(claim.key))} ${text}`] : [];
+}
+
+const listNames = (claim: Claim): readonly string[] => [serializeKey(claim.key), ...nameByText(claim)];
+
+/** An entry names the whole object, unless it is one of several parts that each have their own origin. */
+function listObjectNames(claims: readonly Claim[]): readonly string[] {
+  const isWhole = (claim: Claim) =>
+    isEntry(claim) && selectParts(claims, [getConfiguredKey(claim)]).length === 0;
+  return claims
+    .filter(({ role }) => role !== "forbids")
+    .flatMap((claim) => (claim.identifies ? listNames(claim) : isWhole(claim) ? nameByText(claim) : []));
+}

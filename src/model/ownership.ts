@@ -1,0 +1,138 @@
+/**
+ * @module Decides what a step leaves on its host when it gives up its claims. A key is deleted with the last step that
+ * claims it (G4). `created-keys.ts` decides whether Conn3x may delete the key at all.
+ */
+import type { Claim } from "./claim.ts";
+import { getConfiguredKey, getEntryText, isEntry } from "./claim.ts";
+import type { HostModel, Step, StepClaim } from "./host-model.ts";
+import type { Key } from "./key.ts";
+import { containsKey, getFileKey, getObjectKey, getProperty, isPathKey, isSameKey } from "./key.ts";
+
+/** The result of {@link release}. */
+export interface Release<S extends Step> {
+  /**
+   * The step that takes over the whole object, so that nothing is deleted. It claims the same `object`, a path among
+   * the `contents` of a directory that would be deleted with its data, or the same `entry` of a file.
+   */
+  readonly successor: { readonly step: S; readonly shares: "object" | "contents" | "entry" } | undefined;
+  /** The parts that must stay, each with a step that claims it. Paths are spelled as the released step configures them. */
+  readonly kept: readonly KeptKey<S>[];
+}
+
+/** A key that stays on the host for another step. */
+export interface KeptKey<S extends Step> {
+  readonly key: Key;
+  readonly step: S;
+}
+
+/** The circumstances of a {@link release}. */
+export interface ReleaseOptions<S extends Step> {
+  /** Selects the steps that can keep something. It must reject the released step. By default, all steps count. */
+  readonly counts?: (step: S) => boolean;
+  /** Whether the change deletes everything below the claims that own `data`. Defaults to false. */
+  readonly deletesData?: boolean;
+}
+
+/** Finds the steps that still need the object of a removed or updated step, or parts of that object. */
+export function release<S extends Step>(
+  model: HostModel<S>,
+  claims: readonly Claim[],
+  { counts = () => true, deletesData = false }: ReleaseOptions<S> = {},
+): Release<S> {
+  const own = claims.filter(({ role }) => role !== "forbids");
+  const select = (found: readonly StepClaim<S>[]) =>
+    found.filter(({ step, claim }) => claim.role !== "forbids" && counts(step));
+  const within = (key: Key) =>
+    select([...model.at(key), ...model.below(key)].filter(({ claim }) => containsKey(key, claim.key)));
+
+  const [sameObject] = own
+    .filter(({ identifies }) => identifies)
+    .flatMap((claim) => [
+      ...within(claim.key).filter((other) => needsObject(other.claim, claim)),
+      ...select(model.above(claim.key)).filter((other) => includesRecursively(other.claim, claim)),
+    ]);
+  const data = own
+    .filter(({ owns }) => owns === "data" && deletesData)
+    .map((claim) => ({
+      claim,
+      others: within(claim.key).filter(({ claim: { key } }) => isPathKey(key) || isSameKey(key, claim.key)),
+    }));
+  const contents = data
+    .flatMap(({ claim, others }) => (claim.role === "sets" ? others : []))
+    .find(({ claim }) => !claim.isInitialOnly);
+  // Running the edits is expensive, and their result does not matter if the whole object stays.
+  const entries = own
+    .filter((claim) => sameObject === undefined && isEntry(claim) && getEntryText(claim) !== undefined)
+    .map((claim) => ({
+      claim,
+      others: within(getFileKey(claim.key)).filter(
+        (other) => isEntry(other.claim) && needsEntry(other, claim),
+      ),
+    }));
+  const parts = own
+    .filter(({ owns }) => owns === "parts")
+    .map((claim) => ({ claim, others: within(claim.key).filter((other) => isPart(other.claim, claim)) }));
+
+  // A list is only taken over as a whole if none of its entries is left to delete.
+  const shared = entries.filter(({ others }) => others.length > 0);
+  const sameEntry = parts.length === 0 || shared.length === entries.length ? shared[0]?.others[0] : undefined;
+  const holder = sameObject ?? contents ?? sameEntry;
+  return {
+    successor: holder && {
+      step: holder.step,
+      shares: sameObject ? "object" : contents ? "contents" : "entry",
+    },
+    kept: [
+      ...[...data, ...parts].flatMap(({ claim, others }) =>
+        others.map((other) => ({
+          key: [...getConfiguredKey(claim), ...getObjectKey(other.claim.key).slice(claim.key.length)],
+          step: other.step,
+        })),
+      ),
+      ...shared.flatMap(({ claim, others }) =>
+        others.map(({ step }) => ({ key: getConfiguredKey(claim), step })),
+      ),
+    ],
+  };
+}
+
+/** An object that an ID names is not kept by the steps that merely use it, as the owner of a file uses an account. */
+function needsObject(other: Claim, { key, setting, accepts }: Claim): boolean {
+  if (setting === "id") return other.identifies === true && isSameKey(other.key, key);
+  return other.value === undefined || (accepts?.(other.value, other) ?? true);
+}
+
+const includesRecursively = ({ key, role, scope, value }: Claim, inner: Claim): boolean =>
+  role === "sets" && scope === "recursive" && getProperty(key) === undefined && value === inner.value;
+
+/** A step that only edits a file or changes its mode does not keep it. A step that fills a directory does. */
+const isPart = ({ key, role, value }: Claim, whole: Claim): boolean =>
+  getObjectKey(key).length > whole.key.length &&
+  (getProperty(key) === undefined ? role === "sets" : getProperty(key) === "type" && value === "directory");
+
+/**
+ * Checks whether a step depends on a released entry of the same file. The host's content is not used, because a saved
+ * plan must reach the same decision and must not store that content.
+ */
+function needsEntry({ step, claim: other }: StepClaim, released: Claim): boolean {
+  const holds = (claim: Claim, content: Buffer) => claim.edit!(content)?.equals(content) === true;
+  const undoes = (claim: Claim, affected: Claim, content: Buffer) =>
+    !holds(affected, claim.undo ? (claim.undo(content) ?? content) : Buffer.alloc(0));
+  // An entry is shared if the edit of one step is enough to satisfy both.
+  return (released.undo ? [other, released] : [other]).some((writer) => {
+    const content = getEntryText(writer);
+    if (content === undefined || !holds(released, content) || !holds(other, content)) return false;
+    // A changing step writes its entry again, so a larger one around it can still be removed.
+    return undoes(released, other, content) && (!step.isChanging || undoes(other, released, content));
+  });
+}
+
+/** Returns the steps that need a directory itself, as opposed to a file or a link in its place. */
+export function findDirectoryUsers<S extends Step>(model: HostModel<S>, key: Key): readonly S[] {
+  const found = model.at(key).filter(({ claim }) => claim.role !== "forbids");
+  const needsOtherType = (user: S) =>
+    found.some(
+      ({ step, claim }) => step === user && getProperty(claim.key) === "type" && claim.value !== "directory",
+    );
+  return found.flatMap(({ step }) => (needsOtherType(step) ? [] : step));
+}
