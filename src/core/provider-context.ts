@@ -33,8 +33,6 @@ export interface ProviderContext {
   readonly kinds: ReadonlyMap<string, Kind>;
   readonly sessions: SessionPool;
   readonly facts: FactReader;
-  /** The original context, if `facts` hides the later edits of delivered files. */
-  readonly unconcealed?: ProviderContext;
   readonly names: CanonicalNameCache;
   readonly cache: CachedResults;
   /** The registry that identifies the machine behind each host address. */

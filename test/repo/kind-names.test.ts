@@ -22,7 +22,6 @@ const awaitingHostModel: readonly string[] = [
   "src/core/later-edits/",
   "src/core/objects/",
   "src/core/plan/invalidated-steps.ts",
-  "src/engine/plan/orphaned-edits.ts",
   "src/values/schema/file-roles.ts",
 ];
 

@@ -28,7 +28,7 @@ export interface CircuitWithHostFacts {
   readonly facts: CircuitNameScope["facts"];
 }
 
-interface ManagedPathsContext {
+export interface ManagedPathsContext {
   readonly circuit: CircuitDeclaration;
   readonly otherCircuits: () => readonly CircuitWithHostFacts[];
   readonly report: DiagnosticCallback;
@@ -38,13 +38,15 @@ interface ManagedPathsContext {
  * Builds the `managed` argument, which lists the paths that a step with `purge` or `recurse` must skip because other
  * steps manage them.
  *
- * @param scope the scope of the step's own settings
+ * @param scope the scope of the step's own settings, or of an earlier step that repeats it
+ * @param rewrite adapts the paths of the same circuit to that scope
  * @returns undefined if the step sets neither `purge` nor `recurse`, or if no paths need to be excluded
  */
 export function buildManagedPaths(
   step: StepDeclaration,
   scope: CircuitNameScope,
   { circuit, otherCircuits, report }: ManagedPathsContext,
+  rewrite?: (path: Expression) => Expression,
 ): Attribute | undefined {
   const search = findScanArgument(step);
   if (search === undefined) return undefined;
@@ -52,7 +54,7 @@ export function buildManagedPaths(
   const sameCircuit = circuit.steps
     .filter((other) => other !== step || other.forEach !== undefined)
     .flatMap((other) =>
-      collectSameCircuitPaths(other, scope, build, createPathReporter(step, other, report)),
+      collectSameCircuitPaths(other, scope, build, createPathReporter(step, other, report), rewrite),
     );
   const fromOtherCircuits = otherCircuits().flatMap((other) => collectOtherCircuitPaths(other, scope, build));
   const single = sameCircuit.filter(({ form }) => form === "one").map(({ expression }) => expression);
@@ -179,10 +181,11 @@ function collectSameCircuitPaths(
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
   report: (scope: CircuitNameScope) => DiagnosticCallback,
+  rewrite: ((path: Expression) => Expression) | undefined,
 ): readonly PathExpression[] {
   const isDelegated = other.runOn !== undefined;
   const pathScope = { ...(isDelegated ? withHostVariable(scope) : scope), where: `step "${other.name}"` };
-  const found = resolveStepPaths(other, pathScope, build, report(pathScope)).map((paths) =>
+  const found = resolveStepPaths(other, pathScope, build, report(pathScope), rewrite).map((paths) =>
     omitInvalidPaths(other, paths),
   );
   return isDelegated ? found.map((paths) => repeatForHosts(scope.circuit, paths, build)) : found;
@@ -240,13 +243,14 @@ function resolveStepPaths(
   pathScope: CircuitNameScope,
   build: SyntaxNodeBuilder,
   report: DiagnosticCallback,
+  rewrite = (path: Expression) => path,
 ): readonly PathExpression[] {
   const { forEach } = step;
   if (forEach === undefined) {
     const each = { key: pathScope.hostName, value: pathScope.host };
     return listOccupiedPaths(step).map((path) => ({
       form: "one",
-      expression: resolveExpression(path, { ...pathScope, each }, report),
+      expression: resolveExpression(rewrite(path), { ...pathScope, each }, report),
     }));
   }
   const each = {
@@ -259,7 +263,7 @@ function resolveStepPaths(
       keyName: keyVariable,
       valueName: valueVariable,
       collection: resolveExpression(forEach, { ...pathScope, each }, report),
-      value: resolveExpression(path, { ...pathScope, each }, report),
+      value: resolveExpression(rewrite(path), { ...pathScope, each }, report),
     }),
   }));
 }

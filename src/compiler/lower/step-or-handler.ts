@@ -118,7 +118,7 @@ export function lowerStep(
     scope,
     report,
   );
-  const edits = buildLaterEdits(step, scope, circuit, drift);
+  const edits = buildLaterEdits(step, scope, context, drift);
   const withEdits = [
     edits,
     buildHiddenValidation(step, circuit),

@@ -77,7 +77,9 @@ export async function applyStep(
       request.plannedPrivate,
     );
     const work = createStepApply(concealed, kind, request);
-    const applying = withApplyLock(context, work.session, kind, work.desired, () => applyLocked(work));
+    const applying = withApplyLock(context, work.session, kind, work.desired, () =>
+      applyLocked(work, context),
+    );
     return await applying.catch((error: unknown) => buildStepFailure(work, error));
   } catch (error) {
     return failureResponse(request, toDiagnostic(error));
@@ -142,7 +144,7 @@ async function withoutAbandonedChange(
   return { ...work, request: { ...request, decision } };
 }
 
-async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
+async function applyLocked(planned: StepApplyContext, unconcealed: ProviderContext): Promise<ApplyResponse> {
   const declared = await findDeclaredChange(planned, planned.desired);
   const work = await withoutAbandonedChange(planned, declared);
   const { context, session, kind, desired, request, progress } = work;
@@ -154,7 +156,7 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
     context.machines.getId(session),
     moved && isUnknown(getFields(request.planned)!.get("revision")!)
       ? undefined
-      : assertUnchangedSincePlan(context, kind, session, request),
+      : assertUnchangedSincePlan(unconcealed, kind, session, request),
   ]);
   const recreate = moved && needsRecreation(work, machine, found);
   const confirmSaved = reportBegin(work, { found, machine, recreate, directories });
@@ -165,7 +167,7 @@ async function applyLocked(planned: StepApplyContext): Promise<ApplyResponse> {
   const local = { ...work, request: localRequest, isProtected: guarded !== undefined };
   const modify = () =>
     converge(local, found).then(
-      (result) => applyLaterEdits(local, result),
+      (result) => applyLaterEdits(local, result, unconcealed.facts),
       (error) => reapplyLaterEdits(local, error),
     );
   const outcome = await settle(

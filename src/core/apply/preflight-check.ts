@@ -37,7 +37,7 @@ export async function assertUnchangedSincePlan(
   if (checked || isNull(prior) || context.writes.hasBegun(host)) return;
   const login = isNull(planned) ? request.login : getSshBlock(planned);
   const { state, diagnostics } = await readResource(
-    context.unconcealed ?? context,
+    context,
     {
       type: kind.type,
       current: prior,

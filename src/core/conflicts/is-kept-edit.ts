@@ -1,9 +1,11 @@
 /** @module Decides whether a step that delivers a file keeps the edit of another step. */
+
 import { isFilePart } from "../../model/conflicts.ts";
 import type { StepClaim } from "../../model/host-model.ts";
-import { getKeyPath } from "../../model/key.ts";
+import { getProperty } from "../../model/key.ts";
 import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { getOwnPath, getPathRole } from "../../resources/framework/paths/path-role.ts";
 import { kinds } from "../../resources/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { ModelStep } from "../claims/model-step.ts";
@@ -19,12 +21,16 @@ export function isKeptEdit(
   delivered: StepClaim<ModelStep>,
   { step: { instance }, claim }: StepClaim<ModelStep>,
 ): boolean {
-  if (!isFilePart(claim)) return false;
+  const { amends, overrides } = getPathRole(kinds.get(instance.type)!.schema);
+  // A later step can neither purge a delivered file nor change its type.
+  const setsPermissions =
+    (overrides || amends === "permissions") && (getProperty(claim.key) ?? "type") !== "type";
+  if (!isFilePart(claim) && !setsPermissions) return false;
   const own = plainObject(instance.after);
   const names = (kinds.get(instance.type)!.schema.attributes.id?.reveals ?? []).filter(
     (name) => name !== "path",
   );
-  const file = getKeyPath(claim.configuredKey ?? claim.key);
+  const file = getOwnPath(own);
   return (
     listLaterEdits(delivered.step)?.some(
       ({ type, path, settings }) =>

@@ -81,3 +81,15 @@ test.each<PlainObject>([{ drift: { ignore: ["source"] } }, { drift: { mode: "war
     expect(findConflicts([tree(settings), instance("line", { path, line: "b=2" })])).toEqual([]);
   },
 );
+
+test.each<[string, PlainObject, number]>([
+  ["permissions", { path, mode: "0600" }, 0],
+  ["directory", { path: "/t/d", owner: "web", recurse: true }, 0],
+  ["acl", { path: "/t/d", entry: "user:web", permissions: "rw", recurse: true }, 0],
+  ["directory", { path: "/t/d", owner: "web", purge: true }, 1],
+  ["directory", { path, owner: "web" }, 1],
+])("a tree gives way only to the permissions of a later %s with %j", (kind, settings, count) => {
+  const later_edits = [JSON.stringify({ type: `conn3x_${kind}`, path: settings.path, settings })];
+  expect(findConflicts([tree(), instance(kind, settings)])).toHaveLength(1);
+  expect(findConflicts([tree({ later_edits }), instance(kind, settings)])).toHaveLength(count);
+});

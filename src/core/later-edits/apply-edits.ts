@@ -2,8 +2,8 @@
  * @module Applies the edits of later steps to the files that a step has just delivered, and records the result. The
  * later steps then find their edits in place, whether or not the plan changes them and whichever engine runs it.
  */
+
 import { getHostIdentity } from "../../host/login/index.ts";
-import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import {
   findOutdatedFiles,
   isSameEdit,
@@ -17,18 +17,21 @@ import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
+import type { FactReader } from "../read/fact-reader.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
-import { getEditHistory, getHostHash, getName, hasLaterEdits } from "./conceal-edits.ts";
-import { toEditStep } from "./edit-step.ts";
+import { findFile, getEditHistory, hasLaterEdits } from "./conceal-edits.ts";
+import { setsPermissions, toEditStep } from "./edit-step.ts";
 
 /**
  * Applies the later edits of the files that a step delivers, and adds their records to the result of the step.
  *
+ * @param unconcealed a reader that does not hide the edits
  * @throws InstanceFailure if an edit that succeeded in an earlier run fails
  */
 export async function applyLaterEdits(
   work: StepApplyContext,
   result: ConvergeResult,
+  unconcealed: FactReader,
 ): Promise<ConvergeResult> {
   const { context, session, kind, desired, request } = work;
   if (kind.delivery === undefined || !hasLaterEdits(request.prior, request.planned)) return result;
@@ -39,22 +42,21 @@ export async function applyLaterEdits(
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const outcomes: { path: string; delivered: string; isComplete: boolean }[] = [];
   for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
-    const name = getName(desired, path);
-    const delivered =
-      name === undefined
-        ? undefined
-        : kind.delivery.getDesiredHash({ settings: withDefaults(kind, desired), facts: result.facts, name });
+    const delivered = findFile(kind, desired, { state: "present", facts: result.facts }, path)?.delivered;
     const proven = old?.get(path)?.edited === undefined ? [] : parseLaterEdits(before);
     if (delivered !== undefined)
       outcomes.push({ path, delivered, isComplete: await applyEdits(work, edits, proven) });
     // The step has removed the file. The edits must create it or fail, because their own steps may not run.
     else if (old?.has(path)) await applyEdits(work, edits, proven);
+    // A directory has no hash, but the step may have written it or any file below it.
+    else if (!result.wasUpToDate)
+      await applyEdits(work, edits.filter(setsPermissions), parseLaterEdits(before), "skip");
   }
   if (outcomes.length === 0) return result;
-  const found = await (context.unconcealed ?? context).facts.read(session, kind, desired, "verify");
+  const found = await unconcealed.read(session, kind, desired, "verify");
   const records = outcomes.map(({ path, delivered, isComplete }): [string, EditedFileRecord] => [
     path,
-    { delivered, edited: isComplete ? getHostHash(kind, desired, found, path) : undefined },
+    { delivered, edited: isComplete ? findFile(kind, desired, found, path)?.actual : undefined },
   ]);
   const hasEdited =
     request.decision?.onboarding !== undefined &&
@@ -78,6 +80,8 @@ export async function reapplyLaterEdits(work: StepApplyContext, error: unknown):
   );
   const edits = parseLaterEdits(before).filter(({ path }) => records?.get(path)?.edited);
   await settle(applyEdits({ ...work, progress: { ...progress } }, edits, []));
+  const others = parseLaterEdits(before).filter((edit) => setsPermissions(edit) && !edits.includes(edit));
+  await settle(applyEdits({ ...work, progress: { ...progress } }, others, [], "skip"));
   throw error;
 }
 
@@ -86,34 +90,37 @@ export async function reapplyLaterEdits(work: StepApplyContext, error: unknown):
  * between provides, such as a user or a validator. If it fails, it is left to its own step, which reports the error.
  *
  * @param proven the edits that have succeeded before. Their own steps may not run, so a failure is thrown.
+ * @param ifMissing `skip` leaves a path that the step has not delivered to the edit's own step
  */
 async function applyEdits(
   work: StepApplyContext,
   edits: readonly LaterEdit[],
   proven: readonly LaterEdit[],
+  ifMissing?: "skip",
 ): Promise<boolean> {
   let isComplete = true;
   for (const edit of edits) {
     try {
-      await applyEdit(work, edit);
+      await applyEdit(work, edit, ifMissing);
     } catch (error) {
       if (!(error instanceof InstanceFailure) || work.context.stopping.aborted) throw error;
       if (proven.some((other) => isSameEdit(edit, other))) throw explainFailure(work, edit, error);
       // Capabilities are not part of the recorded hash.
-      isComplete &&= toEditStep(work.context.kinds, edit)?.amends === "capabilities";
+      isComplete &&= toEditStep(edit)?.amends === "capabilities";
     }
   }
   return isComplete;
 }
 
-async function applyEdit(work: StepApplyContext, edit: LaterEdit): Promise<void> {
+async function applyEdit(work: StepApplyContext, edit: LaterEdit, ifMissing?: "skip"): Promise<void> {
   const { context, session, progress } = work;
-  const step = toEditStep(context.kinds, edit);
+  const step = toEditStep(edit);
   if (step === undefined) return;
   const { kind, object, amends } = step;
   const found = await context.facts.read(session, kind, object, "act");
   const operations = buildApplyOperations(kind, { object, found });
   if (operations.length === 0) return;
+  if (ifMissing === "skip" && (found.state === "absent" || operations[0]!.do === "refuse")) return;
   if (work.request.decision?.onboarding?.outcome === "required")
     throw new InstanceFailure(outdatedOnboardingError(kind, object));
   // The edit's own step will find nothing to do, but `-adopt` must not count that step as unchanged.

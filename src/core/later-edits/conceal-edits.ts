@@ -1,19 +1,29 @@
 /**
- * @module Hides the later edits of a file from the step that delivers it, so that they do not count as drift. An edit
- * is hidden only while the file is exactly as the edits left it. Any other change makes the step deliver it again.
+ * @module Hides the later edits of a file from the step that delivers it, so that they do not count as drift. A property
+ * that a later step sets is always hidden. An edit of the content is hidden only while the file is exactly as the edits
+ * left it. Any other change makes the step deliver it again.
  */
 
 import { isDeepStrictEqual } from "node:util";
 import type { Session } from "../../host/ssh/index.ts";
+import { pathKey, propertyKey } from "../../model/key.ts";
+import { isOverridden } from "../../model/overrides.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { findOutdatedFiles, type LaterEdit, parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import {
+  type EditStatus,
+  type FileHashes,
+  findOutdatedFiles,
+  type LaterEdit,
+  parseLaterEdits,
+} from "../../resources/framework/later-edits.ts";
+import { getOwnPath } from "../../resources/framework/paths/path-role.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { removeExtraSlashes } from "../../values/host-path.ts";
+import { once } from "../../values/memoize.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { getDeliveredName, secretEditMarker } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
@@ -36,21 +46,21 @@ export function getLaterEdits(object: Value): Plain {
 export const hasLaterEdits = (...objects: readonly Value[]): boolean =>
   objects.some((object) => getLaterEdits(object) !== null);
 
-/** Returns a path relative to the `path` of a delivering step, or undefined if the path is outside it. */
-export const getName = ({ path: root }: PlainObject, path: string): string | undefined =>
-  typeof root === "string" ? getDeliveredName(removeExtraSlashes(root), path) : undefined;
-
-/** Returns the hash of a delivered file on the host, or undefined if there is no such file. */
-export function getHostHash(
+/** Returns the hashes of a file and its name within a delivering step, or undefined if the step cannot have that file. */
+export function findFile(
   kind: AnyStepImplementation,
   object: PlainObject,
   found: ReadResult<unknown>,
   path: string,
-): string | undefined {
-  const name = getName(object, path);
+): (FileHashes & { readonly name: string }) | undefined {
+  const root = getOwnPath(object);
+  const name = root && getDeliveredName(root, path);
   return name === undefined || found.state !== "present"
     ? undefined
-    : kind.delivery!.getHash({ facts: found.facts, name });
+    : {
+        name,
+        ...kind.delivery!.getHashes({ settings: withDefaults(kind, object), facts: found.facts, name }),
+      };
 }
 
 /** The stored and the planned edits of one delivering step. */
@@ -101,14 +111,14 @@ export async function hasCompleteEdits(
 
 /** Checks whether none of the edits needs an operation on the host. */
 async function areInPlace(
-  { facts, kinds }: ProviderContext,
+  { facts }: ProviderContext,
   session: Session,
   edits: readonly LaterEdit[],
   purpose: "plan_check" | "verify",
 ): Promise<boolean> {
   const operations = await Promise.all(
     edits
-      .flatMap((edit) => toEditStep(kinds, edit) ?? [])
+      .flatMap((edit) => toEditStep(edit) ?? [])
       .map(async ({ kind, object }) =>
         buildApplyOperations(kind, { object, found: await facts.read(session, kind, object, purpose) }),
       ),
@@ -116,37 +126,38 @@ async function areInPlace(
   return operations.flat().length === 0;
 }
 
-/** Returns facts in which each file that is as its edits left it has the hash of its delivered content. */
+/** Returns facts that hide the overridden properties, and the edits of each file that is exactly as they left it. */
 export function concealInFacts<F>(
   kind: AnyStepImplementation,
   settings: PlainObject,
   found: ReadResult<F>,
   { before, after, records }: EditHistory,
 ): ReadResult<F> {
-  if (found.state !== "present") return found;
-  const { getDesiredHash, withHash } = kind.delivery!;
+  const paths = new Set([before, after].flatMap(parseLaterEdits).map(({ path }) => path));
+  if (found.state !== "present" || paths.size === 0) return found;
   const outdated = findOutdatedFiles(before, after);
-  let facts: unknown = found.facts;
-  for (const path of new Set([before, after].flatMap(parseLaterEdits).map((edit) => edit.path))) {
-    const [name, record, actual] = [
-      getName(settings, path),
-      records?.get(path),
-      getHostHash(kind, settings, found, path),
-    ];
-    if (name === undefined || actual === undefined) continue;
-    const isEdited =
-      actual === record?.edited &&
-      actual !== getDesiredHash({ settings: withDefaults(kind, settings), facts: found.facts, name });
+  const files = new Map<string, { sha256: string; status: EditStatus | undefined }>();
+  for (const path of paths) {
+    const [file, record] = [findFile(kind, settings, found, path), records?.get(path)];
+    if (file?.actual === undefined) continue;
+    const isEdited = file.actual === record?.edited && file.actual !== file.delivered;
     const status = !isEdited ? undefined : outdated.includes(path) ? "outdated" : "current";
-    facts = withHash({ facts, name, status, sha256: status === "current" ? record!.delivered : actual });
+    files.set(file.name, { status, sha256: status === "current" ? record!.delivered : file.actual });
   }
+  const root = getOwnPath(settings);
+  const listLater = once(() => parseLaterEdits(after).flatMap((edit) => toEditStep(edit)?.claims ?? []));
+  const facts = kind.delivery!.conceal({
+    facts: found.facts,
+    files,
+    isOverridden: (name, property) =>
+      isOverridden(propertyKey(pathKey(`${root}/${name}`), property), listLater()),
+  });
   // The cast is safe because the hook returns facts of the same kind.
   return { ...found, facts: facts as F };
 }
 
 /** Adds a record for each file that has none, but is exactly as the delivery and the planned edits would leave it. */
 async function withPredictedRecords(
-  { kinds }: ProviderContext,
   kind: AnyStepImplementation,
   settings: PlainObject,
   found: ReadResult<unknown>,
@@ -155,16 +166,10 @@ async function withPredictedRecords(
   const all = new Map(records);
   if (found.state !== "present") return all;
   for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
-    const [name, edited] = [getName(settings, path), getHostHash(kind, settings, found, path)];
-    if (all.has(path) || name === undefined || edited === undefined) continue;
-    const delivered = kind.delivery!.getDesiredHash({
-      settings: withDefaults(kind, settings),
-      facts: found.facts,
-      name,
-    });
-    if (delivered === undefined || delivered === edited) continue;
+    const { delivered, actual: edited } = findFile(kind, settings, found, path) ?? {};
+    if (all.has(path) || edited === undefined || delivered === undefined || delivered === edited) continue;
     const content = await loadDeliveredContent(kind, settings, found, { path, sha256: delivered });
-    if (content && predictEditedHash(kinds, content, edits) === edited) all.set(path, { delivered, edited });
+    if (content && predictEditedHash(content, edits) === edited) all.set(path, { delivered, edited });
   }
   return all;
 }
@@ -183,13 +188,14 @@ export function withholdSecretEdits<F>(
 ): ReadResult<F> {
   const { later_edits: edits } = settings;
   if (found.state !== "present" || !Array.isArray(edits) || !edits.includes(secretEditMarker)) return found;
-  const { getHash, getDesiredHash, withHash } = kind.delivery!;
-  const file = { facts: found.facts, name: "" };
-  const actual = getHash(file);
-  if (actual === undefined || actual === getDesiredHash({ ...file, settings: withDefaults(kind, settings) }))
-    return found;
+  const file = findFile(kind, settings, found, getOwnPath(settings)!);
+  if (file?.actual === undefined || file.actual === file.delivered) return found;
+  const files = new Map([[file.name, { sha256: withheldHash }]]);
   // The cast is safe because the hook returns facts of the same kind.
-  return { ...found, facts: withHash({ ...file, sha256: withheldHash, status: undefined }) as F };
+  return {
+    ...found,
+    facts: kind.delivery!.conceal({ facts: found.facts, files, isOverridden: () => false }) as F,
+  };
 }
 
 /**
@@ -212,10 +218,10 @@ export function concealLaterEdits(
   const read: FactReader["read"] = async (session, queried, object, purpose) => {
     if (queried.type !== kind.type) return context.facts.read(session, queried, object, purpose);
     const found = await context.facts.read(session, queried, { ...object, later_edits: all }, purpose);
-    const records = await withPredictedRecords(context, kind, object, found, history);
+    const records = await withPredictedRecords(kind, object, found, history);
     return concealInFacts(kind, object, found, { ...history, records });
   };
-  return { ...context, facts: { read }, unconcealed: context };
+  return { ...context, facts: { read } };
 }
 
 /**
@@ -234,7 +240,7 @@ export async function refreshRecords(
 ): Promise<EditedFileRecords> {
   const completed = new Map(records);
   for (const [path, record] of records) {
-    const actual = getHostHash(kind, object, found, path);
+    const actual = findFile(kind, object, found, path)?.actual;
     if (record.edited !== undefined) {
       if (actual !== record.edited) context.deliveries.on(session).pending.add(path);
       continue;

@@ -1,37 +1,58 @@
-/** @module Converts an element of `later_edits` back into the kind and the settings of the step that it stands for. */
-
+/** @module Converts an element of `later_edits` back into the step that it stands for. */
+import type { Claim } from "../../model/claim.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { LaterEdit } from "../../resources/framework/later-edits.ts";
+import { getPathRole, type PathRole } from "../../resources/framework/paths/path-role.ts";
+import { kinds } from "../../resources/index.ts";
+import { decide, type PlannableResourceType } from "../../revision/decide-instance-action.ts";
 import { convert, isConversionError } from "../../values/convert.ts";
 import { impliedValue } from "../../values/json/implied-value.ts";
-import type { Json } from "../../values/json/json-tree.ts";
-import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { getPathOccupant } from "../../values/schema/file-roles.ts";
-import type { AttributeSchema, Occupant } from "../../values/schema/schema.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
+import type { Json, JsonObject } from "../../values/json/json-tree.ts";
+import { memoize } from "../../values/memoize.ts";
+import { fromPlain, type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { type AttributeSchema, schemaType } from "../../values/schema/schema.ts";
+import { nullValue, type Value } from "../../values/value.ts";
+import { withoutUnknowns } from "../adoption/ignored-settings.ts";
+import { listClaims } from "../claims/list-claims.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 
-/** A step that changes part of a file, in the form that the hooks of its kind expect. */
+/** A step that changes a delivered file, in the form that the hooks of its kind expect. */
 interface EditStep {
-  readonly kind: AnyStepImplementation;
+  readonly kind: StepKind;
   readonly object: PlainObject;
-  readonly amends: NonNullable<Occupant["amends"]>;
+  readonly amends: NonNullable<PathRole["amends"]>;
+  /** They ignore `LaterEdit.options`, so that equal edits override the same keys. */
+  readonly claims: readonly Claim[];
 }
 
 /** Returns the step that an edit stands for, or undefined if the edit is invalid, which the step itself reports. */
-export function toEditStep(kinds: ReadonlyMap<string, Kind>, edit: LaterEdit): EditStep | undefined {
-  const kind = kinds.get(edit.type);
-  const amends = kind && getPathOccupant(kind.schema)?.amends;
-  if (kind?.role !== "step" || amends === undefined) return undefined;
-  const written = { ...edit.options, ...edit.settings };
+export const toEditStep = memoize(({ type, settings, options }: LaterEdit): EditStep | undefined => {
+  const kind = kinds.get(type);
+  if (kind?.role !== "step") return undefined;
+  const { overrides, amends = overrides && "permissions" } = getPathRole(kind.schema);
+  const planned = amends && planCreation(kind, { ...options, ...settings });
+  if (amends === undefined || planned === undefined) return undefined;
+  const object = withoutUnknowns(plainObject(planned));
+  const claims = listClaims(kind, planCreation(kind, settings) ?? planned);
+  return { kind, amends, claims, object: { ...object, id: formatId(kind, object) } };
+});
+
+/** Checks whether an edit sets an owner, a mode or an ACL. */
+export const setsPermissions = (edit: LaterEdit): boolean => toEditStep(edit)?.amends === "permissions";
+
+function planCreation({ type, role, schema, plan }: StepKind, written: JsonObject): Value | undefined {
   const object: Record<string, Plain> = {};
-  for (const name of Object.keys(kind.schema.blocks)) object[name] = null;
-  for (const [name, attribute] of Object.entries(kind.schema.attributes)) {
+  for (const [name, attribute] of Object.entries(schema.attributes)) {
     const value = convertSetting(written[name] ?? null, attribute);
     if (value === undefined || (value === null && attribute.required)) return undefined;
     object[name] = value;
   }
-  return { kind, amends, object: { ...object, id: formatId(kind, object) } };
+  const config = fromPlain(object, schemaType(schema));
+  const prior = nullValue(config.type);
+  const modify: PlannableResourceType["plan"] = (diff) =>
+    plan?.modify?.({ diff, localFiles: new Map(), localTree: undefined });
+  return decide({ type, role, schema, plan: modify }, { config, prior, lastApplied: prior }).planned;
 }
 
 /** Converts a value to the type of its setting, as the engine does. Returns undefined if that is not possible. */

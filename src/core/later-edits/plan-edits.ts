@@ -1,16 +1,23 @@
 /** @module Accounts for later edits in the plans of the delivering step and of the editing steps. */
+
 import type { Kind } from "../../resources/framework/kind.ts";
-import { findOutdatedFiles } from "../../resources/framework/later-edits.ts";
+import {
+  findOutdatedFiles,
+  isSameEdit,
+  type LaterEdit,
+  parseLaterEdits,
+} from "../../resources/framework/later-edits.ts";
+import { getOwnPath, getPathRole } from "../../resources/framework/paths/path-role.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { removeExtraSlashes } from "../../values/host-path.ts";
-import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { getLaterEdits } from "./conceal-edits.ts";
+import { setsPermissions, toEditStep } from "./edit-step.ts";
 
 /**
  * Returns the schema with which to decide the action of a step. A change of `later_edits` normally only changes the
@@ -22,7 +29,8 @@ export function getPlanSchema(
   config: Value,
   data: PrivateData,
 ): ResourceSchema {
-  if (listFilesToRestore(prior, config, data).length === 0) return schema;
+  if (listFilesToRestore(prior, config, data).length + listEndedOverrides(prior, config).length === 0)
+    return schema;
   const { attributes } = schema;
   return {
     ...schema,
@@ -47,6 +55,14 @@ function listFilesToRestore(prior: Value, after: Value, { editedFiles }: Private
   });
 }
 
+/** Returns the overrides of permissions that were changed or removed, so that the step's own values may apply again. */
+const listEndedOverrides = (prior: Value, after: Value): readonly LaterEdit[] =>
+  parseLaterEdits(getLaterEdits(prior)).filter(
+    (edit) =>
+      !parseLaterEdits(getLaterEdits(after)).some((other) => isSameEdit(edit, other)) &&
+      setsPermissions(edit),
+  );
+
 /**
  * Registers the files that a planned step restores. The editing steps are planned afterwards. Their removal then changes
  * the host, even if they would otherwise leave their edit in place.
@@ -57,12 +73,17 @@ export function recordPlannedRestores(
   planned: Value,
   data: PrivateData,
 ): void {
-  if (data.editedFiles === undefined || isNull(planned) || wasSkipped(getFields(planned))) return;
+  if (getLaterEdits(prior) === null || isNull(planned) || wasSkipped(getFields(planned))) return;
   const session = findSession(context, getSshBlock(planned));
   if (session === undefined) return;
-  for (const path of listFilesToRestore(prior, planned, data))
+  const undone = listEndedOverrides(prior, planned).filter((edit) => !toEditStep(edit)!.kind.delete);
+  for (const path of [...listFilesToRestore(prior, planned, data), ...undone.map((edit) => edit.path)])
     context.deliveries.on(session).restoring.add(path);
 }
+
+/** Returns the normalised path that a step delivers or edits, or undefined if the object is null or its path is unknown. */
+export const getStepPath = (object: Value): string | undefined =>
+  isNull(object) ? undefined : getOwnPath(plainObject(object));
 
 /**
  * Checks whether a step edits a file that this run will deliver again, or has delivered again without the step's edit.
@@ -75,9 +96,9 @@ export function editsDeliveredFile(
   object: Value,
   phase: "pending" | "restoring" | "restored",
 ): boolean {
-  if (context.deliveries.isEmpty || !getPathOccupant(kind.schema)?.amends) return false;
-  const path = getFields(object)?.get("path")?.data;
-  if (typeof path !== "string") return false;
+  if (context.deliveries.isEmpty || !getPathRole(kind.schema).amends) return false;
+  const path = getStepPath(object);
+  if (path === undefined) return false;
   const session = findSession(context, getSshBlock(object));
-  return session !== undefined && context.deliveries.on(session)[phase].has(removeExtraSlashes(path));
+  return session !== undefined && context.deliveries.on(session)[phase].has(path);
 }

@@ -5,7 +5,6 @@
 import { createHash } from "node:crypto";
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
 import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
 import type { LaterEdit } from "../../resources/framework/later-edits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
@@ -50,14 +49,8 @@ const readSource = async (path: string): Promise<Buffer | undefined> =>
   (await getRegularFileSize(path)) > maxSourceBytes ? undefined : readRegular(path);
 
 /** Returns the SHA-256 of a content after the edits. Returns undefined if an edit fails or would change the result again. */
-export function predictEditedHash(
-  kinds: ReadonlyMap<string, Kind>,
-  delivered: Buffer,
-  edits: readonly LaterEdit[],
-): string | undefined {
-  const steps = edits
-    .map((edit) => toEditStep(kinds, edit))
-    .filter((step) => (step?.amends ?? "content") === "content");
+export function predictEditedHash(delivered: Buffer, edits: readonly LaterEdit[]): string | undefined {
+  const steps = edits.map(toEditStep).filter((step) => (step?.amends ?? "content") === "content");
   const apply = (content: Buffer | undefined, step: (typeof steps)[number]) =>
     content && step?.kind.occupies.editedFile && applyEdit(step.kind, step.object, content);
   const edited = steps.reduce(apply, delivered);

@@ -345,9 +345,8 @@ async function buildConcealedResponse(
 ): Promise<ReadResponse> {
   const { applied, data, session } = known;
   const object = plainObject(applied);
-  if (data.editedFiles === undefined)
-    return buildReadResponse(context, request, kind, known, withholdSecretEdits(kind, object, found));
-  const records = await refreshRecords(context, { session, kind, object }, found, data.editedFiles);
+  const records =
+    data.editedFiles && (await refreshRecords(context, { session, kind, object }, found, data.editedFiles));
   const edits = object.later_edits ?? null;
   const concealed = concealInFacts(kind, object, found, { before: edits, after: edits, records });
   return buildReadResponse(
@@ -355,7 +354,7 @@ async function buildConcealedResponse(
     request,
     kind,
     { ...known, data: { ...data, editedFiles: records } },
-    concealed,
+    withholdSecretEdits(kind, object, concealed),
   );
 }
 

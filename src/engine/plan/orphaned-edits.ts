@@ -2,13 +2,12 @@
  * @module Finds the edits that outlive the step that delivered their file. Removing that step deletes the file, so such
  * an edit is replaced. It then creates the file again, and records that it did.
  */
-import { isKeptOnRemoval, listEditedDeliveries } from "../../core/index.ts";
+import { getPathRole, getStepPath, isKeptOnRemoval, listEditedDeliveries } from "../../core/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { removeExtraSlashes } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getDeliveredName, getPathOccupant } from "../../values/schema/file-roles.ts";
+import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -42,12 +41,12 @@ export function createOrphanedEditFinder({
     );
   const byFile = groupBy(deliveries, ({ stored, path }) => getFileKey(stored, path));
   const findDeliveries = (edit: RefreshedInstance) => {
-    const path =
-      getPathOccupant(edit.type.schema)?.amends === "content" ? getOwnPath(edit.object) : undefined;
+    if (byFile.size === 0) return [];
+    const path = getPathRole(edit.type.schema).amends === "content" ? getStepPath(edit.object) : undefined;
     return path === undefined ? [] : (byFile.get(getFileKey(edit, path)) ?? []);
   };
   const listEarlierDeliverers = memoize(({ allPredecessors }: LoadedResource) =>
-    allPredecessors.filter((one) => getPathOccupant(loaded.resources.get(one)!.type.schema)?.delivers),
+    allPredecessors.filter((one) => getPathRole(loaded.resources.get(one)!.type.schema).delivers),
   );
   const groupByHost = memoize((instances: readonly PlannedInstance[]) =>
     groupBy(instances, ({ subject }) => subject.host),
@@ -83,14 +82,8 @@ export function createOrphanedEditFinder({
 const getFileKey = ({ subject }: RefreshedInstance, path: string): string =>
   JSON.stringify([subject.circuit, subject.host, path]);
 
-/** Returns the normalised `path` setting of an object, or undefined if it is unknown. */
-function getOwnPath(object: Value): string | undefined {
-  const path = getFields(object)?.get("path")?.data;
-  return typeof path === "string" ? removeExtraSlashes(path) : undefined;
-}
-
 function mayDeliver(deliverer: Value, path: string): boolean {
-  const root = getOwnPath(deliverer);
+  const root = getStepPath(deliverer);
   return (
     !wasSkipped(getFields(deliverer)) && (root === undefined || getDeliveredName(root, path) !== undefined)
   );

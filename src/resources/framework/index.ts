@@ -244,6 +244,8 @@ export {
   laterEdits,
   describeLaterEdits,
   parseLaterEdits,
+  isDeliveredMode,
+  type OverrideTest,
 } from "./later-edits.ts";
 export { getDeliveredName } from "../../values/schema/file-roles.ts";
 export { claimUnitState, getUnitKey } from "./system/unit-claims.ts";

@@ -10,11 +10,12 @@ import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { parseJson } from "../../values/json/json.ts";
 import { asObject, type JsonObject } from "../../values/json/json-tree.ts";
+import { memoizeByString } from "../../values/memoize.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import { stringList } from "../../values/schema/schema.ts";
 import type { PlanDetail } from "./plan-display.ts";
 
-/** The `later_edits` setting. A kind that declares it must also set `Occupant.delivers` and define `delivery`. */
+/** The `later_edits` setting. A kind that declares it must also set `PathRole.delivers` and define `delivery`. */
 export const laterEdits = stringList({
   optional: true,
   internal: true,
@@ -39,7 +40,8 @@ export interface LaterEdit {
 export const parseLaterEdits = (list: Plain | undefined): readonly LaterEdit[] =>
   Array.isArray(list) ? list.flatMap((text) => (typeof text === "string" ? parseLaterEdit(text) : [])) : [];
 
-function parseLaterEdit(text: string): readonly LaterEdit[] {
+/** Most hosts have the same edits. They share one object, by which the core caches the claims of the edit. */
+const parseLaterEdit = memoizeByString(256, (text): readonly LaterEdit[] => {
   try {
     const { type, path, settings, options } = asObject(parseJson(text));
     if (typeof type !== "string" || typeof path !== "string") return [];
@@ -49,7 +51,7 @@ function parseLaterEdit(text: string): readonly LaterEdit[] {
   } catch {
     return [];
   }
-}
+});
 
 /** Checks whether two edits have the same result. */
 export const isSameEdit = (a: LaterEdit, b: LaterEdit | undefined): boolean =>
@@ -96,6 +98,19 @@ export function describeLaterEdits(
 /** The status of a file that is exactly as its edits left it. It is `outdated` if the file must be delivered again. */
 export type EditStatus = "current" | "outdated";
 
+/** The result of `delivery.getHashes`. */
+export interface FileHashes {
+  readonly delivered?: string | undefined;
+  readonly actual?: string | undefined;
+}
+
+/** Checks whether a later step sets a property, such as `owner`, of the delivered file with a name. */
+export type OverrideTest = (name: string, property: string) => boolean;
+
+/** Compares two modes of a delivered file, without the overridden bits. The group bits are the mask of an ACL (acl(5)). */
+export const isDeliveredMode = (a: number, b: number, name: string, isOverridden: OverrideTest): boolean =>
+  a === b || ((a ^ b) & ~(isOverridden(name, "mode") ? 0o7777 : isOverridden(name, "acl") ? 0o070 : 0)) === 0;
+
 /** A query that lists the files of a delivering step. If the script fails, the files are unknown. */
 export interface FileListing {
   /** A script that prints one entry per line. */
@@ -113,21 +128,21 @@ export interface FileListing {
  * @template F the facts of the step
  */
 export interface DeliveryHooks<O, F> {
-  /** Returns the hash of the file that the step delivers, or undefined if it delivers no file with that name. */
-  readonly getDesiredHash: (request: {
+  /** Returns the hashes of one file as the step delivers it and as it is on the host, if there is such a file. */
+  readonly getHashes: (request: {
     readonly settings: O;
     readonly facts: F;
     readonly name: string;
-  }) => string | undefined;
-  /** Returns the hash of a file on the host, or undefined if it is not a regular file. */
-  readonly getHash: (request: { readonly facts: F; readonly name: string }) => string | undefined;
-  /** Returns the facts with another hash for a file, and without its content, because an edit may be sensitive. */
-  readonly withHash: (request: {
+  }) => FileHashes;
+  /** Returns facts in which the changes of later steps are not drift. They omit edited content, which may be sensitive. */
+  readonly conceal: (request: {
     readonly facts: F;
-    readonly name: string;
-    readonly sha256: string;
-    /** It is undefined unless the file is exactly as its edits left it. */
-    readonly status: EditStatus | undefined;
+    /** The hash to report for each edited file. It only has a status if the file is exactly as its edits left it. */
+    readonly files: ReadonlyMap<
+      string,
+      { readonly sha256: string; readonly status?: EditStatus | undefined }
+    >;
+    readonly isOverridden: OverrideTest;
   }) => F;
   /**
    * Returns the query that lists the files of the planned step, or undefined if only the apply can determine them. Define

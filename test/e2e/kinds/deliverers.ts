@@ -30,7 +30,7 @@ export async function publish(host: LabHost, directory: string, root: string, te
   mkdirSync(join(directory, "site"), { recursive: true });
   writeFileSync(join(directory, "site/app.conf"), text);
   await host.must(`set -e; mkdir -p /srv/www${root}; cd /srv/www${root}; printf %s '${text}' >app.conf
-tar -cf "$PWD.tar" --mtime=2020-01-01 app.conf; git init -q; git add .; git commit -qm version`);
+tar -cf "$PWD.tar" --mtime=2020-01-01 *; git init -q; git add .; git commit -qm version`);
 }
 
 /** Applies the configuration in a directory, and asserts that the next plan is empty. */

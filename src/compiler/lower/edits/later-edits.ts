@@ -6,13 +6,15 @@
  */
 
 import { type Attribute, type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { getPathRole } from "../../../resources/framework/paths/path-role.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
-import { getDeliveredName, getPathOccupant, secretEditMarker } from "../../../values/schema/file-roles.ts";
-import type { CircuitDeclaration, StepDeclaration } from "../../declare/declaration.ts";
+import { getDeliveredName, secretEditMarker } from "../../../values/schema/file-roles.ts";
+import type { StepDeclaration } from "../../declare/declaration.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
 import { addListFallback } from "../for-each-fallback.ts";
 import { buildFirstHost } from "../host-order.ts";
 import { bindLaterStepEach, repeatForLaterStep } from "../later-step-each.ts";
+import { buildManagedPaths, type ManagedPathsContext } from "../managed-paths.ts";
 import { resolveExpression } from "../resolve-references.ts";
 import { rewriteExpression } from "../rewrite-expression.ts";
 import type { CircuitNameScope } from "../scope.ts";
@@ -28,8 +30,7 @@ interface DeliveringStep {
   /** The `path` setting as it is written. */
   readonly path: Expression;
   readonly isDirectory: boolean;
-  /** Whether the modes of the files come from the delivered data. Otherwise the plan compares them with later steps. */
-  readonly deliversModes: boolean;
+  readonly context: ManagedPathsContext;
   readonly scope: CircuitNameScope;
   readonly build: SyntaxNodeBuilder;
 }
@@ -45,23 +46,23 @@ interface DeliveringStep {
 export function buildLaterEdits(
   step: StepDeclaration,
   scope: CircuitNameScope,
-  circuit: CircuitDeclaration,
+  context: ManagedPathsContext,
   drift: Block | undefined,
 ): Attribute | undefined {
-  const occupant = step.kind && getPathOccupant(step.kind.schema);
-  if (occupant?.delivers === undefined || circuit.isInProcedure) return undefined;
+  const { circuit } = context;
+  const role = step.kind && getPathRole(step.kind.schema);
+  if (role?.delivers === undefined || circuit.isInProcedure) return undefined;
   const path = findArgument(step.settings, "path");
-  if (path === undefined || setsWriteOnly(step, occupant.delivers)) return undefined;
+  if (path === undefined || setsWriteOnly(step, role.delivers)) return undefined;
   const build = buildAt(step.settings!);
-  const isDirectory = occupant.fills === true;
-  if (toleratesDrift(drift, occupant.delivers)) {
+  const isDirectory = role.fills === true;
+  if (toleratesDrift(drift, role.delivers)) {
     const mayHaveSecret = !isDirectory && maySharePathWithSecret(step, circuit);
     return mayHaveSecret
       ? build.attribute("later_edits", build.tuple([build.string(secretEditMarker)]))
       : undefined;
   }
-  const deliversModes = isDirectory && !occupant.configuresModes;
-  const delivering = { step, path, isDirectory, deliversModes, scope, build };
+  const delivering = { step, path, isDirectory, context, scope, build };
   const lists = circuit.steps
     .slice(circuit.steps.indexOf(step) + 1)
     .flatMap((other) => buildEdits(other, delivering) ?? []);
@@ -126,7 +127,9 @@ function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Express
     ...(when === undefined ? [] : [build.call("coalesce", resolve(when.expression), build.keyword(true))]),
     ...(other.runOnce && !step.runOnce ? [buildIsFirstHost(delivering)] : []),
   ];
-  const edit = encodeEdit(other, resolve(path), resolve, build);
+  const inline = (expression: Expression) => inlineSettings(expression, step);
+  const managed = buildManagedPaths(other, scope, { ...delivering.context, report }, inline);
+  const edit = encodeEdit(other, resolve(path), managed, resolve, build);
   // The edit is the value of the outermost expression, so that it is only evaluated if all conditions hold.
   const selected =
     conditions.length === 0
@@ -156,11 +159,15 @@ const buildIsFirstHost = ({ scope, build }: DeliveringStep): Expression =>
 /** Returns the path of the file that a step edits, or undefined if the delivering step cannot or need not apply it. */
 function findEditedPath(
   other: StepDeclaration,
-  { step, deliversModes }: DeliveringStep,
+  { step, isDirectory }: DeliveringStep,
 ): Expression | undefined {
   const { kind, settings } = other;
-  const amends = kind && getPathOccupant(kind.schema)?.amends;
-  if (amends === undefined || (amends === "permissions" && !deliversModes) || setsWriteOnly(other))
+  const role = kind && getPathRole(kind.schema);
+  const amends = role?.overrides?.with.some((name) => findArgument(settings, name))
+    ? "permissions"
+    : role?.amends;
+  // The permissions of a single file are settings of its step, so a step that sets others is a conflict.
+  if (amends === undefined || (amends === "permissions" && !isDirectory) || setsWriteOnly(other))
     return undefined;
   if (getText(other.ssh?.range) !== getText(step.ssh?.range) || getText(other.runOn) !== getText(step.runOn))
     return undefined;
@@ -198,21 +205,22 @@ function isDelivered(
 function encodeEdit(
   { kind, settings }: StepDeclaration,
   path: Expression,
+  managed: Attribute | undefined,
   resolve: (expression: Expression) => Expression,
   build: SyntaxNodeBuilder,
 ): Expression {
   const { type, schema } = kind!;
   // `triggers` does not affect the result, and often refers to the revision of the delivering step.
-  const written = settings!.body.items.filter(
-    (item): item is Attribute =>
-      item.kind === "attribute" && item.name !== "triggers" && Object.hasOwn(schema.attributes, item.name),
-  );
+  const omitted = ["triggers", ...(getPathRole(schema).overrides?.without ?? [])];
+  const written = settings!.body.items
+    .filter((item) => item.kind === "attribute")
+    .filter(({ name }) => !omitted.includes(name) && Object.hasOwn(schema.attributes, name))
+    .map(({ name, expression }) => [name, resolve(expression)] as const);
+  const all = managed === undefined ? written : [...written, [managed.name, managed.expression] as const];
   const select = (affectsHost: boolean) =>
     build.object(
       Object.fromEntries(
-        written
-          .filter(({ name }) => (schema.attributes[name]!.hostEffect !== false) === affectsHost)
-          .map(({ name, expression }) => [name, resolve(expression)]),
+        all.filter(([name]) => (schema.attributes[name]!.hostEffect !== false) === affectsHost),
       ),
     );
   return build.call(

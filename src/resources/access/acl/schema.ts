@@ -43,7 +43,7 @@ const describeOccupiedPath: Occupies<"entry" | "permissions" | "recurse" | "stat
 export type AclSettings = typeof aclSettings;
 
 export const aclSettings = {
-  path: absolutePath(describeOccupiedPath),
+  path: absolutePath(describeOccupiedPath, { amends: "permissions" }),
   entry: string({
     required: true,
     identity: true,

@@ -20,7 +20,7 @@ import { defaultMarker, isSameContent } from "./edit.ts";
 export type BlockSettings = typeof blockSettings;
 
 export const blockSettings = {
-  path: absolutePath(occupiesFilePart),
+  path: absolutePath(occupiesFilePart, { amends: "content" }),
   name: string({
     required: true,
     identity: true,

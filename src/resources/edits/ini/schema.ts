@@ -37,7 +37,7 @@ const checkValue = (value: string): string | undefined =>
 export type IniSettings = typeof iniSettings;
 
 export const iniSettings = {
-  path: absolutePath(occupiesFilePart),
+  path: absolutePath(occupiesFilePart, { amends: "content" }),
   section: string({
     optional: true,
     identity: true,

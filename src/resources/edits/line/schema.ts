@@ -24,7 +24,7 @@ const checkSingleLine = (line: string): string | undefined =>
 export type LineSettings = typeof lineSettings;
 
 export const lineSettings = {
-  path: absolutePath(occupiesFilePart),
+  path: absolutePath(occupiesFilePart, { amends: "content" }),
   line: string({
     optional: true,
     observed: true,

@@ -22,7 +22,7 @@ const describeOccupiedFile: Occupies<"follow"> = (known) => ({
 export type ReplaceSettings = typeof replaceSettings;
 
 export const replaceSettings = {
-  path: absolutePath(describeOccupiedFile),
+  path: absolutePath(describeOccupiedFile, { amends: "content" }),
   regexp: string({
     required: true,
     inheritsHostValue: true,

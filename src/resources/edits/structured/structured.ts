@@ -59,7 +59,7 @@ const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
 
 const valueSettings = {
-  path: absolutePath(occupiesFilePart),
+  path: absolutePath(occupiesFilePart, { amends: "content" }),
   key: stringList({
     required: true,
     identity: true,

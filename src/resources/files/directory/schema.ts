@@ -29,10 +29,13 @@ const followSetting = follow(
 export type DirectorySettings = typeof directorySettings;
 
 export const directorySettings = {
-  path: absolutePath<"follow">((known) => ({
-    fileType: "directory",
-    followsLinks: known("follow") === true,
-  })),
+  path: absolutePath<"follow">(
+    (known) => ({
+      fileType: "directory",
+      followsLinks: known("follow") === true,
+    }),
+    { overrides: { with: ["mode", "owner", "group"], without: ["purge"] } },
+  ),
   follow: followSetting,
   mode: fileMode("0755"),
   owner,

@@ -94,13 +94,14 @@ export const fileKind = defineStep({
   },
   import: pathImport,
   delivery: {
-    getDesiredHash: ({ settings: { sha256 }, name }) =>
-      name === "" && typeof sha256 === "string" ? sha256 : undefined,
-    getHash: ({ facts }) => (facts.kind === "file" ? facts.sha256 : undefined),
-    withHash({ facts, sha256 }) {
-      if (facts.kind !== "file") return facts;
+    getHashes: ({ settings: { sha256 }, facts }) => ({
+      delivered: typeof sha256 === "string" ? sha256 : undefined,
+      actual: facts.kind === "file" ? facts.sha256 : undefined,
+    }),
+    conceal({ facts, files }) {
+      if (facts.kind !== "file" || !files.has("")) return facts;
       const { content: _content, ...rest } = facts;
-      return { ...rest, sha256 };
+      return { ...rest, sha256: files.get("")!.sha256 };
     },
   },
   display: { details: ({ before, after }) => describeLaterEdits(before, after) },

@@ -47,15 +47,18 @@ function getEnforcedContent(known: SettingReader<ContentSettingName | "drift">):
 export type FileSettings = typeof fileSettings;
 
 export const fileSettings = {
-  path: absolutePath<ContentSettingName | "drift" | "follow">((known) => {
-    const whole = getEnforcedContent(known);
-    return {
-      fileType: "file",
-      followsLinks: known("follow") === true,
-      delivers: contentSettings,
-      ...(whole && { whole }),
-    };
-  }),
+  path: absolutePath<ContentSettingName | "drift" | "follow">(
+    (known) => {
+      const whole = getEnforcedContent(known);
+      return {
+        fileType: "file",
+        followsLinks: known("follow") === true,
+        delivers: contentSettings,
+        ...(whole && { whole }),
+      };
+    },
+    { delivers: contentSettings },
+  ),
   content: string({
     optional: true,
     anyCharacter: true,

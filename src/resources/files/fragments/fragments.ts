@@ -116,9 +116,12 @@ export const fragmentsKind = defineStep({
   delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
   import: pathImport,
   delivery: {
-    getDesiredHash: ({ settings, facts }) => computeSha256(assemble(settings, facts.others)),
-    getHash: ({ facts }) => getHash(facts),
-    withHash: ({ facts, sha256 }) => ({ ...facts, uneditedHash: sha256 }),
+    getHashes: ({ settings, facts }) => ({
+      delivered: computeSha256(assemble(settings, facts.others)),
+      actual: getHash(facts),
+    }),
+    conceal: ({ facts, files }) =>
+      files.has("") ? { ...facts, uneditedHash: files.get("")!.sha256 } : facts,
   },
   display: { details: ({ before, after }) => describeLaterEdits(before, after) },
 });

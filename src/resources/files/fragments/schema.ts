@@ -22,12 +22,15 @@ export const renderedFrom = ["parts", "header", "separator"] as const;
 export type FragmentsSettings = typeof fragmentsSettings;
 
 export const fragmentsSettings = {
-  path: absolutePath<"follow">((known) => ({
-    fileType: "file",
-    followsLinks: known("follow") === true,
-    whole: {},
-    delivers: [...renderedFrom, "directory"],
-  })),
+  path: absolutePath<"follow">(
+    (known) => ({
+      fileType: "file",
+      followsLinks: known("follow") === true,
+      whole: {},
+      delivers: [...renderedFrom, "directory"],
+    }),
+    { delivers: [...renderedFrom, "directory"] },
+  ),
   parts: stringMap({
     optional: true,
     description:

@@ -7,8 +7,10 @@ import {
   definiteValue,
   excerpt,
   formatMode,
+  isDeliveredMode,
   knownStrings,
   memoize,
+  type OverrideTest,
   type PartialValues,
   type PlanDetail,
   type Planned,
@@ -28,6 +30,30 @@ export const createTreeExcludeMatcher = ({
 }: Pick<Planned<TreeSettings> | Displayed<TreeSettings>, "exclude">) =>
   createExcludeMatcher(knownStrings(exclude));
 
+type TreeOwners = Pick<Planned<TreeSettings>, "owner" | "group">;
+
+/** Returns an entry and its owners without the properties that later steps have overridden on the host. */
+export function omitOverridden(
+  name: string,
+  entry: TreeEntry,
+  found: TreeEntryFacts | undefined,
+  owners: TreeOwners,
+  isOverridden: OverrideTest | undefined,
+): readonly [TreeEntry, TreeOwners] {
+  if (!isOverridden || !found || !("bits" in entry) || getEntryType(found) !== entry.type)
+    return [entry, owners];
+  if (describeEntryDrift(entry, found, owners) === undefined) return [entry, owners];
+  const { bits = found.mode } = entry;
+  const keepsMode = bits !== found.mode && isDeliveredMode(bits, found.mode, name, isOverridden);
+  const [keepsOwner, keepsGroup] = [isOverridden(name, "owner"), isOverridden(name, "group")];
+  return [
+    keepsMode ? { ...entry, mode: undefined, bits: undefined } : entry,
+    keepsOwner || keepsGroup
+      ? { owner: keepsOwner ? null : owners.owner, group: keepsGroup ? null : owners.group }
+      : owners,
+  ];
+}
+
 /**
  * Describes how a file, directory or link on the host differs from the source tree, such as "file with mode 0600".
  * Returns undefined if it is up to date.
@@ -35,7 +61,7 @@ export const createTreeExcludeMatcher = ({
 export function describeEntryDrift(
   entry: TreeEntry,
   found: TreeEntryFacts,
-  tree: Planned<TreeSettings>,
+  tree: TreeOwners,
 ): string | undefined {
   if (entry.type === "other" || getEntryType(found) !== entry.type) return "different file type";
   if (entry.type === "link") return found.hasDesiredTarget ? undefined : "link with a different target";
@@ -72,7 +98,8 @@ export function readValues({
   const drifted = new Map<string, string | null>();
   parseManifest(tree).forEach((entry, name) => {
     const found = facts.entries.get(name);
-    const drift = found === undefined ? null : describeEntryDrift(entry, found, tree);
+    const [own, owners] = omitOverridden(name, entry, found, tree, facts.isOverridden);
+    const drift = found === undefined ? null : describeEntryDrift(own, found, owners);
     if (drift !== undefined) drifted.set(name, drift);
   });
   // Returning the same object saves the comparison of thousands of entries.

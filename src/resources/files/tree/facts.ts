@@ -20,6 +20,7 @@ import {
   lines,
   memoize,
   normalizeSlashes,
+  type OverrideTest,
   type PathFacts,
   type Planned,
   parseFailureCause,
@@ -64,6 +65,8 @@ export interface TreeFacts extends ResolvedDirectory {
    * fetched only when `purge` is enabled. The names are buffers because they may not be valid UTF-8.
    */
   readonly leaves?: readonly Buffer[];
+  /** It is set if later steps change entries of the tree. */
+  readonly isOverridden?: OverrideTest;
   /** The groups of paths that later reads can reuse, keyed by the hash of their metadata. */
   readonly groups: ReadonlyMap<string, PathGroup>;
   /** Two reads with the same version have the same entries. It is undefined if one of the groups cannot be reused. */

@@ -23,6 +23,7 @@ import {
   normalizeSlashes,
   notMovedFunction,
   type Operation,
+  type OverrideTest,
   ownObject,
   type Planned,
   type PutOperation,
@@ -48,7 +49,13 @@ import {
 import { createDirectory, defaultDirectoryMode, setDirectoryMetadata } from "../directory/create.ts";
 import { removeIfEmpty } from "../directory/directory.ts";
 import { buildSearchScript } from "../directory/find-filters.ts";
-import { createTreeExcludeMatcher, describeEntryDrift, getEntryType, listExtraEntries } from "./compare.ts";
+import {
+  createTreeExcludeMatcher,
+  describeEntryDrift,
+  getEntryType,
+  listExtraEntries,
+  omitOverridden,
+} from "./compare.ts";
 import type { TreeEntry } from "./entry.ts";
 import type { TreeEntryFacts, TreeFacts } from "./facts.ts";
 import { listParents, parseManifest } from "./manifest.ts";
@@ -112,7 +119,11 @@ export function updateTree(
   const retyped = new Set(obsolete.filter((name) => wanted.has(name)));
   const isRetyped = (name: string) =>
     retyped.size > 0 && [name, ...listParents(name)].some((one) => retyped.has(one));
-  const writes = writeEntries(tree, (name) => (isRetyped(name) ? undefined : facts.entries.get(name)));
+  const writes = writeEntries(
+    tree,
+    (name) => (isRetyped(name) ? undefined : facts.entries.get(name)),
+    facts.isOverridden && exceptNewModes(facts.isOverridden, parseManifest(prior ?? {}), wanted),
+  );
   const refusal = writes.find((operation) => operation.do === "refuse");
   if (refusal !== undefined) return [refusal];
   return [
@@ -129,6 +140,17 @@ export function updateTree(
   ];
 }
 
+/** A mode that has changed in the source is delivered, because an override such as `g+w` determines only some of its bits. */
+const exceptNewModes =
+  (isOverridden: OverrideTest, ...manifests: readonly ReadonlyMap<string, TreeEntry>[]): OverrideTest =>
+  (name, property) => {
+    const [before, after] = manifests
+      .map((all) => all.get(name))
+      .map((one) => (one && "bits" in one ? one.bits : undefined));
+    const isNew = (property === "mode" || property === "acl") && before !== undefined && before !== after;
+    return !isNew && isOverridden(name, property);
+  };
+
 /**
  * Returns the operations that create or update the missing and outdated entries. Those that can share a stream are
  * adjacent. Among them, directories come first, so that the files can otherwise be uploaded in parallel.
@@ -136,6 +158,7 @@ export function updateTree(
 function writeEntries(
   tree: PlannedTreeSettings,
   findExisting: (name: string) => TreeEntryFacts | undefined,
+  isOverridden?: OverrideTest,
 ): readonly Operation[] {
   const destination = {
     root: getRootPath(tree),
@@ -145,7 +168,14 @@ function writeEntries(
   const [inPlace, created, files]: [Operation[], Operation[], Operation[]] = [[], [], []];
   let refusal: Refusal | undefined;
   parseManifest(tree).forEach((entry, name) => {
-    const operation = writeEntry(tree, destination, name, entry, findExisting(name));
+    const found = findExisting(name);
+    const operation = writeEntry(
+      tree,
+      destination,
+      name,
+      omitOverridden(name, entry, found, tree, isOverridden),
+      found,
+    );
     if (operation === undefined) return;
     if (operation.do === "refuse") refusal ??= operation;
     else if (operation.do === "put") files.push(operation);
@@ -158,11 +188,11 @@ function writeEntry(
   tree: PlannedTreeSettings,
   destination: TreeUploadPart["destination"],
   name: string,
-  entry: TreeEntry,
+  [entry, owners]: ReturnType<typeof omitOverridden>,
   found: TreeEntryFacts | undefined,
 ): PutOperation | ScriptOperation | Refusal | undefined {
   if (entry.type === "other") return undefined;
-  const isUpToDate = found !== undefined && describeEntryDrift(entry, found, tree) === undefined;
+  const isUpToDate = found !== undefined && describeEntryDrift(entry, found, owners) === undefined;
   if (isUpToDate && !found.squatted) return undefined;
   const path = `${destination.root}/${name}`;
   const squatted =
@@ -181,7 +211,7 @@ function writeEntry(
       ...makeLink({ path, target: entry.target, directoryOwner: destination.owner }, type ?? "new"),
       ...(type === undefined && asPart({ name, ...entry })),
     };
-  const settings = { path, mode: entry.mode, owner: tree.owner, group: tree.group };
+  const settings = { path, mode: entry.mode, owner: owners.owner, group: owners.group };
   if (entry.type === "directory")
     return found === undefined
       ? {
@@ -196,7 +226,10 @@ function writeEntry(
     ...put,
     concurrent: true,
     isNew,
-    ...(put.mode !== undefined && asPart({ name, type: "file", mode: put.mode, content, isNew })),
+    // A stream gives all of its files the owners of the tree.
+    ...(put.mode !== undefined &&
+      owners === tree &&
+      asPart({ name, type: "file", mode: put.mode, content, isNew })),
   };
 }
 

@@ -104,16 +104,18 @@ export const treeKind = defineStep({
   removal: { describe: describeTreeRemoval },
   import: pathImport,
   delivery: {
-    getDesiredHash({ settings, name }) {
-      const entry = parseManifest(settings).get(name);
-      return entry?.type === "file" ? entry.sha256 : undefined;
+    getHashes({ settings, facts, name }) {
+      const [entry, found] = [parseManifest(settings).get(name), facts.entries.get(name)];
+      return {
+        delivered: entry?.type === "file" ? entry.sha256 : undefined,
+        actual: found?.link ? undefined : found?.sha256,
+      };
     },
-    getHash: ({ facts, name }) =>
-      facts.entries.get(name)?.link ? undefined : facts.entries.get(name)?.sha256,
-    withHash: ({ facts, name, sha256 }) => ({
-      ...facts,
-      entries: new Map(facts.entries).set(name, { ...facts.entries.get(name)!, sha256 }),
-    }),
+    conceal({ facts, files, isOverridden }) {
+      const entries = new Map(facts.entries);
+      for (const [name, { sha256 }] of files) entries.set(name, { ...entries.get(name)!, sha256 });
+      return { ...facts, entries, isOverridden };
+    },
   },
   display: {
     details: ({ before, after }) => [

@@ -13,6 +13,7 @@ import { definiteValue } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
 import type { PathFacts } from "./path-facts.ts";
 import type { OptionalSetting } from "./path-query-key.ts";
+import type { PathRole } from "./path-role.ts";
 
 /**
  * Declares the `path` setting of a resource type that is identified by an absolute path.
@@ -20,8 +21,9 @@ import type { OptionalSetting } from "./path-query-key.ts";
  * @param occupies describes the file type that the step needs at the path, so that conflicting steps can be detected
  * @template N the names of the other settings that `occupies` reads, such as `"follow"`
  */
-export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
-  string({
+export const absolutePath = <N extends string = never>(occupies: Occupies<N>, role: PathRole = {}) => ({
+  role,
+  ...string({
     required: true,
     identity: true,
     occupies,
@@ -36,7 +38,8 @@ export const absolutePath = <N extends string = never>(occupies: Occupies<N>) =>
         return `must not end with "/", because a trailing slash denotes a directory${show(` (got "${path}")`)}`;
       return path === "/" ? 'must not be the root directory "/"' : undefined;
     },
-  });
+  }),
+});
 
 /** Normalises a path by collapsing repeated slashes and removing a trailing slash. */
 export const normalizeSlashes = (path: string): string => path.replace(/\/+/g, "/").replace(/(.)\/$/, "$1");

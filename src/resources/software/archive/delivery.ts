@@ -1,33 +1,44 @@
-/** @module Lets later steps edit the extracted files of an archive. */
-import { computeSha256, type DeliveryHooks } from "../../framework/index.ts";
-import { getEditStatus, isAtOrBelow, unchangedHash } from "../shared/edited-files.ts";
-import type { ArchiveFacts, EditableFiles } from "./manifest.ts";
+/** @module Lets later steps override the content and the permissions of the extracted files of an archive. */
+import { computeSha256, type DeliveryHooks, isDeliveredMode } from "../../framework/index.ts";
+import { unchangedHash } from "../shared/edited-files.ts";
+import type { ArchiveFacts } from "./manifest.ts";
 
-const listChanges = ({ changes }: EditableFiles, name: string) =>
-  [...changes].filter(([file]) => isAtOrBelow(name, file));
+/** Parses the output of stat. The size and the modification time stand for the content. */
+function parseStatus(status = "") {
+  const [mode, owner, group, ...content] = status.split(":");
+  return { mode: Number.parseInt(mode || "0", 16), owner, group, content: content.join(":") };
+}
+
+function parseChange(change = "") {
+  const [actual, extracted] = change.split("/");
+  return [parseStatus(actual), parseStatus(extracted)] as const;
+}
 
 export const archiveDelivery: DeliveryHooks<unknown, ArchiveFacts> = {
-  getDesiredHash: ({ facts: { editable }, name }) => (editable?.names.has(name) ? unchangedHash : undefined),
-  getHash({ facts: { editable }, name }) {
-    if (!editable?.names.has(name)) return undefined;
-    const changes = listChanges(editable, name).map(([file, status]) => `${status} ${file}`);
-    return changes.length === 0 ? unchangedHash : computeSha256(Buffer.from(changes.sort().join("\n")));
+  getHashes({ facts: { editable }, name }) {
+    if (!editable?.names.has(name)) return {};
+    const [{ content }, extracted] = parseChange(editable.changes.get(name));
+    const actual = content === extracted.content ? unchangedHash : computeSha256(Buffer.from(content));
+    return { delivered: unchangedHash, actual };
   },
-  withHash({ facts, name, status }) {
-    if (status === undefined) return facts;
-    const { root, changes, statuses: known = [] } = facts.editable!;
-    const statuses = new Map(known).set(name, status);
-    const select = (isSelected: (file: string) => boolean) =>
-      [...changes.keys()].filter(isSelected).map((file) => `${root}/${file}`);
-    const extracted = new Set(select(() => true));
+  conceal({ facts, files, isOverridden }) {
+    if (facts.editable === undefined) return facts;
+    const { root, changes } = facts.editable;
+    const isExplained = (name: string) => {
+      const [actual, extracted] = parseChange(changes.get(name));
+      return (
+        (actual.content === extracted.content || files.get(name)?.status === "current") &&
+        isDeliveredMode(actual.mode, extracted.mode, name, isOverridden) &&
+        (["owner", "group"] as const).every(
+          (one) => actual[one] === extracted[one] || isOverridden(name, one),
+        )
+      );
+    };
+    const explained = new Set([...changes.keys()].filter(isExplained).map((name) => `${root}/${name}`));
     return {
       ...facts,
-      editable: { ...facts.editable!, statuses },
-      edited: select((file) => getEditStatus(statuses, file) !== undefined),
-      differing: [
-        ...facts.differing.filter((path) => !extracted.has(path)),
-        ...select((file) => getEditStatus(statuses, file) !== "current"),
-      ],
+      edited: [...files].flatMap(([name, { status }]) => (status ? `${root}/${name}` : [])),
+      differing: facts.differing.filter((path) => !explained.has(path)),
     };
   },
 };

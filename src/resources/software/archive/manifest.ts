@@ -25,7 +25,7 @@ import {
   script,
   splitNonEmptyLines,
 } from "../../framework/index.ts";
-import { type EditStatuses, listEditedNames } from "../shared/edited-files.ts";
+import { listEditedNames } from "../shared/edited-files.ts";
 import { parseUnsafeLocation, reportLocation } from "../shared/run-as-owner.ts";
 import factsLibrary from "./facts.sh";
 import type { ArchiveSettings } from "./schema.ts";
@@ -59,14 +59,13 @@ export interface ArchiveFacts {
 }
 
 /** The state of the extracted files that is needed to track later edits. All names are relative to `root`. */
-export interface EditableFiles {
+interface EditableFiles {
   /** The destination with symbolic links resolved. */
   readonly root: string;
   /** The edited names that the archive delivers. */
   readonly names: ReadonlySet<string>;
-  /** The current output of stat for each changed file, which is empty for a removed one. */
+  /** The output of stat for each changed file, as `CURRENT/EXTRACTED`. The first part is empty for a removed file. */
   readonly changes: ReadonlyMap<string, string>;
-  readonly statuses?: EditStatuses;
 }
 
 export type ArchiveQueryKey = readonly [
@@ -96,13 +95,13 @@ c3x_stat_listed() {
 export const parseEntryRule = '{ path = substr($0, index($0, " ") + 1); split($1, part, ":") }';
 
 /**
- * An awk program that prints the manifest name, the current status and the path of each changed file. Directories are
+ * An awk program that prints the manifest name, both statuses and the path of each changed file. Directories are
  * only checked for existence, because their modification time changes with their contents and other steps may set
  * their mode.
  */
 const compareProgram = `${parseEntryRule}
 !listed { now[path] = $1; next }
-part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " now[path] " " path }`;
+part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " now[path] "/" substr($1, 5) " " path }`;
 
 const functions = lines([reportLocation, statListedFunction, raw(factsLibrary), raw("set --")]);
 
@@ -163,7 +162,7 @@ function parseEditable(
   return {
     editable: {
       root,
-      names: new Set(["", ...splitNonEmptyLines(record.get("delivered")).flatMap(toName)]),
+      names: new Set(splitNonEmptyLines(record.get("delivered")).flatMap(toName)),
       changes: new Map([...changes].flatMap(([path, status]) => toName(path).map((name) => [name, status]))),
     },
   };

@@ -105,12 +105,14 @@ export const downloadKind = defineStep({
   import: pathImport,
   delivery: {
     // Without a SHA-256 checksum, the hash is only known after the download.
-    getDesiredHash: ({ settings, facts }) => definiteValue(settings.sha256) ?? getFileHash(facts),
-    getHash: ({ facts }) => getFileHash(facts),
-    withHash({ facts, sha256 }) {
-      if (facts.kind !== "file") return facts;
+    getHashes: ({ settings, facts }) => ({
+      delivered: definiteValue(settings.sha256) ?? getFileHash(facts),
+      actual: getFileHash(facts),
+    }),
+    conceal({ facts, files }) {
+      if (facts.kind !== "file" || !files.has("")) return facts;
       const { content: _content, ...rest } = facts;
-      return { ...rest, sha256 };
+      return { ...rest, sha256: files.get("")!.sha256 };
     },
   },
   display: { details: ({ before, after }) => describeLaterEdits(before, after) },

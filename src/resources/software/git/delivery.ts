@@ -1,6 +1,13 @@
 /** @module Lets later steps edit the tracked files of a checkout. */
-import { type DeliveryHooks, type EditStatus, raw, type Script, script } from "../../framework/index.ts";
-import { getEditStatus, isAtOrBelow, unchangedHash } from "../shared/edited-files.ts";
+import {
+  type DeliveryHooks,
+  type EditStatus,
+  getDeliveredName,
+  raw,
+  type Script,
+  script,
+} from "../../framework/index.ts";
+import { type EditStatuses, unchangedHash } from "../shared/edited-files.ts";
 import type { GitCheckoutStatus, GitFacts } from "./facts.ts";
 import restoreLibrary from "./restore.sh";
 
@@ -36,20 +43,29 @@ export function restoreBeforeSwitch(checkout: GitCheckoutStatus | undefined): Sc
 c3x_restore ${listEditedFiles(checkout, "outdated")} && c3x_restore_changing "$commit" ${listEditedFiles(checkout, "current")} || exit`;
 }
 
+/** Checks whether a file is the named one or is below it. Both are relative to the `path` of the step. */
+const isAtOrBelow = (name: string, file: string): boolean =>
+  name === "" || getDeliveredName(name, file) !== undefined;
+
+/** Returns the status of the later edits of a file, or undefined if they do not explain its changes. */
+function getEditStatus(statuses: EditStatuses | undefined, file: string): EditStatus | undefined {
+  const found = [...(statuses ?? [])].flatMap(([name, status]) => (isAtOrBelow(name, file) ? [status] : []));
+  return found.includes("outdated") ? "outdated" : found[0];
+}
+
+/** Git reports a new mode as a change to the file, so the hashes cover it. A name may be the directory of a recursive edit. */
 export const gitDelivery: DeliveryHooks<unknown, GitFacts> = {
-  // With local_changes = "keep", a file can have other changes. Restoring it would lose them, so it is left alone.
-  getDesiredHash: ({ facts: { checkout }, name }) =>
-    checkout?.hashes.has(name) &&
-    !listEditedFiles(checkout, undefined).some((file) => isAtOrBelow(name, file))
-      ? unchangedHash
-      : undefined,
-  getHash({ facts: { checkout }, name }) {
-    const hash = checkout?.hashes.get(name);
-    return hash && (checkout!.editedFiles.some((file) => isAtOrBelow(name, file)) ? hash : unchangedHash);
+  getHashes({ facts: { checkout }, name }) {
+    if (!checkout?.hashes.has(name)) return {};
+    const isAffected = (files: readonly string[]) => files.some((file) => isAtOrBelow(name, file));
+    return {
+      // With local_changes = "keep", a file can have other changes. Restoring it would lose them, so it is left alone.
+      delivered: isAffected(listEditedFiles(checkout, undefined)) ? undefined : unchangedHash,
+      actual: isAffected(checkout.editedFiles) ? checkout.hashes.get(name) : unchangedHash,
+    };
   },
-  withHash({ facts, name, status }) {
-    if (status === undefined) return facts;
-    const checkout = facts.checkout!;
-    return { ...facts, checkout: { ...checkout, statuses: new Map(checkout.statuses).set(name, status) } };
+  conceal({ facts, files }) {
+    const statuses = new Map([...files].flatMap(([name, { status }]) => (status ? [[name, status]] : [])));
+    return statuses.size === 0 ? facts : { ...facts, checkout: { ...facts.checkout!, statuses } };
   },
 };

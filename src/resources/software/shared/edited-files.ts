@@ -1,7 +1,7 @@
 /**
  * @module Tracks the later edits of a step whose list of files exists only on the host, such as `archive` and `git`.
  * Such a step has no hash of its content. It reports a fixed value for a delivered name, and a hash of the differences
- * for a changed one. A name can be a directory, because an edit such as a recursive `acl` changes all files below it.
+ * for a changed one.
  */
 import {
   type EditStatus,
@@ -27,14 +27,4 @@ export function listEditedNames(settings: {
     ({ path }) => getDeliveredName(root, path) ?? [],
   );
   return [...new Set(names)].filter((name) => !name.includes("\n"));
-}
-
-/** Checks whether a file is the named one or is below it. Both are relative to the `path` of the step. */
-export const isAtOrBelow = (name: string, file: string): boolean =>
-  name === "" || getDeliveredName(name, file) !== undefined;
-
-/** Returns the status of the later edits of a file, or undefined if they do not explain its changes. */
-export function getEditStatus(statuses: EditStatuses | undefined, file: string): EditStatus | undefined {
-  const found = [...(statuses ?? [])].flatMap(([name, status]) => (isAtOrBelow(name, file) ? [status] : []));
-  return found.includes("outdated") ? "outdated" : found[0];
 }

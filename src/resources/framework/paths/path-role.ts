@@ -1,0 +1,32 @@
+/**
+ * @module Declares how a kind uses its `path` setting, whatever values its settings have. The compiler cannot call
+ * `occupies.claims`, because it works on syntax, so it builds `managed` and `later_edits` from this declaration.
+ */
+import { removeExtraSlashes } from "../../../values/host-path.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
+import type { AttributeSchema, ResourceSchema } from "../../../values/schema/schema.ts";
+
+/** The argument of `absolutePath`. */
+export interface PathRole {
+  /** Whether the step puts files into this directory. The purge of a parent directory keeps them. */
+  readonly fills?: boolean;
+  /** Set if later steps may override the files of this step. Lists the settings that provide their content. */
+  readonly delivers?: readonly string[];
+  /** Set if the step only changes a part of an existing file. An earlier step that delivers the file repeats the change. */
+  readonly amends?: "content" | "permissions" | "capabilities";
+  /**
+   * For a step with an object of its own, the settings with which it also overrides the permissions of delivered files,
+   * and the settings that the delivering step leaves out when it repeats the change.
+   */
+  readonly overrides?: { readonly with: readonly string[]; readonly without: readonly string[] };
+}
+
+const noRole: PathRole = {};
+
+/** Returns the role of a kind's `path` setting, which is empty if it has none. */
+export const getPathRole = ({ attributes }: ResourceSchema): PathRole =>
+  (attributes.path as (AttributeSchema & { readonly role?: PathRole }) | undefined)?.role ?? noRole;
+
+/** Returns the normalised `path` setting of an object, or undefined if it is unknown. */
+export const getOwnPath = ({ path }: PlainObject): string | undefined =>
+  typeof path === "string" ? removeExtraSlashes(path) : undefined;
