@@ -12,7 +12,9 @@ import {
   type Diagnostic as WireDiagnostic,
 } from "./tfplugin6.generated.ts";
 
-type SentDiagnosticListener = (sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason">) => void;
+type SentDiagnosticListener = (
+  sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason" | "key">,
+) => void;
 
 const sentListeners = new Set<SentDiagnosticListener>();
 
@@ -32,18 +34,25 @@ export function onDiagnosticSent(listener: SentDiagnosticListener): () => void {
  * them. Configuration values are also omitted, because only the engine can determine which of them are sensitive.
  */
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagnostic[] {
-  return diagnostics.map(({ severity, code, summary, detail, withoutValues, shortReason, attribute }) => {
-    const sent = create(DiagnosticSchema, {
-      severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
-      summary: escapeCiCommands(summary),
-      // Engines print the detail verbatim, and it can contain output from a host.
-      detail: escapeCiCommands(withoutValues ?? detail),
-      attribute: attribute === undefined || attribute.length === 0 ? undefined : toWirePath(attribute),
-    });
-    const unsent = { code, ...(shortReason && { shortReason: escapeCiCommands(shortReason) }) };
-    for (const listener of sentListeners) listener({ ...unsent, summary: sent.summary, detail: sent.detail });
-    return sent;
-  });
+  return diagnostics.map(
+    ({ severity, code, summary, detail, withoutValues, shortReason, attribute, key }) => {
+      const sent = create(DiagnosticSchema, {
+        severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
+        summary: escapeCiCommands(summary),
+        // Engines print the detail verbatim, and it can contain output from a host.
+        detail: escapeCiCommands(withoutValues ?? detail),
+        attribute: attribute === undefined || attribute.length === 0 ? undefined : toWirePath(attribute),
+      });
+      const unsent = {
+        code,
+        ...(key && { key }),
+        ...(shortReason && { shortReason: escapeCiCommands(shortReason) }),
+      };
+      for (const listener of sentListeners)
+        listener({ ...unsent, summary: sent.summary, detail: sent.detail });
+      return sent;
+    },
+  );
 }
 
 export const toWirePath = (path: Path): AttributePath =>

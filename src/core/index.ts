@@ -50,6 +50,7 @@ export { outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";
 // The checks of a whole plan.
 export { type Change, mergeRealNames } from "./review/change.ts";
 export { describeObject } from "./review/describe-object.ts";
+export { omitClaimedWarnings } from "./review/omit-claimed-warnings.ts";
 export { PartialView } from "./review/partial-view.ts";
 export { type PlanReview, reviewPlan } from "./review/review-plan.ts";
 export type { Verdict } from "./review/verdict.ts";

@@ -46,6 +46,8 @@ export interface Diagnostic {
   readonly stepName?: string;
   /** The name of the affected host, such as `web1`. */
   readonly host?: string;
+  /** The key of the object that a warning of a refresh blames. The warning is dropped if another step manages it. */
+  readonly key?: readonly string[];
   /** The exception that caused an internal error. It is used for the stack trace and never appears in a message. */
   readonly cause?: unknown;
   /**

@@ -1,5 +1,8 @@
 /** Triggers the warnings about values that the owning program does not use. */
+import { expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
 import { unpackScript } from "../software/software-fixture.ts";
 import { defineDiagnosticCases } from "./diagnostic-cases.ts";
 
@@ -7,7 +10,27 @@ import { defineDiagnosticCases } from "./diagnostic-cases.ts";
 const unchanged = (settings: string) => ({ earlier: settings, settings });
 
 describeLab("diagnostic codes of overridden values", () => {
-  const triggers = defineDiagnosticCases(labHosts(1));
+  const lab = labHosts(1);
+  const triggers = defineDiagnosticCases(lab);
+
+  test.for([{ name: "embedded", program: undefined }, ...findEngines().slice(0, 1)])(
+    "a unit warns only about a drop-in that no step declares, with the $name engine",
+    { timeout: 120_000 },
+    async ({ name, program }) => {
+      const unit = `own-${name}.service`;
+      const { run } = createCircuitFixture(
+        lab,
+        `step "unit" {\nsystemd_unit {\nname = "${unit}"\ncontent = "[Service]\\nExecStart=/bin/true\\nNice=1\\nUMask=077\\n"\n}\n}
+step "nice" {\nsystemd_unit {\nname = "${unit}"\ndrop_in = "a"\ncontent = "[Service]\\nNice=2\\n"\n}\n}`,
+      );
+      const option = program === undefined ? "" : ` -engine=${program}`;
+      await run(`apply -auto-approve${option}`);
+      await lab.hosts[0]!.must(
+        `printf '[Service]\\nUMask=022\\n' >/etc/systemd/system/${unit}.d/b.conf; systemctl daemon-reload`,
+      );
+      expect((await run(`plan${option}`)).match(/\w\.conf overrides/g)).toEqual(["b.conf overrides"]);
+    },
+  );
 
   triggers("hosts_entry", "host-alias-overridden", {
     when: "in the first plan",

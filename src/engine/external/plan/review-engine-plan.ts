@@ -5,6 +5,7 @@
 import {
   type Change,
   mergeRealNames,
+  omitClaimedWarnings,
   type PlanReview,
   reviewPlan,
   withDeliveredFiles,
@@ -64,6 +65,15 @@ export function reviewSavedPlan(plan: Plan, log: ProviderSideChannel, loaded: Re
   const changes = plan.changes.map((one) => toChange(one, log, loaded));
   return applyReview(plan, changes, reviewPlan(changes, "final"));
 }
+
+/** Drops the engine's warnings that blame the object of a stored instance of its plan. */
+export const withoutClaimedWarnings = (
+  diagnostics: readonly Diagnostic[],
+  { changes }: Plan,
+): readonly Diagnostic[] =>
+  omitClaimedWarnings(diagnostics, () =>
+    changes.map(({ address, type, before }) => ({ address, type, object: unmarkDeep(before).value })),
+  );
 
 const applyReview = (plan: Plan, changes: readonly Change[], review: PlanReview): Plan => ({
   ...plan,

@@ -9,7 +9,7 @@ import { onDiagnosticSent } from "../../../../provider/wire/diagnostics.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /** The fields of a diagnostic that the plug-in protocol cannot carry. */
-type ExtraDiagnosticFields = Pick<Diagnostic, "code" | "shortReason">;
+type ExtraDiagnosticFields = Pick<Diagnostic, "code" | "shortReason" | "key">;
 
 /**
  * Returns the code and short reason of the provider diagnostic with this summary and detail, or undefined if the

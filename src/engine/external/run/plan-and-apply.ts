@@ -20,6 +20,7 @@ import { getResourceAddress } from "../../step-address.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { createSubjectResolver, isConn3xType } from "../plan/instance-identities.ts";
 import { selectPlanFields } from "../plan/plan-metadata.ts";
+import { withoutClaimedWarnings } from "../plan/review-engine-plan.ts";
 import type { EngineCommandRunner, StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { parseJsonOutput } from "../program/engine-process.ts";
 import type { EngineSession, EngineSessionOptions } from "../program/engine-session.ts";
@@ -216,7 +217,11 @@ export function convertEnginePlan(
     ...(metadata.isPartial ? { isPartial: true } : {}),
     ...(metadata.coverage === undefined ? {} : { coverage: metadata.coverage }),
     changes: withMaintenanceReasons(markKeptObjects(markUnreadInstances(changes, metadata, log), log)),
-    diagnostics: [...metadata.diagnostics, ...plan.diagnostics, ...checkSkippedReplacements(changes)],
+    diagnostics: [
+      ...withoutClaimedWarnings(metadata.diagnostics, plan),
+      ...plan.diagnostics,
+      ...checkSkippedReplacements(changes),
+    ],
   };
 }
 

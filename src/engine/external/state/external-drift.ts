@@ -21,6 +21,7 @@ import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
 import { createSubjectResolver, type InstanceIdentityResolver } from "../plan/instance-identities.ts";
 import { resolveSelection } from "../plan/resolve-selection.ts";
+import { withoutClaimedWarnings } from "../plan/review-engine-plan.ts";
 import { lazyKnownConfiguration } from "../plan/static-configuration.ts";
 import type { TargetAddresses } from "../plan/targets.ts";
 import type { EngineExecutable } from "../program/engine-executable.ts";
@@ -110,7 +111,11 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
       isMissing,
       diagnostics,
     );
-    return { plan: narrowPlan(plan, selection.targets?.coverage, () => true), diagnostics };
+    const shown = { ...plan, diagnostics: withoutClaimedWarnings(plan.diagnostics, plan) };
+    return {
+      plan: narrowPlan(shown, selection.targets?.coverage, () => true),
+      diagnostics: withoutClaimedWarnings(diagnostics, plan),
+    };
   } finally {
     await session.close();
   }

@@ -5,6 +5,7 @@
 
 import {
   type DriftDescriptionsByAttribute,
+  omitClaimedWarnings,
   outdatedStateError,
   type Provider,
   type ReadResponse,
@@ -180,14 +181,21 @@ async function refreshEach(
       isConfigured: options.logins.forInstance(resource, key) !== undefined,
     }),
   );
+  const blaming: Diagnostic[] = [];
   const reads = instances.map((unread) => {
     // A forgotten host is skipped on purpose, so the plan must not report it as unread.
     if (forgotten.has(unread)) return { ...unread, unread: false };
     return unread.importing !== undefined || options.reads(unread.resource, unread.subject)
-      ? window.run(unread.subject.host, () => readInstance(options, unread, problems))
+      ? window.run(unread.subject.host, () => readInstance(options, unread, problems, blaming))
       : unread;
   });
-  return (await Promise.all(reads)).filter((instance) => instance !== undefined);
+  const refreshed = (await Promise.all(reads)).filter((instance) => instance !== undefined);
+  problems.reportAll(
+    omitClaimedWarnings(blaming, () =>
+      instances.map(({ subject: { address }, type, object }) => ({ address, type: type.name, object })),
+    ),
+  );
+  return refreshed;
 }
 
 /** Decodes a stored instance without reading its host. Returns undefined after reporting an invalid object. */
@@ -280,6 +288,7 @@ function readInstance(
   { provider, events, loaded, ends, isFinal }: RefreshOptions,
   unread: RefreshedInstance,
   problems: DiagnosticCollector,
+  blaming: Diagnostic[],
 ): Promise<RefreshedInstance | undefined> {
   const { subject, type, before, login } = unread;
   const id = getEventId(type, before, unread.marks);
@@ -298,21 +307,26 @@ function readInstance(
   // A callback holds less memory than a suspended async function, and thousands of reads wait at the same time.
   return reading.then((response) => {
     events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
-    return withReadResponse(unread, response, problems);
+    return withReadResponse(unread, response, problems, blaming);
   });
 }
 
+/** @param blaming collects the warnings that have a key, because they depend on the other instances */
 function withReadResponse(
   unread: RefreshedInstance,
   response: ReadResponse,
   problems: DiagnosticCollector,
+  blaming: Diagnostic[],
 ): RefreshedInstance | undefined {
   const { subject, before } = unread;
   const reported = withoutSecrets(response.diagnostics, before, unread.marks);
   // Suppress the "host was rebuilt" warning if the user changed the host's address, because that change has its own
   // warning.
   if (response.rebuilt !== true || unread.movedFrom === undefined)
-    problems.reportAll(reported.map((diagnostic) => attributeToHost(diagnostic, subject)));
+    for (const diagnostic of reported.map((one) => attributeToHost(one, subject))) {
+      if (diagnostic.key === undefined) problems.report(diagnostic);
+      else blaming.push(diagnostic);
+    }
   blameHost(problems, subject, response.diagnostics);
   if (hasErrors(response.diagnostics))
     return unread.importing === undefined ? { ...unread, unreached: true } : undefined;

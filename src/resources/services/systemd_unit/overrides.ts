@@ -10,6 +10,7 @@ import {
   getFileText,
   type Probe,
   parseSections,
+  pathKey,
   script,
   warningAt,
 } from "../../framework/index.ts";
@@ -46,12 +47,13 @@ const isResetBy = (name: string, reset: string): boolean =>
   name.split(" ", 1)[0] === reset ||
   [/^On(?:Calendar|\w+Sec)$/, /^Listen/].some((group) => group.test(name) && group.test(reset));
 
-/** Returns the first directive of a file whose value does not survive the later drop-ins, and the responsible drop-in. */
-function findOverride(text: string, dropIns: ReadonlyMap<string, string>) {
+/** Returns the first setting of a file that each drop-in overrides, by path. The drop-ins must be in systemd's order. */
+function findOverrides(text: string, dropIns: ReadonlyMap<string, string>) {
   const later = [...dropIns].flatMap(([path, content]) =>
     parseAssignments(content).map(([name, value]) => ({ path, name, value })),
   );
   const own = parseAssignments(text);
+  const found = new Map<string, string>();
   for (const [i, [name, value]] of own.entries()) {
     const isList = listDirective.test(name);
     if (dependency.test(name) || (isList ? value === "" : own.findLastIndex(([one]) => one === name) > i))
@@ -61,9 +63,10 @@ function findOverride(text: string, dropIns: ReadonlyMap<string, string>) {
         ? true
         : one.value === "" && isResetBy(name, one.name),
     );
-    if (last !== undefined && last.value !== value) return { path: last.path, name: name.split(" ", 1)[0]! };
+    if (last !== undefined && last.value !== value && !found.has(last.path))
+      found.set(last.path, name.split(" ", 1)[0]!);
   }
-  return undefined;
+  return found;
 }
 
 /** Returns the drop-ins that systemd applies after a file. It sorts drop-ins by name, regardless of their directory. */
@@ -108,29 +111,38 @@ export const dropInFollowUp = {
 
 /** Returns a warning for each managed file that systemd does not load, or that a drop-in overrides. */
 export const warnOfOverrides = ({ files, sources = [], dropIns }: UnitFacts): readonly Diagnostic[] =>
-  sources.flatMap((one, i) => {
-    const detail = describeOverride(one, getFileText(files[i]!), dropIns);
-    return detail ? [warningAt("name", "unit-overridden", "Another file overrides the unit", detail)] : [];
-  });
+  sources.flatMap((one, i) => checkSources(one, getFileText(files[i]!), dropIns));
+
+const warn = (detail: string): Diagnostic =>
+  warningAt("name", "unit-overridden", "Another file overrides the unit", detail);
 
 /** Matches the directories that precede /etc/systemd/system in the unit search path. */
 const precedingDirectory = /^\/(?:etc|run)\/systemd\/(?:system\.control|transient|generator\.early)\//;
 
-function describeOverride(
+function checkSources(
   sources: UnitSources,
   text: string,
   contents: UnitFacts["dropIns"],
-): string | undefined {
+): readonly Diagnostic[] {
   const { file, isMasked, fragment } = sources;
   const own = `${unitDirectory}/${file}`;
   if (isMasked)
-    return `systemd does not use ${own}, because the unit is masked. Run "systemctl unmask", or remove the step.`;
+    return [
+      warn(
+        `systemd does not use ${own}, because the unit is masked. Run "systemctl unmask", or remove the step.`,
+      ),
+    ];
   if (!file.includes("/") && precedingDirectory.test(fragment))
-    return `systemd loads the unit from ${excerpt(fragment)}, which takes precedence over ${own}. Remove that file, or use another name.`;
+    return [
+      warn(
+        `systemd loads the unit from ${excerpt(fragment)}, which takes precedence over ${own}. Remove that file, or use another name.`,
+      ),
+    ];
   const later = new Map(listLaterDropIns(sources).map((path) => [path, contents?.get(path) ?? ""]));
-  const override = findOverride(text, later);
-  return (
-    override &&
-    `The drop-in ${excerpt(override.path)} overrides the setting ${override.name} of ${own}. Remove the setting from one of the files.`
-  );
+  return [...findOverrides(text, later)].map(([path, name]) => ({
+    ...warn(
+      `The drop-in ${excerpt(path)} overrides the setting ${name} of ${own}. Remove the setting from one of the files.`,
+    ),
+    key: pathKey(path),
+  }));
 }
