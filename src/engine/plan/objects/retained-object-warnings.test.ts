@@ -1,9 +1,21 @@
 import { expect, test } from "vitest";
-import { retainedObjectWarnings } from "./retained-object-warnings.ts";
+import type { PlanReview } from "../../../core/index.ts";
+import { describeRetentions } from "./retained-object-warnings.ts";
 
 const pair = (address: string, retainedBy: string) => ({ address, retainedBy });
-const warningTexts = (...staying: Parameters<typeof retainedObjectWarnings>[0]) =>
-  retainedObjectWarnings(staying).map(({ summary, detail, address }) => `${address}: ${summary}: ${detail}`);
+function warningTexts(
+  ...staying: readonly { address: string; retainedBy: string; keeps?: string; action?: string }[]
+) {
+  const verdicts = new Map(
+    staying.map(({ address, action, ...retention }) => [
+      { subject: { address }, decision: { action } },
+      { retention },
+    ]),
+  );
+  return describeRetentions({ verdicts } as unknown as PlanReview).map(
+    ({ summary, detail, address }) => `${address}: ${summary}: ${detail}`,
+  );
+}
 
 test("reports all objects of a renamed host in one warning that suggests a moved block", () => {
   const found = warningTexts(

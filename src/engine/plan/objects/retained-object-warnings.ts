@@ -48,7 +48,7 @@ export function describeRetentions({ verdicts }: PlanReview): readonly Diagnosti
  * Returns warnings for objects that are not deleted because another instance manages them. If the cause looks like a
  * renamed host, step or module, one warning covers all affected objects.
  */
-export function retainedObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
+function retainedObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
   const directories = retained.filter(({ keeps }) => keeps === "managed_contents");
   // Do not warn when a `when` condition becomes false. Two steps with opposite conditions may deliberately manage the
   // same object.
