@@ -24,7 +24,6 @@ import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
-import { ChangedPaths } from "./live-reads/changed-paths.ts";
 import { EngineWalk } from "./login/engine-walk.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
@@ -118,7 +117,6 @@ export function createProvider({
     plannedChanges,
     peers: new Map(),
     deliveries: new DeliveryRegistry(),
-    rewrittenFiles: new Map(),
     guardedPaths: new Map(),
     writes,
     restarts: createRestartTracker(),
@@ -127,7 +125,6 @@ export function createProvider({
     engine,
     walk: new EngineWalk(getApplyPhase),
     localTrees: new Map(),
-    changedPaths: new ChangedPaths(),
   };
   const getKind = (type: string): Kind => {
     const kind = kinds.get(type);
@@ -187,7 +184,6 @@ export function createProvider({
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
       context.localTrees.clear();
-      context.changedPaths = new ChangedPaths();
       return checkProviderEnvironment(process.env);
     },
     validateResourceConfig(type, config) {

@@ -54,7 +54,6 @@ export { omitClaimedWarnings } from "./review/omit-claimed-warnings.ts";
 export { PartialView } from "./review/partial-view.ts";
 export { type PlanReview, reviewPlan } from "./review/review-plan.ts";
 export type { Verdict } from "./review/verdict.ts";
-export { amendsFile } from "./forecast/removed-prerequisites.ts";
 
 // Detection of conflicts between instances that manage the same object.
 export { mayDeleteContents } from "./review/retain-shared.ts";
@@ -63,7 +62,7 @@ export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { getPathRole } from "../resources/framework/paths/path-role.ts";
 export { getStepPath, listEditedDeliveries } from "./later-edits/plan-edits.ts";
-export { mayInvalidate } from "./plan/invalidated-steps.ts";
+export { mayInvalidate } from "./plan/find-invalidated-aspect.ts";
 export { createConflictCheck, findConflicts } from "./conflicts/find-conflicts.ts";
 export type { DeclaredInstance } from "./claims/model-step.ts";
 export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";

@@ -17,7 +17,6 @@ import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
-import type { ChangedPaths } from "./live-reads/changed-paths.ts";
 import type { EngineWalk } from "./login/engine-walk.ts";
 import type { ProviderSettings } from "./login/provider-settings.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
@@ -44,8 +43,6 @@ export interface ProviderContext {
   /** See `src/core/objects/object-peers.ts`. */
   readonly peers: Map<string, ObjectPeer>;
   readonly deliveries: DeliveryRegistry;
-  /** The content that files will have after the planned `replace` steps, by lock key. */
-  readonly rewrittenFiles: Map<string, Buffer>;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGate;
@@ -68,7 +65,6 @@ export interface ProviderContext {
   walk: EngineWalk;
   /** The source directories that have been scanned since the last step was applied. */
   readonly localTrees: LocalTreeScans;
-  changedPaths: ChangedPaths;
 }
 
 /**

@@ -7,8 +7,8 @@
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { UploadProgress } from "../host/ssh/index.ts";
+import type { Claim } from "../model/claim.ts";
 import type { Key } from "../model/key.ts";
-import type { ClaimKey } from "../resources/framework/claim.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
@@ -152,39 +152,12 @@ export interface PlanRequest {
   readonly recordableAs?: "handler" | "step" | undefined;
 }
 
-/**
- * The part of a host that causes an error: the objects at the paths of the step, the users and groups, a missing
- * object that the step claims, or anything else.
- */
-export type ProblemCause =
-  | { readonly type: "unknown" }
-  /** The packages that the step involves. */
-  | { readonly type: "software" }
-  /** The packages that the repositories offer, and their dependencies. */
-  | { readonly type: "repositories" }
-  | {
-      readonly type: "paths";
-      /** Whether a change to the groups of the effective user could also remove the cause. Defaults to false. */
-      readonly dependsOnGroups?: boolean;
-      /** The property of the paths that is wrong: one of them is missing, or other users can modify it. Default: any. */
-      readonly aspect?: "existence" | "trust";
-    }
-  | {
-      readonly type: "account";
-      /** The missing user or group. It is omitted if a change to any account could remove the cause. */
-      readonly name?: string;
-    }
-  | { readonly type: "objects"; readonly keys: readonly ClaimKey[] };
-
-/** An error with which the apply fails unless an earlier change removes its cause. */
-export interface DeferredError {
-  readonly error: Diagnostic;
-  readonly cause: ProblemCause;
-  /** Set if the cause does not exist yet. The apply fails if an earlier change lets an untrusted user modify the path. */
-  readonly ifUntrusted?: { readonly path: string; readonly trustedUsers: readonly string[] };
-  /** Set if the apply fails only if an earlier change starts to use the step's object. */
-  readonly ifUsed?: true;
-}
+/** An error that only the review of the whole plan can confirm. It is not saved with the plan. */
+export type DeferredError =
+  /** The step fails unless one of the keys changes before it. A warning fails the plan only if no other host changes. */
+  | { readonly error: Diagnostic; readonly dependsOn: readonly Key[] }
+  /** The host meets these needs now. The step fails if an earlier change breaks one of them. */
+  | { readonly error: Diagnostic; readonly needs: readonly Claim[] };
 
 export interface PlanResponse {
   readonly planned: Value;

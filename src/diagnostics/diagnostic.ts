@@ -55,6 +55,12 @@ export interface Diagnostic {
    * severity and the advice. It is neither shown nor stored.
    */
   readonly failureCause?: FailureCause;
+  /**
+   * The keys of the host on which a step's problem depends. The plan fails if no earlier step can change any of them.
+   * `inputs` stands for the objects that the step claims or reads, and `existence` for the creation of those that the
+   * attribute names. By default, any change may resolve the problem. It is neither shown nor stored.
+   */
+  readonly dependsOn?: readonly ("inputs" | "existence" | readonly string[])[];
 }
 
 /** The code and summary of a diagnostic. The function that detects the problem adds the detail text. */
@@ -89,11 +95,12 @@ export const warningDiagnostic = (
   ...location,
 });
 
-/** Removes the field `failureCause`, which has no use outside the provider. */
+/** Removes the fields `failureCause` and `dependsOn`, which have no use outside the provider. */
 export const withoutFailureCause = <T extends Diagnostic>({
   failureCause: _,
+  dependsOn: __,
   ...rest
-}: T): Omit<T, "failureCause"> => rest;
+}: T): Omit<T, "failureCause" | "dependsOn"> => rest;
 
 /** Applies a function that masks or escapes text to the `shortReason` of a diagnostic, if it has one. */
 export const maskShortReason = (diagnostic: Diagnostic, mask: (text: string) => string): Diagnostic =>

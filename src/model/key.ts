@@ -67,3 +67,12 @@ export function subtractKeys(keys: readonly Key[], others: readonly Key[]): read
   const excluded = new Set(keys.length === 0 ? [] : others.map(serializeKey));
   return keys.filter((key) => !excluded.has(serializeKey(key)));
 }
+
+/** Checks whether a key starts with a path. */
+export const startsWithPath = (key: Key): boolean => key[0] === pathPrefix;
+
+/** Returns the type and the name of a segment. */
+export const splitSegment = (segment: string): readonly [type: string, name: string] => [
+  segment.slice(0, segment.indexOf(":")),
+  segment.slice(segment.indexOf(":") + 1),
+];

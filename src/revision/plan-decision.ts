@@ -3,6 +3,7 @@
  * used for planning, for the JSON plan and for the terminal output.
  */
 
+import type { Reach } from "../model/transition.ts";
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { FileDiff } from "./file-diff.ts";
@@ -71,13 +72,10 @@ export type ChangeReasonKind =
   /** The user is running `destroy`. */
   | "destroy";
 
-/** The aspect of a step that an earlier step changes. */
-export type InvalidatedAspect = "file" | "owner" | "group" | "home directory" | "path" | "target" | "result";
-
 export interface Reason {
   readonly kind: ChangeReasonKind;
-  /** Set for the reason `invalidated`. */
-  readonly aspect?: InvalidatedAspect;
+  /** For the reason `invalidated`, the setting or aspect of the step that an earlier step changes. */
+  readonly aspect?: string;
   readonly paths?: readonly Path[];
   readonly dependencies?: readonly string[];
   /** True if the resource is missing (reason `gone`) because its host was rebuilt or replaced by another machine. */
@@ -172,8 +170,8 @@ export interface Decision {
   readonly removing?: string;
   /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */
   readonly besides?: readonly string[];
-  /** The other packages that creating or updating the object involves, if they are known. See `OccupancyHooks.involves`. */
-  readonly involvedPackages?: readonly string[];
+  /** The reach of the create or update, if the kind has computed it from the facts. See `OccupancyHooks.reach`. */
+  readonly reach?: Reach;
   /** Set if the change may have nothing to do. Read it with the functions in `forecast.ts`. */
   readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */

@@ -3,7 +3,7 @@
  * the error for a path that starts with `~` suggests an absolute path.
  */
 import { describe, expect, test } from "vitest";
-import { toPlanRequest } from "../../src/resources/framework/hook-requests.ts";
+import { listRequirements } from "../../src/resources/framework/requirements/check-requirement.ts";
 import { kinds } from "../../src/resources/index.ts";
 import type { Plain, PlainObject } from "../../src/values/plain-data.ts";
 import { showValues } from "../../src/values/schema/schema.ts";
@@ -34,8 +34,8 @@ describe("looks up the user or group on the host", () => {
       ...(kind.name === "wait_for" && { port: null, command: "true" }),
       [name]: lists.test(name) ? ["misspelt"] : "misspelt",
     };
-    expect(kind.plan?.needs?.({ ...toPlanRequest(kind, object), localFiles: new Map() })).toContainEqual(
-      expect.objectContaining({ name: "misspelt", attribute: name }),
+    expect(listRequirements(kind, object, new Map())).toContainEqual(
+      expect.objectContaining({ name: "misspelt", setting: name }),
     );
   });
 });

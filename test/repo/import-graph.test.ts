@@ -31,7 +31,7 @@ const layers = parseTable({
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory": "values diagnostics platform/files secrets lang/jinja host/ssh host/login",
   model: "values",
-  revision: "values values/schema diagnostics",
+  revision: "model values values/schema diagnostics",
   resources: "model values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory resources",

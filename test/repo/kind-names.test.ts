@@ -18,10 +18,8 @@ const safeguardLists = "src/core/guards/kind-safeguards.ts";
 /** The files and folders that the host model has yet to replace. Do not add to this list. */
 const awaitingHostModel: readonly string[] = [
   "src/core/claims/",
-  "src/core/forecast/",
   "src/core/later-edits/",
   "src/core/objects/",
-  "src/core/plan/invalidated-steps.ts",
   "src/values/schema/file-roles.ts",
 ];
 

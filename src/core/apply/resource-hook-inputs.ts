@@ -2,6 +2,7 @@
 
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import type { PlannedRemovals } from "../../resources/framework/kind.ts";
+import { listClaimedNames } from "../../resources/framework/plan-context.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -63,9 +64,12 @@ export function withAdvisorySettings(
 export const getPlannedRemovals = (
   { plannedChanges }: ProviderContext,
   host: string,
-  { type }: AnyStepImplementation,
+  { name }: AnyStepImplementation,
   { shown }: PlannedPrivateData = {},
 ): PlannedRemovals => ({
-  named: plannedChanges.removedNames(host, type),
+  // Few kinds read this, and it builds the claims of all changes on the host.
+  get named() {
+    return listClaimedNames(plannedChanges.on(host).changes.listClaims, name, "forbids");
+  },
   ...(shown === undefined ? {} : { shown }),
 });

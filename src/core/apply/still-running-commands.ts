@@ -8,6 +8,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagn
 import type { RunCommandRequest, RunningCommandOrigin, Session } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { installedPackages } from "../../resources/framework/reach.ts";
 import { pause as defaultPause } from "../concurrency.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -70,7 +71,7 @@ export async function waitForEarlierCommands(
  */
 export function prefetchRunningCommands(session: Session, kind: StepKind): void {
   // Installing software and starting a service take long enough to outlive a run.
-  if (kind.occupies.reach === "software" || kind.execution?.started !== undefined)
+  if (installedPackages.some(([type]) => type === `${kind.name}:`) || kind.execution?.started !== undefined)
     session.findOrphanedCommand([]).catch(() => undefined);
 }
 

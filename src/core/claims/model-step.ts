@@ -61,7 +61,10 @@ export const mayChangeHost = ({ decision }: DeclaredInstance): boolean =>
   decision === undefined || (decision.action !== "none" && !isUpToDate(decision));
 
 /** Checks whether the plan creates the object of an instance. That includes a step whose `when` has become true. */
-export const createsObject = ({ decision, before }: DeclaredInstance): boolean | undefined =>
+export const createsObject = ({
+  decision,
+  before,
+}: Pick<DeclaredInstance, "decision" | "before">): boolean | undefined =>
   decision &&
   decision.found === undefined &&
   (decision.action === "create" ||

@@ -12,11 +12,13 @@ import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { TextFile } from "../../resources/framework/text/text-file.ts";
 import { kinds } from "../../resources/index.ts";
 import { type FileDiff, hideFileDiff } from "../../revision/file-diff.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSettingsForCreate } from "../adoption/ignored-settings.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
@@ -27,8 +29,7 @@ import type { Change } from "../review/change.ts";
 import type { Verdict } from "../review/verdict.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getFootprint } from "./footprint.ts";
-import { isOrphanedEdit } from "./removed-prerequisites.ts";
+import { findHost } from "./instance-transition.ts";
 
 /** Checks whether an update leaves its previous object to another step. */
 const leavesPrior = ({ retainedBy, retention }: Verdict): boolean =>
@@ -122,7 +123,11 @@ function toRemoval<C extends Change & Verdict>(change: C): readonly Edit<C>[] {
       object: {
         ...withExplicitSettingsOnly(kind, plainObject(lastApplied(change.before, data)), data),
         // The removal of a secret line depends on whether the refresh has found it unchanged.
-        secret_intact: edit.object.secret_intact ?? null,
+        ...Object.fromEntries(
+          attributeEntries(kind.schema).flatMap(([, { writeOnly: flag }]) =>
+            typeof flag === "string" ? [[flag, edit.object[flag] ?? null]] : [],
+          ),
+        ),
       },
       getOperations: (known, facts) =>
         buildDeleteOperations(kind, {
@@ -163,8 +168,12 @@ function locateEdit<C extends Change & Verdict>(change: C, value: Value) {
   const object = plainObject(value);
   const path = kind.occupies.editedFile!(toObjectRequest(kind, object));
   const current = change.currentFiles![path];
-  const { host } = getFootprint(change.type, value, undefined);
+  const host = findHost(change.type, value);
   if (current === undefined || host === undefined) return [];
   const file = `${removeExtraSlashes(change.realNames?.[path] ?? path)} ${host}`;
   return [{ change, kind, object, file, current }];
 }
+
+/** Checks whether the engine replaces an edit because the step that delivered its file deletes that file. */
+export const isOrphanedEdit = ({ reasons }: Decision): boolean =>
+  reasons.some(({ kind }) => kind === "no_longer_delivered");

@@ -1,6 +1,8 @@
 /** @module Runs the removal logic of a step on the facts that the plan has read, without performing any operation. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { asDiagnostic } from "../../resources/framework/setting-diagnostics.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import type { Value } from "../../values/value.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
@@ -9,7 +11,6 @@ import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { toError } from "./forecast-apply.ts";
 
 /** The outcome of a removal on the host as it is now. */
 interface RemovalForecast {
@@ -41,6 +42,9 @@ export async function forecastRemoval(
   });
   return {
     needsNoOperation: operations.length === 0,
-    removalErrors: operations.filter((one) => one.do === "refuse").map(toError),
+    removalErrors: operations
+      .filter((one) => one.do === "refuse")
+      .map(asDiagnostic)
+      .map(withoutFailureCause),
   };
 }

@@ -150,7 +150,9 @@ async function checkOnHost(
   const operations = operate(await context.facts.read(session, kind, object, "plan_create"));
   const hasOthers =
     mayFollow ||
-    context.plannedChanges.hasOthers(getHostIdentity(session), `${kind.type} ${JSON.stringify(object.id)}`);
+    context.plannedChanges
+      .on(getHostIdentity(session))
+      .changes.hasOthers(`${kind.type} ${JSON.stringify(object.id)}`);
   // A step that is refused now can only be applied if an earlier step removes the cause.
   const isRefused = operations?.some((one) => one.do === "refuse") === true;
   if (isRefused && !hasOthers) return nothingToReport;

@@ -1,23 +1,34 @@
 /** @module Plans a read, such as `stat`. Its results are either those of the host now, or unknown (rules L1, L2). */
 
+import { posix } from "node:path";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
+import { HostChanges } from "../../model/changes.ts";
+import { pathKey } from "../../model/key.ts";
+import { mayChangeKey } from "../../model/transition.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
-import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
+import {
+  listRequirements,
+  reportUnmetRequirement,
+} from "../../resources/framework/requirements/check-requirement.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import { upToDate } from "../../revision/forecast.ts";
+import { decideDelete } from "../../revision/decide-instance-action.ts";
+import { isUpToDate, upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { mayModifyHost, toApply } from "../forecast/instance-transition.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
+import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import { readNeed } from "../plan/check-against-host.ts";
+import { listCompletedChanges, toEarlierTransitions } from "../plan/completed-changes.ts";
+import type { CompletedChange } from "../plan/earlier-changes.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { noLocalFiles } from "../read/local-files.ts";
@@ -43,7 +54,6 @@ export async function planLiveRead(
 ): Promise<PlanResponse> {
   const { prior, config, priorPrivate } = request;
   const { decision } = outcome;
-  for (const { type, object } of request.removals ?? []) context.changedPaths.record(type, object);
   const respond = (object: Value, { diagnostics, unseen }: PlannedResults): PlanResponse => {
     // Without a revision, a read can neither notify a handler nor start a maintenance.
     const planned = withValues(object, ["revision"], nullValue);
@@ -77,8 +87,12 @@ async function obtainResults(
   const { config, priorPrivate, unsettled } = request;
   if (!isWhollyKnown(config)) return { diagnostics: [] };
   const isPinned = getFields(config)!.get("known_in_plan")!.data === true;
+  const { changes, isAssumed } = collectEarlierChanges(context, request);
+  const read = toApply({ type: kind.type, decision, before: request.prior, after: planned });
   const mayChange = (object: Value) =>
-    context.changedPaths.mayAffect(kind.type, config, kind.liveRead.listWatchedPaths(plainObject(object)));
+    (
+      kind.liveRead.listWatchedPaths(plainObject(object))?.map((path) => pathKey(posix.resolve(path))) ?? [[]]
+    ).some((key) => changes.changesBefore(read, key) !== "no");
   const isCurrent =
     decision.action === "none" && !unsettled && !decodePrivate(kind.schema, priorPrivate).unsettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
@@ -91,9 +105,36 @@ async function obtainResults(
   if (found.object === undefined) return found;
   const isAffected = mayChange(found.object);
   if (isAffected && !isPinned) return { diagnostics: [] };
-  return isAffected || context.changedPaths.followsAssumption(kind.type, config)
+  return isAffected || isAssumed
     ? { ...found, object: withValues(found.object, ["outdated"], unknownValue) }
     : found;
+}
+
+/**
+ * Returns the changes that precede a read. The handlers and commands that `-adopt` is expected to record are left out if
+ * nothing else changes the host, in which case `isAssumed` is true (rule C18).
+ */
+function collectEarlierChanges(context: ProviderContext, { config, removals = [] }: PlanRequest) {
+  const all: readonly CompletedChange[] = [
+    ...listCompletedChanges(context, config),
+    ...removals.map(({ type, object }) => ({
+      type,
+      before: object,
+      after: nullValue(object.type),
+      decision: decideDelete(object, { kind: "removed" }).decision,
+    })),
+  ];
+  const getRole = ({ recordableAs, type, after }: CompletedChange) =>
+    recordableAs && getOnboardingRole(type, after);
+  const isConfigured = all.some((one) => getRole(one) === "evidence" && isUpToDate(one.decision));
+  const modifying = all.filter(
+    (one) =>
+      mayModifyHost(one) && toEarlierTransitions(one).some((transition) => mayChangeKey(transition, [])),
+  );
+  const isAssumed =
+    modifying.length > 0 &&
+    modifying.every((one) => one.recordableAs === "handler" || (isConfigured && getRole(one) === "once"));
+  return { changes: new HostChanges(isAssumed ? [] : modifying.flatMap(toEarlierTransitions)), isAssumed };
 }
 
 async function readHost(
@@ -132,15 +173,8 @@ async function explainFailure(
   settings: PlainObject,
   found: Exclude<ReadResult<unknown>, { readonly state: "present" }>,
 ): Promise<readonly Diagnostic[]> {
-  for (const need of kind.plan?.needs?.({ ...toPlanRequest(kind, settings), localFiles: noLocalFiles }) ??
-    []) {
-    const unmet = reportUnmetRequirement(
-      need,
-      await readNeed(context, session, need),
-      found,
-      false,
-      () => new Set(),
-    );
+  for (const need of listRequirements(kind, settings, noLocalFiles)) {
+    const unmet = reportUnmetRequirement(need, await readNeed(context, session, need), false);
     if (unmet.length > 0) return unmet.map((one) => ({ ...one, severity: "warning" }));
   }
   return [failedReadWarning(kind, found.state === "absent" ? "is missing" : found.why)];

@@ -20,6 +20,8 @@ interface StoredObject {
 
 /** One pass of an engine over its instances, which starts when the provider is configured. */
 export class EngineWalk {
+  /** The resource types for which a change has been planned on any host. */
+  readonly changedTypes = new Set<string>();
   /** A random ID of 16 hexadecimal digits, which marks the run's change records (rule C19). */
   readonly id = generateRevision();
   #getApplyPhase: (() => ApplyPhase) | undefined;

@@ -4,14 +4,18 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
+import type { Reach } from "../../model/transition.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
-import type { LocalFiles, Requirement } from "../../resources/framework/kind.ts";
+import type { LocalFiles } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { allAccounts } from "../../resources/framework/reach.ts";
+import type { Requirement } from "../../resources/framework/requirements/check-requirement.ts";
 import { reportUnmetRequirement } from "../../resources/framework/requirements/check-requirement.ts";
 import { type RequirementFacts, requirementsQuery } from "../../resources/framework/requirements/facts.ts";
 import {
@@ -37,16 +41,15 @@ import {
   withHostValues,
 } from "../adoption/ignored-settings.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
-import { listObjectClaims } from "../claims/old-claims.ts";
 import {
-  deferError,
-  deferErrorsIfUsed,
-  deferTrustRequirements,
+  deferOperationNeeds,
   deferUnmetRequirement,
   forecastOperations,
+  listErrorKeys,
   listExpectedErrors,
 } from "../forecast/forecast-apply.ts";
-import { forecastInvolvedPackages } from "../forecast/software-footprint.ts";
+import { getDeclaredReach, getExtent } from "../forecast/instance-transition.ts";
+import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { getEditHistory, hasCompleteEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { listReleasedParts } from "../ownership/declared-objects.ts";
@@ -81,7 +84,7 @@ interface CheckedStep extends PlanCheckInput {
   readonly session: Session;
   /** The planned settings, including the write-only and advisory ones. */
   readonly object: PlainObject;
-  /** The key of the instance in `PlannedChanges`. */
+  /** The key of the instance in `EarlierChanges`. */
   readonly instance: string;
   readonly needs: readonly Requirement[];
   /** Whether the change starts to manage an object, which may already exist. */
@@ -104,13 +107,14 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
   const operations = isObservable(kind.schema)
     ? await forecastOperations(context, kind, step.change, found)
     : undefined;
+  const reach = getDeclaredReach(kind, object, step.prior, getFacts(found));
   const details = describeChange(step);
   return {
-    ...findProblems(step, operations),
+    ...findProblems(step, operations, reach),
     ...details,
     forecast: await getForecast(step, operations, details.besides?.pendingPaths),
     ...predictAttributes(step),
-    involvedPackages: forecastInvolvedPackages(kind, object, found),
+    reach,
     ...(found.state === "present" && { facts: found.facts }),
     ...(found.realNames && { realNames: found.realNames }),
   };
@@ -142,7 +146,8 @@ async function inspectStep(step: CheckedStep) {
       : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)),
     changes: isNew ? [] : toSettingChanges(decision.edits, kind.schema),
     removals: getPlannedRemovals(context, host, kind),
-    hasOthers: step.followsOtherHosts === true || context.plannedChanges.hasOthers(host, step.instance),
+    hasOthers:
+      step.followsOtherHosts === true || context.plannedChanges.on(host).changes.hasOthers(step.instance),
     run: getRunContext(context, session),
   };
 }
@@ -154,13 +159,18 @@ async function inspectStep(step: CheckedStep) {
 function findProblems(
   step: InspectedStep,
   operations: ExpectedOperations,
+  reach: Reach | undefined,
 ): Pick<PlanCheckResult, "diagnostics" | "deferredErrors"> {
-  const { kind, session, object, found, needs, needed, hasOthers, run } = step;
+  const { kind, session, object, found, hasOthers, run } = step;
+  // Disk space is only needed for an upload.
+  const needs = step.needs
+    .map((need, i) => [need, step.needed[i]!] as const)
+    .filter(([{ type }]) => type !== "space" || operations?.some((one) => one.do === "put"));
   const own = runKindCheck(step, hasOthers);
   const problems = [
     ...(step.machineWarning ? [step.machineWarning] : []),
     ...own,
-    ...needs.flatMap((need, i) => reportUnmetRequirement(need, needed[i]!, found, hasOthers, run.provided)),
+    ...needs.flatMap(([need, facts]) => reportUnmetRequirement(need, facts, hasOthers, run.plannedClaims)),
   ].map((one) => withPermissionAdvice(session.login, one));
   const diagnostics = selectPlanDiagnostics(
     ensureUnsafePathReported(problems, String(object.id), found),
@@ -170,23 +180,20 @@ function findProblems(
   if (object.when instanceof Unknown) return { diagnostics };
   // A kind that only manages paths reports the same problems whether or not other steps change the host.
   const alone = hasOthers && kind.occupies.reach !== "paths" ? runKindCheck(step, false) : own;
-  const unmet = needs.flatMap((need, i) => deferUnmetRequirement(need, needed[i]!, found, run.provided));
-  const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) =>
-    deferError(
-      withPermissionAdvice(session.login, error),
-      found,
-      session,
-      listObjectClaims(kind, object, found.realNames),
-    ),
-  );
+  const unmet = needs.flatMap(([need, facts]) => deferUnmetRequirement(need, facts, run.plannedClaims));
+  const user = getEffectiveUser(session.login);
+  const expected = listExpectedErrors(alone, unmet.length > 0 ? [] : operations).map((error) => {
+    const extent = getExtent(kind.type, step.planned, { realNames: found.realNames });
+    // Whether another user than root can read a path also depends on that user's groups.
+    const access = found.state === "unreadable" && user !== "root" ? allAccounts : [];
+    return {
+      error: withoutFailureCause(withPermissionAdvice(session.login, error)),
+      dependsOn: [...listErrorKeys(error, extent.claims, reach ?? extent.reach), ...access],
+    };
+  });
   return {
     diagnostics,
-    deferredErrors: [
-      ...expected,
-      ...unmet,
-      ...deferTrustRequirements(operations ?? [], session),
-      ...deferErrorsIfUsed(kind, object, found),
-    ],
+    deferredErrors: [...expected, ...unmet, ...deferOperationNeeds(operations ?? [], user)],
   };
 }
 
@@ -283,7 +290,11 @@ function predictAttributes(step: InspectedStep): Pick<PlanCheckResult, "planned"
     getHostIdentity(session),
     isCreated ? instance : `${instance} ${JSON.stringify(step.stored?.revision)}`,
     withoutUndefined(
-      kind.plan.predict({ ...toPlanRequest(kind, object), facts: getFacts(found), provided: run.provided }),
+      kind.plan.predict({
+        ...toPlanRequest(kind, object),
+        facts: getFacts(found),
+        plannedClaims: run.plannedClaims,
+      }),
     ),
   );
   const open = plainObject(planned);
@@ -302,6 +313,6 @@ export const readNeed = (
   context.facts.read(
     session,
     { type: "needs", read: { query: requirementsQuery } },
-    need.type === "space" ? { type: need.type, name: need.path } : { type: need.type, name: need.name },
+    { type: need.type, name: need.name },
     "plan_check",
   );

@@ -2,9 +2,11 @@
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { HostOwners, type RecordedInstance } from "../ownership/host-owners.ts";
+import { EarlierChanges } from "./earlier-changes.ts";
 
 /** The instances of one host. Recording is cheap, because most hosts of a large plan have no change that needs them. */
 export class HostRecord {
+  readonly changes = new EarlierChanges();
   /** The instances in the order of the provider's calls. An instance appears once for each call. */
   readonly instances: RecordedInstance[] = [];
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */

@@ -37,7 +37,7 @@ export interface PlanCheckResult {
   /** Whether the checked removal needs no operation on the host as it is now. */
   readonly needsNoOperation?: boolean;
   readonly forecast?: Decision["forecast"];
-  readonly involvedPackages?: Decision["involvedPackages"];
+  readonly reach?: Decision["reach"];
   readonly deferredErrors?: readonly DeferredError[];
   /** See `PlanResponse.removalErrors`. */
   readonly removalErrors?: readonly Diagnostic[];
@@ -72,14 +72,14 @@ export function getSideEffects(
 export function getRunContext(
   { plannedChanges }: ProviderContext,
   session: Session,
-): Pick<PlanContext, "provided" | "login"> {
-  const provided = (type: string) => plannedChanges.provided(getHostIdentity(session), type);
+): Pick<PlanContext, "plannedClaims" | "login"> {
+  const plannedClaims = plannedChanges.on(getHostIdentity(session)).changes.listClaims;
   const current = session.access.current();
-  if (current === undefined) return { provided };
+  if (current === undefined) return { plannedClaims };
   const { become, becomeMethod, becomePassword, becomeUser } = session.login;
   const usesSudo = become && becomeMethod === "sudo" && current.user !== "root";
   return {
-    provided,
+    plannedClaims,
     login: {
       ...current,
       ...(usesSudo && { sudo: { hasPassword: becomePassword !== undefined, user: becomeUser } }),
@@ -94,12 +94,10 @@ export function getRunContext(
 export async function checkRelatedObject(
   { facts, plannedChanges }: Pick<ProviderContext, "facts" | "plannedChanges">,
   session: Session,
-  { kind, object, about, evaluate }: HostCheck,
+  { kind, object, evaluate }: HostCheck,
 ): Promise<readonly Diagnostic[]> {
   const found = await facts.read(session, kind, object, "plan_check");
-  // Instances are planned concurrently, so the other instances have recorded their removals by the time the read
+  // Instances are planned concurrently, so the other instances have recorded their claims by the time the read
   // returns.
-  const host = getHostIdentity(session);
-  const provided = (type: string) => plannedChanges.provided(host, type);
-  return evaluate(found, { named: plannedChanges.removedNames(host, about) }, provided);
+  return evaluate(found, plannedChanges.on(getHostIdentity(session)).changes.listClaims);
 }

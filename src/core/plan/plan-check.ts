@@ -9,8 +9,9 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
-import { toConfigRequest, toObjectRequest, toPlanRequest } from "../../resources/framework/hook-requests.ts";
+import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck, Kind } from "../../resources/framework/kind.ts";
+import { listRequirements } from "../../resources/framework/requirements/check-requirement.ts";
 import { selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
 import { hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
@@ -18,10 +19,8 @@ import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
-
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
@@ -54,30 +53,21 @@ export async function checkPlan(
   if ("diagnostics" in session) return session;
   const written = withWriteOnly(kind.schema, plainObject(planned), config);
   const object = kind.role === "action" ? written : withAdvisorySettings(kind, written, config);
-  const host = getHostIdentity(session);
+  const { changes } = context.plannedChanges.on(getHostIdentity(session));
   const instance = `${kind.type} ${JSON.stringify(object.id)}`;
-  context.plannedChanges.add(host, instance);
+  changes.announce(instance);
   if (wasSkipped(getFields(planned))) return emptyCheckResult;
   if (context.machines.hasFailed(session)) return { diagnostics: [], unseen: true };
   if (kind.role === "action") {
     // A replacement is planned a second time as a create, so it is checked then.
     const look = decision.action === "create" ? kind.plan.check?.(toConfigRequest(kind, object)) : undefined;
     if (look === undefined) return checkPrivilegeEscalation(context, session);
-    return checkAction(context, session, look, context.plannedChanges.hasOthers(host, instance));
+    return checkAction(context, session, look, changes.hasOthers(instance));
   }
   if (object.id instanceof Unknown) return checkPrivilegeEscalation(context, session);
-  context.plannedChanges.recordRemovals(
-    host,
-    kind.type,
-    kind.occupies.removes?.(toObjectRequest(kind, object)) ?? [],
-  );
-  context.plannedChanges.provide(
-    host,
-    kind.type,
-    kind.occupies.provides?.(toObjectRequest(kind, object)) ?? [],
-  );
+  changes.addClaims(kind, planned);
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
-  const needs = kind.plan?.needs?.({ ...toPlanRequest(kind, object), localFiles: local }) ?? [];
+  const needs = listRequirements(kind, object, local);
   try {
     const checksRunConditions = input.checksRunConditions === true && decision.action === "create";
     if (checksRunConditions && (await isSkippedByRunCondition(context, session, kind, object)))

@@ -6,7 +6,6 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isLiveRead, type Kind, type LocalFiles } from "../../resources/framework/kind.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import { isUpToDate } from "../../revision/forecast.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -16,20 +15,19 @@ import { isNull, type Value } from "../../values/value.ts";
 import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
-import { mayModifyHost } from "../forecast/planned-sequence.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { planLiveRead } from "../live-reads/plan-live-read.ts";
 import { withStoredPaths } from "../login/current-login.ts";
 import { inheritComputedValues } from "../objects/object-peers.ts";
-import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import { recordPlannedInstance } from "../ownership/step-scope.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { recordCompletedChange } from "./completed-changes.ts";
 import { decideAtOnce, decideChange } from "./decide-change.ts";
-import { findInvalidatedAspect, recordInvalidations } from "./invalidated-steps.ts";
+import { findInvalidatedAspect } from "./find-invalidated-aspect.ts";
 import { checkPlan } from "./plan-check.ts";
 import { buildPlanResponse, getSecretAdder, withShownRemovals } from "./plan-response.ts";
 import { checkRemoval } from "./removal-check.ts";
@@ -84,7 +82,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       { data, outcome, isUndone, concealed },
       checks,
     );
-    recordChangedPaths(context, request, response);
+    recordCompletedChange(context, request, response);
     return response;
   } catch (error) {
     return {
@@ -120,7 +118,6 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
     return undefined;
   const { planned, decision, diagnostics } = outcome;
   recordPlanned(context, kind, request, planned, data);
-  recordInvalidations(context, kind, [prior, planned], undefined);
   return {
     planned,
     decision,
@@ -153,21 +150,6 @@ function withInheritedValues(
   const isNew = isNull(prior) || wasSkipped(getFields(prior)) || outcome.decision.action === "replace";
   if (!mayInherit || !isNew || !isWhollyKnown(config)) return outcome;
   return { ...outcome, planned: inheritComputedValues(context, kind, outcome.planned) };
-}
-
-/** Records the objects of a change for the reads that are planned later, unless it leaves the host as it is. */
-function recordChangedPaths(
-  { changedPaths }: ProviderContext,
-  { type, prior, recordableAs }: PlanRequest,
-  { decision, planned, realNames }: PlanResponse,
-): void {
-  if (decision.action === "none") return;
-  const role = recordableAs && getOnboardingRole(type, planned);
-  if (role === "evidence" && isUpToDate(decision)) changedPaths.recordEvidence(type, planned);
-  if (!mayModifyHost({ type, decision, before: prior, after: planned })) return;
-  if (recordableAs === "handler" || role === "once")
-    changedPaths.assumeRecorded(type, planned, recordableAs === "step");
-  else for (const object of [prior, planned]) changedPaths.record(type, object, realNames);
 }
 
 /** Checks whether a command that has already run must run again if its live condition is true (rule L3). */

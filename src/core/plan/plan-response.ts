@@ -34,7 +34,6 @@ import {
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { recordInvalidations } from "./invalidated-steps.ts";
 import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 
 /** An instance whose action has been decided. */
@@ -65,7 +64,6 @@ export async function buildPlanResponse(
   { checkResult, removalResult, removalErrors }: CheckResults,
 ): Promise<PlanResponse> {
   const { planned, decision, diagnostics } = outcome;
-  recordInvalidations(context, kind, [request.prior, planned], checkResult.facts);
   // The current content of a file that an earlier step delivers again does not affect the edit.
   const checked = editsDeliveredFile(context, kind, planned, "pending")
     ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")
@@ -97,7 +95,7 @@ export async function buildPlanResponse(
       ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
       ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
       ...(besides.length === 0 ? {} : { besides }),
-      ...(checkResult.involvedPackages && { involvedPackages: checkResult.involvedPackages }),
+      ...(checkResult.reach && { reach: checkResult.reach }),
       ...(checkResult.forecast && { forecast: checkResult.forecast }),
       ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
       ...(removalResult?.besides?.obstacles && { removalObstacles: removalResult.besides.obstacles }),

@@ -2,11 +2,10 @@
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { markIdle } from "../../revision/forecast.ts";
 import { findConflicts } from "../conflicts/find-conflicts.ts";
-import { withBlockedRemoval } from "../forecast/blocked-removals.ts";
+import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
-import { confirmForecasts } from "../forecast/planned-sequence.ts";
-import { amendsFile } from "../forecast/removed-prerequisites.ts";
 import { type Change, isCompared } from "./change.ts";
+import { findUnmetNeeds } from "./find-unmet-needs.ts";
 import { PartialView } from "./partial-view.ts";
 import { retainShared } from "./retain-shared.ts";
 import type { Verdict } from "./verdict.ts";
@@ -56,7 +55,7 @@ function addForecasts(
   verdicts: Map<Change, Verdict>,
 ): ReadonlyMap<Change, Verdict> {
   const sequence = changes
-    .filter(({ decision, type, outside }) => !outside && (decision.action !== "none" || amendsFile(type)))
+    .filter(({ decision, outside }) => !outside && decision.action !== "none")
     .map((change) => ({ ...change, ...verdicts.get(change), change }));
   const revise = (change: Change, compute: (earlier: Verdict) => Partial<Verdict>) => {
     const earlier = verdicts.get(change) ?? { decision: change.decision };
@@ -64,8 +63,12 @@ function addForecasts(
   };
   const { idle, failing, blocked } = confirmForecasts(sequence);
   for (const { change } of blocked)
-    revise(change, ({ decision }) => ({ decision: withBlockedRemoval(decision) }));
+    revise(change, ({ decision }) => ({
+      decision: { ...decision, removesNothing: true, keeps: "not_empty" },
+    }));
   for (const { change } of idle) revise(change, ({ decision }) => ({ decision: markIdle(decision) }));
+  for (const [change, error] of findUnmetNeeds(sequence, changes))
+    revise(change, () => ({ errors: [error] }));
   for (const [{ change }, errors] of failing) revise(change, () => ({ errors }));
   for (const [{ change }, fileDiffs] of diffEditsInSequence(sequence))
     revise(change, ({ decision }) => ({ decision: { ...decision, fileDiffs } }));

@@ -294,6 +294,7 @@ const serializePlanResponse = ({
   decision,
   currentFiles: _,
   addSecrets: _addSecrets,
+  deferredErrors: _deferredErrors,
   ...rest
 }: PlanResponse) => ({
   ...rest,

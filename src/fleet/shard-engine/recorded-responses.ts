@@ -35,7 +35,7 @@ export function createResponseLookup(provider: Provider, responses: RecordedResp
 /** Omits the parts of a response that must never be saved. */
 function toStoredResponse({ call, answer }: ProviderCall): ProviderCall["answer"] {
   if (call !== "plan") return answer;
-  const { currentFiles: _, addSecrets: __, ...response } = answer;
+  const { currentFiles: _, addSecrets: __, deferredErrors: ___, ...response } = answer;
   return { ...response, decision: withoutAdoptedSecrets(response.decision) };
 }
 

@@ -2,6 +2,7 @@
 import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { PlanContext } from "../../resources/framework/kind.ts";
+import { listClaimedNames } from "../../resources/framework/plan-context.ts";
 import { kinds } from "../../resources/index.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
@@ -81,14 +82,15 @@ function encodeChange({ path, before, after, sensitive }: ChangeContext["changes
 
 /**
  * Encodes the context for a plug-in's PlanCheck call, such as the prior state and the SSH user. The context's
- * `removals` field is left out, because executable plug-ins do not implement the hooks that populate it (`removes`
- * and `sideEffects`).
+ * `removals` field is left out, because executable plug-ins do not implement `sideEffects`.
  */
 export function encodePlanContext(
   schema: BlockSchema,
-  { prior, hasOtherChanges: others = false, login, provided }: Partial<PlanContext> = {},
+  { prior, hasOtherChanges: others = false, login, plannedClaims }: Partial<PlanContext> = {},
 ) {
-  const names = [...kinds.keys()].map((type) => [type, [...(provided?.(type) ?? [])].sort()] as const);
+  const names = [...kinds.values()]
+    .filter(({ role }) => role === "step")
+    .map(({ type, name }) => [type, [...listClaimedNames(plannedClaims, name)].sort()] as const);
   return {
     prior: prior && encodeObject(schema, prior),
     others,

@@ -2,7 +2,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { FactQuery, ReadResult } from "./fact-query.ts";
-import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
+import type { PlannedClaims } from "./plan-context.ts";
 
 /** A plan-time check that reads a different resource from the host, such as the service that a handler restarts. */
 export interface HostCheck {
@@ -10,19 +10,10 @@ export interface HostCheck {
   readonly kind: { readonly type: string; readonly read: { readonly query: FactQuery<unknown, Plain> } };
   /** The settings that identify the resource to read, such as a service name. */
   readonly object: PlainObject;
-  /** The resource type that manages the object being checked, such as `conn3x_service`. */
-  readonly about: string;
   /**
    * Converts the read result into diagnostics. Errors are only reported if the run changes nothing else on the host.
-   *
-   * @param removals the objects that instances of the type {@link about} will remove
-   * @param provided returns the names that the planned steps of a resource type will create
    */
-  readonly evaluate: (
-    found: ReadResult<unknown>,
-    removals: PlannedRemovals,
-    provided?: PlanContext["provided"],
-  ) => readonly Diagnostic[];
+  readonly evaluate: (found: ReadResult<unknown>, plannedClaims?: PlannedClaims) => readonly Diagnostic[];
 }
 
 /**
@@ -33,15 +24,9 @@ export const defineHostCheck = <F, S extends Plain, O>(
   kind: { readonly type: string; readonly read: { readonly query: FactQuery<F, S, O> } },
   {
     object,
-    about,
     evaluate,
   }: {
     readonly object: NoInfer<O>;
-    readonly about: string;
-    readonly evaluate: (
-      found: ReadResult<F>,
-      removals: PlannedRemovals,
-      provided?: PlanContext["provided"],
-    ) => readonly Diagnostic[];
+    readonly evaluate: (found: ReadResult<F>, plannedClaims?: PlannedClaims) => readonly Diagnostic[];
   },
-): HostCheck => ({ kind, object, about, evaluate }) as unknown as HostCheck;
+): HostCheck => ({ kind, object, evaluate }) as unknown as HostCheck;

@@ -23,7 +23,7 @@ export {
   needEmptyDirectory,
 } from "./paths/path-claims.ts";
 export { claimFilePart } from "./text/file-edit.ts";
-export { needAccounts } from "./accounts/settings.ts";
+export { needAccount } from "./accounts/settings.ts";
 export { defineDataSource } from "./data-source.ts";
 export type { ActionDefinition, RunRequest } from "./action-definition.ts";
 export { defineAction } from "./define-action.ts";
@@ -37,8 +37,6 @@ export {
   type KindReference,
   type LocalFile,
   type LocalFiles,
-  type AccountRequirement,
-  type Requirement,
   type ServiceRestart,
   type ServiceStart,
   type StepKind,
@@ -280,3 +278,6 @@ export {
   listPathsWithin,
   type Ownership,
 } from "./ownership.ts";
+export type { Reach } from "../../model/transition.ts";
+export { listClaimedNames, type PlannedClaims } from "./plan-context.ts";
+export { dependingOn } from "./setting-diagnostics.ts";

@@ -12,9 +12,7 @@ import type { SettingDeclarations } from "./typed-settings.ts";
 
 export { defineHostCheck, type HostCheck } from "./host-check.ts";
 export type { LocalFile, LocalFiles } from "./local-file.ts";
-export type { Reach } from "./occupancy-hooks.ts";
 export type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-export type { AccountRequirement, Requirement } from "./requirements/requirement.ts";
 export type { ServiceRestart, ServiceStart } from "./service-restart.ts";
 
 /** The members that are derived from a definition. */

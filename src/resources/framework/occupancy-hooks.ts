@@ -1,8 +1,10 @@
 /** @module Defines the `occupies` hooks, with which a step declares the host objects that it manages. */
 
 import type { Claim } from "../../model/claim.ts";
+import type { Reach } from "../../model/transition.ts";
 import type { DerivedPath } from "../../values/schema/schema.ts";
 import type { RealNames } from "./fact-query.ts";
+import type { LocalFiles } from "./local-file.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { TextFile } from "./text/text-file.ts";
 import type { SettingName, SettingOrDriftBlockName, Stored } from "./typed-settings.ts";
@@ -56,6 +58,8 @@ export interface ClaimsContext {
   readonly realNames: RealNames | undefined;
   /** Whether the plan creates the object. It is undefined if the step has not been planned. */
   readonly isNew?: boolean | undefined;
+  /** The files that the settings refer to. They are only passed when the plan checks the needs of a change on its host. */
+  readonly localFiles?: LocalFiles;
   /** Returns the content of a file on the controller, or undefined if it cannot be read. */
   readonly readLocalFile?: (path: string) => Buffer | undefined;
 }
@@ -88,41 +92,20 @@ export interface OccupancyHooks<S, F> {
    */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /**
-   * Returns the names that the step creates on the host, such as a user name, so that plan-time checks of later steps
-   * do not report them as missing.
+   * Limits what the step can change beyond its claims, so that the plan can tell whether it affects a later step. With
+   * `paths`, it only changes the paths that it claims. That is the default if {@link editedFile} is defined. Otherwise, there
+   * is no limit.
+   *
+   * @param request.facts undefined for a removal, and if the object is absent or has not been read
    */
-  readonly provides?: (request: ObjectRequest<S>) => readonly string[];
-  /**
-   * Limits the part of the host that the step can change, so that the plan can tell whether the step affects a later
-   * one. Default: `paths` if {@link editedFile} is defined, and otherwise no limit.
-   */
-  readonly reach?: Reach;
-  /**
-   * With the reach `software`, returns the other packages that the planned change modifies or that decide its outcome.
-   * Returns undefined if they are not known. Default: none.
-   */
-  readonly involves?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[] | undefined;
-  /**
-   * Returns the names of the objects that the step explicitly removes, such as packages with `state = "absent"`. Other
-   * steps are then allowed to remove those objects as a side effect.
-   */
-  readonly removes?: (request: ObjectRequest<S>) => readonly string[];
+  readonly reach?:
+    | "paths"
+    | ((
+        request: ObjectRequest<S> & { readonly prior: Stored<S> | undefined; readonly facts: F | undefined },
+      ) => Reach);
   /**
    * Returns the names of existing objects that are deleted as a side effect of creating this object. The apply fails if
    * the list has changed since the plan.
    */
   readonly displaces?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
 }
-
-/**
- * The part of a host that a kind can change.
- *
- * - `paths`: the paths in its settings, their contents and their missing parent directories. A kind without paths
- *   changes nothing.
- * - `accounts`: the account that its ID names, and the files of that account.
- * - `containers`: the containers, networks and volumes that it claims, and anything outside the container engine.
- * - `software`: the packages that its ID lists, those that `involves` returns, and anything that is not a package.
- * - `configuration`: anything except which packages are installed or held.
- * - `repositories`: the same as `configuration`, but it also changes which packages are available.
- */
-export type Reach = "paths" | "accounts" | "containers" | "software" | "configuration" | "repositories";

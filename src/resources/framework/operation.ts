@@ -2,10 +2,13 @@
  * @module Describes operations on a host, such as writing a file or running a script, as plain data. Resource types
  * return these descriptions, and the provider executes them over SSH.
  */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 import type { TreeDestination, TreeUploadEntry } from "../../host/shell/tree/tree-upload-request.ts";
+import type { Claim } from "../../model/claim.ts";
 
 /** A single action that a resource type requests on a host, such as writing a file or running a script. */
 export type Operation =
@@ -116,17 +119,18 @@ export interface ScriptOperation {
   readonly endsConnection?: boolean;
   /** The path of the text file that the script deletes, so that the plan can show the lines that are lost. */
   readonly deletesFile?: string;
-  /** Set if the script fails once another user can modify a path, so that the plan can check the earlier changes. */
-  readonly needsTrustedPath?: TrustedPathRequirement | undefined;
+  /** Set if an earlier step of the run can make the script fail, so that the plan checks the earlier changes. */
+  readonly needs?: OperationNeeds | undefined;
 }
 
-/** The requirement that only trusted users can modify a path and its parent directories. */
-export interface TrustedPathRequirement {
-  readonly path: string;
-  /** A user who is trusted in addition to root and the effective user. */
-  readonly owner?: string | undefined;
-  /** The error to report if the requirement will not be met. */
-  readonly refusal: Refusal;
+/** The needs of one operation. Unlike the claims of its step, they only apply if the step has that operation to perform. */
+export interface OperationNeeds {
+  /** Returns the `needs` claims for the effective user. */
+  readonly listClaims: (user: string) => readonly Claim[];
+  /** The error to report if one of them will not be met. */
+  readonly error: Diagnostic | Refusal;
+  /** A sentence about the earlier step, which the plan adds to the error. */
+  readonly explanation: string;
 }
 
 /** Runs a user-supplied command on a dedicated SSH channel. */
@@ -227,6 +231,8 @@ export interface Refusal {
    * the `read.onFailure` hook returns.
    */
   readonly failureCause?: FailureCause;
+  /** See `Diagnostic.dependsOn`. */
+  readonly dependsOn?: NonNullable<Diagnostic["dependsOn"]>;
 }
 
 /**

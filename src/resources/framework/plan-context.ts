@@ -1,6 +1,9 @@
 /**
  * @module Types for the context that resource types receive during planning, and for the side effects that they report.
  */
+
+import type { Claim, Role } from "../../model/claim.ts";
+import { splitSegment } from "../../model/key.ts";
 import type { SettingChange } from "../../revision/setting-change.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Ownership } from "./ownership.ts";
@@ -53,11 +56,8 @@ export interface PlanContext {
    * time this step is applied.
    */
   readonly hasOtherChanges: boolean;
-  /**
-   * Returns the names, such as user names, that already planned steps of the given resource type will create on the
-   * host. See `occupies.provides`.
-   */
-  readonly provided?: (type: string) => ReadonlySet<string>;
+  /** The claims of the changes that have been planned on the host so far. */
+  readonly plannedClaims?: PlannedClaims;
   /** The SSH user, port and credentials that this run uses for the host, or undefined if it does not use SSH. */
   readonly login?: RunLogin;
 }
@@ -78,3 +78,21 @@ export interface RunLogin {
   /** The sudo settings, or undefined if the run does not use sudo. `user` is the become user. */
   readonly sudo?: { readonly hasPassword: boolean; readonly user: string };
 }
+
+/**
+ * Returns the claims that the changes planned so far establish on the objects of one type, such as `package`, and on their
+ * parts and properties. Paths cannot be queried.
+ */
+export type PlannedClaims = (type: string) => readonly Claim[];
+
+/** Returns the names of the objects of one type that the planned changes create or update, or with `forbids`, delete. */
+export const listClaimedNames = (
+  plannedClaims: PlannedClaims | undefined,
+  type: string,
+  wanted: Role = "sets",
+): ReadonlySet<string> =>
+  new Set(
+    plannedClaims?.(type).flatMap(({ key, role }) =>
+      role === wanted && key.length === 1 ? splitSegment(key[0]!)[1] : [],
+    ),
+  );

@@ -32,14 +32,34 @@ export const errorAt = (setting: string, code: string, summary: string, detail: 
 export const warningAt = (setting: string, code: string, summary: string, detail: string): Diagnostic =>
   warningDiagnostic(code, summary, detail, { attribute: at(setting) });
 
+/** Returns a problem with the keys that it depends on. See `Diagnostic.dependsOn`. */
+export const dependingOn = <T extends Diagnostic | Refusal>(
+  dependsOn: NonNullable<Diagnostic["dependsOn"]>,
+  problem: T,
+): T => ({ ...problem, dependsOn });
+
+type ProblemOrigin = Pick<Diagnostic, "failureCause" | "dependsOn">;
+
+/** Copies the cause and the keys of a problem to another form of that problem. */
+export const withOrigin = <T extends Diagnostic | Refusal>(
+  problem: T,
+  { failureCause, dependsOn }: ProblemOrigin,
+): T => withFailureCause(dependsOn ? dependingOn(dependsOn, problem) : problem, failureCause);
+
 /** Converts a diagnostic into an operation that fails the apply with the same code and message. */
 export const asRefusal = ({
   code,
   summary,
   detail,
-  failureCause,
-}: Pick<Diagnostic, "code" | "summary" | "detail" | "failureCause">): Refusal =>
-  withFailureCause({ do: "refuse", code, summary, detail }, failureCause);
+  ...origin
+}: Pick<Diagnostic, "code" | "summary" | "detail"> & ProblemOrigin): Refusal =>
+  withOrigin({ do: "refuse", code, summary, detail }, origin);
+
+/** Converts a refusal into the error that the apply would report. */
+export const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
+  "severity" in problem
+    ? problem
+    : withOrigin(errorDiagnostic(problem.code, problem.summary, problem.detail), problem);
 
 type PersistentDiagnostic = Diagnostic & { readonly persistent?: true };
 

@@ -24,9 +24,8 @@ import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { OccupancyHooks } from "./occupancy-hooks.ts";
 import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
 import type { Ownership } from "./ownership.ts";
-import type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
+import type { PlanContext, PlannedClaims, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { PlanDetail } from "./plan-display.ts";
-import type { Requirement } from "./requirements/requirement.ts";
 import type { ServiceStart } from "./service-restart.ts";
 import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
 import type { EditedFiles } from "./text/file-diffs.ts";
@@ -360,15 +359,6 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
   /**
-   * Returns the errors that the apply reports if an earlier step of the run starts to use the object. The plan fails
-   * with them if such a step has a claim with `uses`.
-   */
-  readonly checkIfUsed?: (request: PlanRequest<S> & { readonly facts: F }) => Problems;
-  /** Returns the users, groups and disk space that the apply needs. The plan reports those that are missing. */
-  readonly needs?: (
-    request: PlanRequest<S> & { readonly localFiles: LocalFiles },
-  ) => readonly Requirement<F>[];
-  /**
    * Returns the side effects to show in the plan, such as other packages that an installation removes. Return empty
    * lists if there are none.
    */
@@ -390,10 +380,13 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    * for an update in which a `pinned` attribute is unknown.
    *
    * @param request.facts undefined if the object is absent or unreadable
-   * @param request.provided see {@link PlanContext.provided}
+   * @param request.plannedClaims see {@link PlannedClaims}
    */
   readonly predict?: (
-    request: PlanRequest<S> & { readonly facts: F | undefined; readonly provided?: PlanContext["provided"] },
+    request: PlanRequest<S> & {
+      readonly facts: F | undefined;
+      readonly plannedClaims?: PlannedClaims | undefined;
+    },
   ) => ReturnedValues<S, N>;
 }
 

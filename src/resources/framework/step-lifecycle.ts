@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -25,7 +25,7 @@ import type { Operation, Refusal } from "./operation.ts";
 import type { Ownership } from "./ownership.ts";
 import { soleOwnership } from "./ownership.ts";
 import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
-import { asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
+import { asDiagnostic, asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import type { ReadFailureRequest } from "./step-definition.ts";
 import { withholdSecrets } from "./text/secret-form.ts";
 
@@ -172,8 +172,3 @@ function explainFailure(
     withFailureCause(problem, cause),
   );
 }
-
-const asDiagnostic = (problem: Diagnostic | Refusal): Diagnostic =>
-  "severity" in problem
-    ? problem
-    : withFailureCause(errorDiagnostic(problem.code, problem.summary, problem.detail), problem.failureCause);

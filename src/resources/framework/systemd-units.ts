@@ -6,8 +6,10 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { script } from "../../host/shell/script.ts";
+import { violates } from "../../model/needs.ts";
 import type { FactQuery } from "./fact-query.ts";
 import { defineHostCheck, type HostCheck } from "./kind.ts";
+import { needRunningUnit } from "./system/unit-claims.ts";
 
 /** The properties of a systemd unit, keyed by property name. */
 export type UnitProperties = ReadonlyMap<string, string>;
@@ -91,10 +93,14 @@ export function checkUnitsLeftRunning(path: string): HostCheck | undefined {
     { type: "unit_files", read: { query: runningUnitsQuery } },
     {
       object: { path },
-      about: "conn3x_service",
-      evaluate: (found, { named }) =>
+      evaluate: (found, plannedClaims) =>
         (found.state === "present" ? found.facts : [])
-          .filter(({ names }) => !names.some((name) => named.has(runningServiceKey(name))))
+          .filter(
+            ({ names }) =>
+              !names.some((name) =>
+                plannedClaims?.("unit").some((claim) => violates(claim, needRunningUnit(name))),
+              ),
+          )
           .map(({ names }) => unitStillRunningWarning(path, names[0]!)),
     },
   );

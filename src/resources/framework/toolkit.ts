@@ -329,3 +329,7 @@ export { defineRead, readResult, readSettings, sensitiveRead } from "./reads/def
 export { defineRecordsQuery } from "./reads/records-query.ts";
 
 export { includesKey } from "../../model/key.ts";
+export { allAccounts, availablePackages, reachAccount, reachConfiguration, reachPackages } from "./reach.ts";
+export { needTrustedPath } from "./paths/need-trusted-path.ts";
+export { needUserAndHome } from "./accounts/settings.ts";
+export type { OperationNeeds } from "./operation.ts";

@@ -188,6 +188,11 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly permissionOnly?: boolean;
   /**
+   * Whether the setting links the step to the objects of other steps, so that changing one of them can make another run again.
+   * A UID does so for the files of its user. Such steps are planned in order instead of concurrently.
+   */
+  readonly affectsOtherSteps?: boolean;
+  /**
    * Whether the setting is the path of a local file on the machine that runs Conn3x. The file is read and hashed at
    * plan time.
    */

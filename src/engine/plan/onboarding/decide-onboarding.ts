@@ -3,7 +3,7 @@
  * the finished plan of any engine.
  */
 
-import { amendsFile, getOnboardingRole, runsOnce } from "../../../core/index.ts";
+import { getOnboardingRole, getPathRole, providerSchema, runsOnce } from "../../../core/index.ts";
 import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
 import { isUpToDate } from "../../../revision/forecast.ts";
 import { getActionPhase } from "../../../revision/maintenance-change.ts";
@@ -297,7 +297,8 @@ class OnboardingPlanner {
   /** Like `findOwnObstacle`, but an uncertain edit counts as a change if the step that delivers its file may make it. */
   #findObstacle(step: OnboardingInput): OnboardingObstacle | undefined {
     const obstacle = findOwnObstacle(step);
-    if (obstacle?.kind !== "uncertain" || !amendsFile(step.type)) return obstacle;
+    const schema = providerSchema.resources.get(step.type);
+    if (obstacle?.kind !== "uncertain" || !schema || !getPathRole(schema).amends) return obstacle;
     return this.#precedes(this.#listDeliveries(step)[0], step) ? { ...obstacle, kind: "changes" } : obstacle;
   }
 

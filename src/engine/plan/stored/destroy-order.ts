@@ -56,7 +56,7 @@ function findOwners(byResource: ReadonlyMap<string, readonly PlannedInstance[]>)
   const stored = [...byResource.values()]
     .flat()
     .flatMap(({ resource, type, existing }) =>
-      existing ? [{ resource, type, planned: existing.object }] : [],
+      existing ? [{ resource, type: type.name, object: existing.object }] : [],
     );
   const byUser = groupBy(findUsedObjects(stored), ([user]) => user.resource);
   return new Map([...byUser].map(([user, pairs]) => [user, pairs.map(([, owner]) => owner.resource)]));

@@ -21,6 +21,7 @@ import {
   type Diagnostic,
   defineStep,
   definiteValue,
+  dependingOn,
   enterDirectory,
   enterParentDirectory,
   errorAt,
@@ -110,12 +111,6 @@ export const aclKind = defineStep({
   },
   plan: {
     check: checkPlan,
-    needs({ planned }) {
-      const { type, name } = parseEntry(planned.entry)!;
-      return type === "other" || !/\D/.test(name) || planned.state === "absent"
-        ? []
-        : [{ type, name, attribute: "entry" }];
-    },
     sideEffects: ({ planned, facts }) => ({ text: listLostPermissions(planned, facts) }),
   },
   apply: ({ desired, facts }) => setEntry(desired, facts),
@@ -199,11 +194,14 @@ function findProblem(
   if (lacks === "tool") return missingProgramError("path", "getfacl", "the package acl");
   if (state === "absent") return undefined;
   if (lacks === "path")
-    return errorAt(
-      "path",
-      "file-not-found",
-      "File not found",
-      `The path ${path} does not exist on the host. Create it in an earlier step.`,
+    return dependingOn(
+      ["existence"],
+      errorAt(
+        "path",
+        "file-not-found",
+        "File not found",
+        `The path ${path} does not exist on the host. Create it in an earlier step.`,
+      ),
     );
   if (lacks === "account")
     return errorAt(
@@ -213,11 +211,14 @@ function findProblem(
       `The ${type} ${name} does not exist on the host. Create it in an earlier step.`,
     );
   return isDefault && !isDirectory
-    ? errorAt(
-        "entry",
-        "not-a-directory",
-        "Not a directory",
-        `The path ${path} is not a directory, and only directories can have default ACL entries. Remove the "default:" prefix from the entry.`,
+    ? dependingOn(
+        ["inputs"],
+        errorAt(
+          "entry",
+          "not-a-directory",
+          "Not a directory",
+          `The path ${path} is not a directory, and only directories can have default ACL entries. Remove the "default:" prefix from the entry.`,
+        ),
       )
     : undefined;
 }
@@ -301,7 +302,7 @@ c3x_act() { ${onlyRevokes ? requireReadAccess(numeric) : raw("")}${buildEditComm
     script: permissions === undefined ? editScript : lines([requireNotSquatted(path), editScript]),
     purpose,
     dedicatedChannel: editScript !== pathScript,
-    needsTrustedPath: privateFile && getPrivateFileRequirement(path, privateFile, refusal),
+    needs: privateFile && getPrivateFileRequirement(path, privateFile, refusal),
   }));
 }
 

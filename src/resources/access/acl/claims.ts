@@ -5,7 +5,7 @@ import {
   type ClaimsRequest,
   claimMetadata,
   claimPath,
-  needAccounts,
+  needAccount,
   pathKey,
   propertyKey,
 } from "../../framework/index.ts";
@@ -37,7 +37,7 @@ export function claimAclEntry({ settings }: ClaimsRequest<AclSettings>): readonl
   return [
     own,
     ...claimPath(path, { role: "needs", followsLinks: true }),
-    ...(type === "other" || !/\D/.test(name) ? [] : needAccounts([{ type, name, attribute: "entry" }])),
+    ...(type === "other" || !/\D/.test(name) ? [] : [needAccount(type, name, "entry")]),
     ...masks.map((mask): Claim => ({ ...mask, role: "needs", scope, setting: "permissions", remedy })),
   ];
 }

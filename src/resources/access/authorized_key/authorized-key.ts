@@ -31,7 +31,6 @@ import {
   quoted,
   type ReadRequest,
   refuseUnreadableFile,
-  requireAccounts,
   type SettingChange,
   type SideEffects,
   type TextLine,
@@ -63,12 +62,7 @@ import {
   revokeKeys,
 } from "./edit.ts";
 import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
-import {
-  listDeclaredMembers,
-  selectRemovableKeys,
-  withCreatedKeys,
-  withoutKeptKeys,
-} from "./key-tracking.ts";
+import { selectRemovableKeys, withCreatedKeys, withoutKeptKeys } from "./key-tracking.ts";
 import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
 import { describeReplacedLines } from "./replaced-lines.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
@@ -95,7 +89,6 @@ export const authorizedKeyKind = defineStep({
       format: ({ settings }) => `${getKeyFileId(settings)}:${hashKeys(parseDeclaredKeys(settings))}`,
     },
     lock: sshFilesLock,
-    provides: ({ settings }) => listDeclaredMembers(settings),
     claims: claimKeys,
   },
   read: {
@@ -123,7 +116,6 @@ export const authorizedKeyKind = defineStep({
         : refuseUnreadableFile(locateKeyFile(settings), { failure, phase }),
   },
   plan: {
-    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
     check: checkPlan,
     sideEffects: ({ planned, facts, changes }) => describeRemovedKeys(facts, planned, changes),
   },

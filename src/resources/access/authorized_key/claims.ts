@@ -6,9 +6,8 @@ import {
   type ClaimsRequest,
   claimParts,
   hasUnknown,
-  needAccounts,
+  needUserAndHome,
   pathKey,
-  requireAccounts,
 } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint } from "../shared/openssh/public-key.ts";
 import { claimSshFileEntries, type SshFileEntry } from "../shared/openssh/ssh-file.ts";
@@ -28,7 +27,7 @@ export function claimKeys({
   realNames,
   facts,
 }: ClaimsRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Claim[] {
-  const accounts = needAccounts(requireAccounts(settings, "user", "user"));
+  const accounts = needUserAndHome(settings);
   const { key, options, state, exclusive } = settings;
   if (hasUnknown([key, options, state, exclusive])) return accounts;
   const [file, isAbsent] = [getKeyFileKey(settings), state === "absent"];

@@ -12,16 +12,6 @@ import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts"
 import { getKeyFileId, type UserAuthorizedKeysFiles } from "./facts.ts";
 import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
-/** Returns the name under which one key of a step is tracked. */
-const formatMemberName = (settings: AuthorizedKeyStepValues, key: SshPublicKeyLine): string =>
-  `${getKeyFileId(settings)} ${getKeyFingerprint(key)}`;
-
-/** Returns an identifier of the form `FILE FINGERPRINT` for each SSH key that the step authorizes. */
-export const listDeclaredMembers = (settings: AuthorizedKeyStepValues): readonly string[] =>
-  settings.state === "absent"
-    ? []
-    : parseDeclaredKeys(settings).map((key) => formatMemberName(settings, key));
-
 /** Returns the claim key of a step's key file as the settings name it. It survives a move of the home directory. */
 export const getKeyFileKey = (settings: AuthorizedKeyStepValues): Key => [
   `key file:${getKeyFileId(settings)}`,

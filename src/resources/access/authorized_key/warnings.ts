@@ -3,12 +3,12 @@
  * manages.
  */
 
+import type { Claim } from "../../framework/index.ts";
 import { type Diagnostic, lockoutWarning, type PlanContext, warningAt } from "../../framework/index.ts";
 import { getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
-import { editKeys, parseKeyEntries, revokeKeys } from "./edit.ts";
+import { editKeys, parseDeclaredKeys, parseKeyEntries, revokeKeys } from "./edit.ts";
 import { getKeyFileId, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
-import { listDeclaredMembers } from "./key-tracking.ts";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
 
 /**
@@ -44,16 +44,13 @@ export function warnAboutLoginKey(
 /** Returns a warning if `exclusive` would remove a key that another step adds to the same file. */
 export function warnAboutOtherSteps(
   settings: AuthorizedKeyStepValues,
-  { provided }: PlanContext,
+  { plannedClaims }: PlanContext,
 ): readonly Diagnostic[] {
   if (settings.exclusive !== true || settings.state === "absent") return [];
-  const memberNames = new Set(listDeclaredMembers(settings));
-  if (
-    ![...(provided?.("conn3x_authorized_key") ?? [])].some(
-      (one) => one.startsWith(`${getKeyFileId(settings)} `) && !memberNames.has(one),
-    )
-  )
-    return [];
+  const own = new Set(parseDeclaredKeys(settings).map((entry) => `key:${getKeyFingerprint(entry)}`));
+  const isOtherKey = ({ key: [file, part], role }: Claim) =>
+    role === "sets" && file === `key file:${getKeyFileId(settings)}` && part !== undefined && !own.has(part);
+  if (!plannedClaims?.("key file").some(isOtherKey)) return [];
   const detail = `Another step, or another instance of this step, adds a key to ${locateKeyFile(settings)}, but this step removes that key because "exclusive" is set. Declare all keys in one step, for example with key = join("\\n", …).`;
   return [
     warningAt("exclusive", "managed-key-removed", "Step removes a key that another step manages", detail),

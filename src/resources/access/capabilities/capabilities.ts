@@ -14,11 +14,13 @@ import {
   type Diagnostic,
   defineStep,
   definiteValue,
+  dependingOn,
   enterParentDirectory,
   errorAt,
   isSameSet,
   knownStrings,
   missingProgramError,
+  needTrustedPath,
   type Operation,
   type PartialValues,
   type Planned,
@@ -104,11 +106,14 @@ function findProblem(
       "the package libcap2-bin (Debian), libcap-progs (SUSE) or libcap",
     );
   if (isFile || listDeclaredCapabilities(settings).length === 0) return undefined;
-  return errorAt(
-    "path",
-    "file-not-found",
-    "File not found",
-    `The path ${settings.path} does not exist on the host, is not a regular file, or is in a directory that the effective user cannot access. Create the file in an earlier step, or set become = true in the ssh block.`,
+  return dependingOn(
+    ["existence"],
+    errorAt(
+      "path",
+      "file-not-found",
+      "File not found",
+      `The path ${settings.path} does not exist on the host, is not a regular file, or is in a directory that the effective user cannot access. Create the file in an earlier step, or set become = true in the ssh block.`,
+    ),
   );
 }
 
@@ -133,7 +138,7 @@ setcap ${`${names.join(",")}=${sortFlags(settings.flags)}`} "./$c3x_name"`;
       script: change,
       purpose: `set the capabilities of ${path}`,
       dedicatedChannel: false,
-      ...(names.length > 0 && { needsTrustedPath: { path, refusal } }),
+      ...(names.length > 0 && { needs: needTrustedPath(path, refusal) }),
     },
   ];
 }

@@ -16,6 +16,7 @@ import { posix } from "node:path";
 import type { Key, Planned } from "../../framework/index.ts";
 import {
   type ApplyRequest,
+  asRefusal,
   claimIfMissing,
   type DeleteRequest,
   type Desired,
@@ -32,6 +33,7 @@ import {
   listRevertedDrift,
   type ModifyRequest,
   missingProgramError,
+  needTrustedPath,
   type Operation,
   type PartialValues,
   type PreconditionRequest,
@@ -44,7 +46,6 @@ import {
   refuseUntrustedEntry,
   removeFileAt,
   reportReadFailure,
-  requireOwnerAndGroup,
   type Script,
   type ScriptOperation,
   type Stored,
@@ -128,11 +129,6 @@ step "server" {
     sideEffects: ({ changes }) => ({
       text: listOldValues(changes, "key_path").map((path) => `keeps ${path}, the previous private key`),
     }),
-    needs: ({ planned }) =>
-      requireOwnerAndGroup(getKeyFileMetadata(planned)).map((need) => ({
-        ...need,
-        attribute: `key_${need.attribute}`,
-      })),
   },
   apply: applyCertificate,
   delete: removeCertificate,
@@ -304,9 +300,8 @@ function applyCertificate({
   // regenerated whenever the plan showed `pem` as "known after apply".
   if (desired.pem !== null || (!desired.request && listReissueReasons(facts, desired).length === 0))
     return adjust;
-  const needsTrustedPath = getKeyRequirement(desired, facts);
-  if (needsTrustedPath && (facts.key?.hidden ?? facts.isKeyDirectoryShared))
-    return [needsTrustedPath.refusal];
+  const needs = getKeyRequirement(desired, facts);
+  if (needs && (facts.key?.hidden ?? facts.isKeyDirectoryShared)) return [asRefusal(needs.error)];
   const generate =
     keyPath !== null && facts.key === undefined
       ? [toScriptOperation(`generate the private key ${keyPath}`, generateKey(desired, keyPath))]
@@ -316,7 +311,7 @@ function applyCertificate({
     ...generate,
     {
       ...toScriptOperation(`issue ${path}`, buildIssueScript(desired, facts.authorityPem)),
-      needsTrustedPath,
+      needs,
     },
   ];
 }
@@ -325,7 +320,7 @@ function applyCertificate({
 function getKeyRequirement(
   desired: Desired<CertificateSettings>,
   { key }: CertificateFacts,
-): ScriptOperation["needsTrustedPath"] {
+): ScriptOperation["needs"] {
   const { key_path: keyPath } = desired;
   if (keyPath === null) return undefined;
   const remedy =
@@ -337,7 +332,7 @@ function getKeyRequirement(
     `${keyPath} could be replaced with another key, because other users can change its directory. ${remedy}`,
   );
   if (key !== undefined) return getPrivateFileRequirement(keyPath, key, refusal);
-  return hasDefaultOwnership(desired) ? { path: posix.dirname(keyPath), refusal } : undefined;
+  return hasDefaultOwnership(desired) ? needTrustedPath(posix.dirname(keyPath), refusal) : undefined;
 }
 
 /**

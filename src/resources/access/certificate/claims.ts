@@ -7,7 +7,6 @@ import {
   claimSharedFile,
   claimWholeFile,
   getPathKey,
-  needAccounts,
   type Planned,
   type RealNames,
   requireOwnerAndGroup,
@@ -61,9 +60,8 @@ export function claimCertificate(
     ...claimSettings(getPathKey("certificate", settings.path, realNames), content),
     ...claimWholeFile(settings.path, "certificate", { followsLinks: false }),
     ...claimSharedFile(key_path, "key_path"),
-    ...[
-      ...claimMetadata(key_path, keyMetadata, "file"),
-      ...needAccounts(requireOwnerAndGroup(keyMetadata)),
-    ].map((claim) => ({ ...claim, setting: `key_${claim.setting}` })),
+    ...[...claimMetadata(key_path, keyMetadata, "file"), ...requireOwnerAndGroup(keyMetadata)].map(
+      (claim) => ({ ...claim, setting: `key_${claim.setting}` }),
+    ),
   ];
 }

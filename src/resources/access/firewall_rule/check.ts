@@ -1,5 +1,6 @@
 /** @module Validates the settings of a firewall rule, and produces its plan errors and warnings. */
 
+import type { PlannedClaims } from "../../framework/index.ts";
 import {
   type CheckRequest,
   type Config,
@@ -9,6 +10,7 @@ import {
   errorAt,
   isDesiredAbsent,
   knownSettings,
+  listClaimedNames,
   lockoutWarning,
   type PlanContext,
   type Planned,
@@ -35,8 +37,6 @@ import {
   withPositions,
 } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
-
-export const firewallRuleType = "conn3x_firewall_rule";
 
 /** Checks whether all settings that define the firewall rule have known values. */
 export const isRuleKnown = (
@@ -132,7 +132,7 @@ export function checkRulePlan({
   if (isDesiredAbsent(planned))
     return [...warnIfPortStaysOpen(ruleFromSettings(planned), facts, context), ...lockout];
   const match = formatMatch(ruleFromSettings(planned));
-  const listed = [...(context?.provided?.("conn3x_firewall_rules") ?? [])].map(parseRule);
+  const listed = [...listClaimedNames(context?.plannedClaims, "ordered firewall rule")].map(parseRule);
   if (facts?.backend === "ufw" && listed.some((rule) => formatMatch(rule) === match))
     return [duplicateUfwRuleError("port")];
   return [
@@ -151,7 +151,9 @@ function warnIfPortStaysOpen(
   if (facts === null || isBlocking(rule)) return [];
   const { stored, implied } = facts.firewall;
   const remaining = stored.filter(
-    (one) => formatMatch(one) !== formatMatch(rule) && !context?.removals.named.has(formatMatch(one)),
+    (one) =>
+      formatMatch(one) !== formatMatch(rule) &&
+      !listClaimedNames(context?.plannedClaims, "firewall match", "forbids").has(formatMatch(one)),
   );
   const covering = findCoveringRule([...remaining, ...implied], rule);
   if (covering === undefined || isBlocking(covering)) return [];
@@ -177,7 +179,7 @@ function warnIfIneffective(
       `An existing ${first.action} entry of ${backend}, such as a profile or a rule without a protocol, may match this traffic first. Delete that entry on the host, or use its action in this step.`,
     );
   // The warning applies to the whole host, so report it only for the first firewall rule to avoid duplicates.
-  const isFirst = (context?.provided?.(firewallRuleType).size ?? 0) <= 1;
+  const isFirst = listClaimedNames(context?.plannedClaims, "firewall rule").size <= 1;
   return firewall.caveat !== undefined && isFirst && !(backend === "ufw" && isCatchAll(rule))
     ? warn(firewall.caveat)
     : [];
@@ -186,9 +188,9 @@ function warnIfIneffective(
 /** Returns the implied rules, with the ordered list that the plan's earlier changes leave on the host. */
 function listImpliedRules(
   facts: FirewallFacts | null,
-  provided: PlanContext["provided"],
+  plannedClaims: PlannedClaims | undefined,
 ): readonly FirewallRule[] {
-  const planned = [...(provided?.("conn3x_firewall_rules") ?? [])].map(parseRule);
+  const planned = [...listClaimedNames(plannedClaims, "ordered firewall rule")].map(parseRule);
   const implied = facts?.firewall.implied ?? [];
   return planned.length === 0
     ? implied
@@ -211,23 +213,25 @@ export const duplicateUfwRuleError = (setting: string): Diagnostic =>
 function warnAboutLoginPort(
   planned: Planned<FirewallRuleSettings>,
   facts: FirewallFacts | null,
-  { login, removals, provided }: PlanContext,
+  { login, plannedClaims }: PlanContext,
   prior: Stored<FirewallRuleSettings> | undefined,
 ): readonly Diagnostic[] {
   if (login === undefined) return [];
   const { serverPort: currentPort = login.port, clientAddress } = facts?.connection ?? {};
-  const plannedPorts = [...(provided?.("conn3x_sshd") ?? [])].map(Number).filter(Number.isInteger);
+  const plannedPorts = [...listClaimedNames(plannedClaims, "sshd port")].map(Number).filter(Number.isInteger);
   const serverPort = plannedPorts.includes(currentPort) ? currentPort : (plannedPorts[0] ?? currentPort);
   const isRefused = (rules: readonly FirewallRule[]) =>
     isBlocking(findEffectiveRule(rules, serverPort, clientAddress));
   const plannedMatch = formatMatch(ruleFromSettings(planned));
-  const earlier = [...(provided?.(firewallRuleType) ?? [])]
+  const earlier = [...listClaimedNames(plannedClaims, "firewall rule")]
     .map(parseRule)
     .filter((rule) => formatMatch(rule) !== plannedMatch);
   const remainingRules = (facts?.firewall.stored ?? []).filter(
-    (rule) => formatMatch(rule) === plannedMatch || !removals.named.has(formatMatch(rule)),
+    (rule) =>
+      formatMatch(rule) === plannedMatch ||
+      !listClaimedNames(plannedClaims, "firewall match", "forbids").has(formatMatch(rule)),
   );
-  const implied = listImpliedRules(facts, provided);
+  const implied = listImpliedRules(facts, plannedClaims);
   const remove = facts === null ? [] : planRuleEdit(facts.firewall, planned, prior).remove;
   const after = [
     ...remainingRules.filter((rule) => !hasRule(remove, rule)),

@@ -10,6 +10,7 @@
  * - Loading the rules flushes the rules of Docker and fail2ban.
  */
 
+import type { Claim } from "../../framework/index.ts";
 import {
   asAbsent,
   asRefusal,
@@ -75,11 +76,11 @@ step "close_the_rest" {
   occupies: {
     id: { from: ["port", "protocol", "source", "zone"], format: ({ settings }) => formatId(settings) },
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
+    claims: ({ settings }) => [
+      ...nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
+      ...claimRule(settings),
+    ],
     lock: unconfirmedChangeLock,
-    claims: () => nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
-    provides: ({ settings }) =>
-      isRuleKnown(settings) && !isDesiredAbsent(settings) ? [formatRule(ruleFromSettings(settings))] : [],
-    removes: ({ settings }) => (isDesiredAbsent(settings) ? [formatMatch(ruleFromSettings(settings))] : []),
   },
   read: {
     query: firewallFacts,
@@ -188,3 +189,12 @@ const applyRule = (
   { firewall }: FirewallFacts,
   prior?: Stored<FirewallRuleSettings>,
 ): readonly Operation[] => buildEditOperations(firewall, planRuleEdit(firewall, desired, prior));
+
+/** Only the plan checks of other rules use this claim. The ID, which includes the zone, detects conflicts. */
+function claimRule(settings: Planned<FirewallRuleSettings>): readonly Claim[] {
+  if (!isRuleKnown(settings)) return [];
+  const rule = ruleFromSettings(settings);
+  return isDesiredAbsent(settings)
+    ? [{ key: [`firewall match:${formatMatch(rule)}`], role: "forbids", setting: "state" }]
+    : [{ key: [`firewall rule:${formatRule(rule)}`], role: "sets", setting: "action" }];
+}

@@ -7,6 +7,7 @@
  * - A deny rule is applied before the allow rule that precedes it, and locks the login out.
  */
 
+import type { Claim } from "../../framework/index.ts";
 import {
   asRefusal,
   at,
@@ -17,6 +18,7 @@ import {
   isPlainObject,
   knownStrings,
   lines,
+  listClaimedNames,
   lockoutWarning,
   type Operation,
   type PartialValues,
@@ -32,7 +34,6 @@ import {
   checkZone,
   duplicateUfwRuleError,
   firewallNotFoundError,
-  firewallRuleType,
 } from "../firewall_rule/check.ts";
 import { type FirewallFacts, firewallFacts, firewallFollowUp } from "../firewall_rule/facts.ts";
 import type { OrderedRuleList } from "../firewall_rule/firewall.ts";
@@ -70,9 +71,13 @@ export const firewallRulesKind = defineStep({
       format: ({ settings: { zone } }) => (zone === null ? "rules" : `rules in ${zone}`),
     },
     paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
+    claims: ({ settings }) => [
+      ...nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
+      ...knownStrings(settings.rules).map(
+        (rule): Claim => ({ key: [`ordered firewall rule:${rule}`], role: "sets", setting: "rules" }),
+      ),
+    ],
     lock: unconfirmedChangeLock,
-    claims: () => nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
-    provides: ({ settings }) => knownStrings(settings.rules),
   },
   read: {
     query: firewallFacts,
@@ -187,14 +192,16 @@ function checkListPlan({
   if (facts === null) return [firewallNotFoundError(planned)];
   const { backend, firewall, connection } = facts;
   const rules = withPositions(parseRules(known.rules));
-  const earlier = [...(context?.provided?.(firewallRuleType) ?? [])].map(parseRule);
+  const earlier = [...listClaimedNames(context?.plannedClaims, "firewall rule")].map(parseRule);
   if (
     backend === "ufw" &&
     rules.some((rule) => earlier.some((other) => formatMatch(other) === formatMatch(rule)))
   )
     return [duplicateUfwRuleError("rules")];
   const others = [
-    ...firewall.stored.filter((rule) => !context?.removals.named.has(formatMatch(rule))),
+    ...firewall.stored.filter(
+      (rule) => !listClaimedNames(context?.plannedClaims, "firewall match", "forbids").has(formatMatch(rule)),
+    ),
     ...firewall.implied.filter(({ position }) => position === undefined),
     ...earlier,
   ];

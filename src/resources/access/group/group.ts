@@ -12,6 +12,7 @@
 
 import {
   type AccountDatabase,
+  allAccounts,
   asAbsent,
   asRefusal,
   buildAccountsScript,
@@ -21,6 +22,7 @@ import {
   type Diagnostic,
   defineStep,
   definiteValue,
+  dependingOn,
   errorAt,
   type FactQuery,
   findGroupById,
@@ -31,7 +33,6 @@ import {
   lockoutWarning,
   markPersistent,
   nameImport,
-  needAccounts,
   type Operation,
   type PartialValues,
   type Planned,
@@ -39,6 +40,7 @@ import {
   parseAccounts,
   parseSections,
   type ReadRequest,
+  reachAccount,
   requireAccounts,
   subtractStrings,
   tidy,
@@ -82,8 +84,7 @@ export const groupKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: accountsLock,
-    provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
-    reach: "accounts",
+    reach: reachAccount,
     claims: ({ settings }) => [
       ...claimAccount("group", {
         ...settings,
@@ -91,7 +92,7 @@ export const groupKind = defineStep({
         listed: settings.members,
         isComplete: true,
       }),
-      ...needAccounts(requireAccounts(settings, "members", "user")),
+      ...requireAccounts(settings, "members", "user"),
     ],
   },
   read: {
@@ -102,7 +103,6 @@ export const groupKind = defineStep({
   },
   plan: {
     modify: ({ diff }) => planHostAssignedValues(diff, ["gid"]),
-    needs: ({ planned }) => requireAccounts(planned, "members", "user"),
     check: checkGroupPlan,
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
   },
@@ -142,11 +142,14 @@ function checkGidIsFree(
   const holder = gid === undefined ? undefined : findGroupById(database, gid);
   return (
     holder &&
-    errorAt(
-      "gid",
-      "gid-in-use",
-      "GID is already in use",
-      `The group ${holder.name} already has the GID ${gid} on the host. Choose a different GID, or change the GID of ${holder.name} in an earlier step.`,
+    dependingOn(
+      allAccounts,
+      errorAt(
+        "gid",
+        "gid-in-use",
+        "GID is already in use",
+        `The group ${holder.name} already has the GID ${gid} on the host. Choose a different GID, or change the GID of ${holder.name} in an earlier step.`,
+      ),
     )
   );
 }
@@ -158,11 +161,14 @@ function checkNotPrimary(
   const [user] = group && isDesiredAbsent(planned) ? findUsersByPrimaryGroup(database, group.gid) : [];
   return (
     user &&
-    errorAt(
-      "name",
-      "group-in-use",
-      "Group is in use",
-      `The group ${planned.name} cannot be deleted, because it is the primary group of ${user.name}. Delete that user or change its primary group first.`,
+    dependingOn(
+      allAccounts,
+      errorAt(
+        "name",
+        "group-in-use",
+        "Group is in use",
+        `The group ${planned.name} cannot be deleted, because it is the primary group of ${user.name}. Delete that user or change its primary group first.`,
+      ),
     )
   );
 }

@@ -28,6 +28,7 @@ export const groupSettings = {
     inheritsHostValue: true,
   } as const,
   gid: number({
+    affectsOtherSteps: true,
     optional: true,
     computed: true,
     observed: true,

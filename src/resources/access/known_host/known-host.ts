@@ -19,11 +19,10 @@ import {
   errorAt,
   hasUnknown,
   isSameSet,
-  needAccounts,
+  needUserAndHome,
   type Operation,
   type Planned,
   refuseUnreadableFile,
-  requireAccounts,
   subtractStrings,
 } from "../../framework/index.ts";
 import {
@@ -65,7 +64,7 @@ export const knownHostKind = defineStep({
     },
     lock: sshFilesLock,
     claims: ({ settings, ...host }) => [
-      ...needAccounts(requireAccounts(settings, "user", "user")),
+      ...needUserAndHome(settings),
       ...(hasUnknown([settings.key, settings.state])
         ? []
         : claimSshFileEntries(locateKnownHosts(settings), host, [
@@ -107,7 +106,6 @@ export const knownHostKind = defineStep({
       ...listEditedSshFile({ facts }),
       ...(facts.second && listEditedSshFile({ facts: facts.second })),
     }),
-    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
   },
   apply({ desired, facts }) {
     if (isExternalEntry(desired.state, desired.key)) return [];

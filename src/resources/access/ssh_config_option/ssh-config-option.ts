@@ -22,11 +22,10 @@ import {
   hasUnknown,
   isPlanRead,
   lines as joinScripts,
-  needAccounts,
+  needUserAndHome,
   type Planned,
   persistentErrorAt,
   refuseUnreadableFile,
-  requireAccounts,
   script,
   subtractStrings,
   type TextLine,
@@ -116,7 +115,7 @@ export const sshConfigOptionKind = defineStep({
     },
     lock: sshFilesLock,
     claims: ({ settings, ...host }) => [
-      ...needAccounts(requireAccounts(settings, "user", "user")),
+      ...needUserAndHome(settings),
       ...(hasUnknown([settings.value, settings.state])
         ? []
         : claimSshFileEntries(locate(settings), host, [
@@ -174,7 +173,6 @@ export const sshConfigOptionKind = defineStep({
         : refuseUnreadableFile(locate(settings), { failure, phase }),
   },
   plan: {
-    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
     check: checkPlan,
     editedFiles: listEditedSshFile,
   },

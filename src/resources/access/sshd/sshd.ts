@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
+import type { Claim } from "../../framework/index.ts";
 import {
   asRefusal,
   type CheckRequest,
@@ -67,11 +68,14 @@ export const sshdKind = defineStep({
     lock: unconfirmedChangeLock,
     // Expose the configured SSH ports to later firewall steps, so that their lockout checks test the new ports instead
     // of the current one.
-    provides: ({ settings }) =>
-      collectGlobalOptions(withDropIn(new Map(), settings))
-        .get("port")
-        ?.map(({ value }) => value) ?? [],
-    claims: ({ settings }) => [...claimKeywords(settings), ...claimDropIn(settings)],
+    claims: ({ settings }) => [
+      ...claimKeywords(settings),
+      ...claimDropIn(settings),
+      // The firewall kinds check that these ports stay open.
+      ...(collectGlobalOptions(withDropIn(new Map(), settings)).get("port") ?? []).map(
+        ({ value }): Claim => ({ key: [`sshd port:${value}`], role: "sets", setting: "settings" }),
+      ),
+    ],
   },
   read: {
     query: sshdFacts,

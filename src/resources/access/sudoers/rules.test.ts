@@ -35,6 +35,6 @@ test.each<[{ users?: string[]; run_as?: string }, string[]]>([
   [{ run_as: "ALL:ALL" }, []],
 ])("finds that the rule %j refers to the accounts %j", (settings, accounts) =>
   expect(
-    listRuleAccounts(settings.users ?? null, settings.run_as).map(({ type, name }) => `${type} ${name}`),
+    listRuleAccounts(settings.users ?? null, settings.run_as).map(({ key }) => key.join().replace(":", " ")),
   ).toEqual(accounts),
 );

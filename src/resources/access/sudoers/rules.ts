@@ -1,6 +1,7 @@
 /** @module Renders a sudoers(5) file from a step's settings, and lists the accounts that its rule refers to. */
 
-import { type AccountRequirement, knownStrings, type Planned, type Settings } from "../../framework/index.ts";
+import type { Claim } from "../../framework/index.ts";
+import { knownStrings, needAccount, type Planned, type Settings } from "../../framework/index.ts";
 import type { renderedFrom, SudoersSettings } from "./schema.ts";
 
 /** Matches a program whose arguments are one regular expression, which ends at its first unescaped `$`. */
@@ -43,16 +44,12 @@ export function renderSudoers(
 export function listRuleAccounts(
   users: Planned<SudoersSettings>["users"],
   runAs: string | undefined,
-): readonly AccountRequirement[] {
+): readonly Claim[] {
   const [asUsers = "", asGroups = ""] = runAs?.split(":") ?? [];
-  const toRequirements = (
-    attribute: string,
-    defaultType: AccountRequirement["type"],
-    members: readonly string[],
-  ) =>
-    members.flatMap((member): AccountRequirement[] => {
+  const toRequirements = (attribute: string, defaultType: "user" | "group", members: readonly string[]) =>
+    members.flatMap((member): Claim[] => {
       const [, sign, name] = /^!?(%?)([a-z_][\w.@$ -]*)$/.exec(member.trim()) ?? [];
-      return name === undefined ? [] : [{ type: sign ? "group" : defaultType, name, attribute }];
+      return name === undefined ? [] : [needAccount(sign ? "group" : defaultType, name, attribute)];
     });
   return [
     ...toRequirements("users", "user", knownStrings(users)),

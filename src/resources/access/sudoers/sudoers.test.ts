@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
-import { toPlanRequest, validateConfig } from "../../framework/hook-requests.ts";
+import { validateConfig } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
+import { listRequirements } from "../../framework/requirements/check-requirement.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
 import { present, testObject } from "../../framework/testing/test-object.ts";
 import { sudoersKind } from "./sudoers.ts";
@@ -23,15 +24,11 @@ test.each<[PlainObject, string[]]>([
 });
 
 test("requires the run_as user to exist only if run_as is configured", () => {
-  expect(
-    sudoersKind.plan?.needs?.({ ...toPlanRequest(sudoersKind, rule()), localFiles: new Map() }),
-  ).toMatchObject([{ name: "ann" }]);
-  expect(
-    sudoersKind.plan?.needs?.({
-      ...toPlanRequest(sudoersKind, rule({ run_as: "root" })),
-      localFiles: new Map(),
-    }),
-  ).toMatchObject([{ name: "ann" }, { name: "root" }]);
+  expect(listRequirements(sudoersKind, rule(), new Map())).toMatchObject([{ name: "ann" }]);
+  expect(listRequirements(sudoersKind, rule({ run_as: "root" }), new Map())).toMatchObject([
+    { name: "ann" },
+    { name: "root" },
+  ]);
 });
 
 test("logs in again after writing the file", () => {

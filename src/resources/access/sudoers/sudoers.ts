@@ -147,11 +147,17 @@ export const sudoersKind = defineStep({
     paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
     lock: fileHooks.lock,
     reach: "paths",
-    claims({ settings }) {
+    claims({ settings, isSet }) {
       const path = `/etc/sudoers.d/${settings.name}`;
       return isDesiredAbsent(settings)
         ? claimPath(path, { role: "forbids", setting: "state" })
-        : claimWholeFile(path, "sudoers", { setting: "name" });
+        : [
+            ...claimWholeFile(path, "sudoers", { setting: "name" }),
+            ...listRuleAccounts(
+              settings.users,
+              isSet("run_as") ? definiteValue(settings.run_as) : undefined,
+            ).map(asOptional),
+          ];
     },
   },
   read: {
@@ -168,12 +174,6 @@ export const sudoersKind = defineStep({
     check: checkSudoersPlan,
     // A missing user or group is not an error, because sudo accepts unknown names and the same rule may be deployed to
     // hosts with different users.
-    needs: ({ planned, isSet }) =>
-      isDesiredAbsent(planned)
-        ? []
-        : listRuleAccounts(planned.users, isSet("run_as") ? definiteValue(planned.run_as) : undefined).map(
-            asOptional,
-          ),
   },
   apply({ desired, facts }) {
     if (isExternallyManaged(desired)) return [];

@@ -1,10 +1,12 @@
 /** @module Detects problems that prevent a change to a user, and produces the plan's warnings and side effects. */
 
 import {
+  allAccounts,
   type CheckRequest,
   conventionalHome,
   type Diagnostic,
   definiteValue,
+  dependingOn,
   didYouMean,
   downgradePersistentErrors,
   errorAt,
@@ -39,11 +41,14 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
   const holder =
     fields.uid === undefined || isDesiredAbsent(planned) ? undefined : findUserById(database, fields.uid);
   if (holder !== undefined)
-    return errorAt(
-      "uid",
-      "uid-in-use",
-      "UID is already in use",
-      `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID, or change the UID of ${holder.name} in an earlier step.`,
+    return dependingOn(
+      allAccounts,
+      errorAt(
+        "uid",
+        "uid-in-use",
+        "UID is already in use",
+        `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID, or change the UID of ${holder.name} in an earlier step.`,
+      ),
     );
   if (process === undefined || !isBlockedByProcesses(planned, facts)) return undefined;
   const attribute = isDesiredAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";

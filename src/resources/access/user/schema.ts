@@ -67,6 +67,7 @@ export const userSettings = {
     inheritsHostValue: true,
   } as const,
   uid: number({
+    affectsOtherSteps: true,
     ...observedOptional,
     computed: true,
     description:
@@ -100,6 +101,7 @@ export const userSettings = {
     check: validatePasswdField,
   }),
   home: string({
+    affectsOtherSteps: true,
     ...observedOptional,
     computed: true,
     description:

@@ -23,18 +23,20 @@ import {
   claimParts,
   type Desired,
   defineStep,
+  definiteValue,
   findGroupById,
   isCreated,
   isDesiredAbsent,
   listPathsWithin,
   mayBeDesiredAbsent,
   nameImport,
-  needAccounts,
   normalizeSlashes,
   type PartialValues,
   pathKey,
+  propertyKey,
   type ReadRequest,
   type ReadResult,
+  reachAccount,
   requireAccounts,
   subtractStrings,
 } from "../../framework/index.ts";
@@ -65,8 +67,7 @@ export const userKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: accountsLock,
-    provides: ({ settings }) => (isDesiredAbsent(settings) ? [] : [settings.name]),
-    reach: "accounts",
+    reach: reachAccount,
     claims: ({ settings, facts }) => [
       ...claimAccount("user", {
         ...settings,
@@ -76,8 +77,17 @@ export const userKind = defineStep({
         existing: facts?.database.groupsOf(settings.name),
       }),
       ...claimBelongings(settings, facts),
-      ...needAccounts(requireAccounts(settings, "group", "group")),
-      ...needAccounts(requireAccounts(settings, "groups", "group")),
+      ...requireAccounts(settings, "group", "group"),
+      ...requireAccounts(settings, "groups", "group"),
+      // A new home directory lacks the files that other steps have put into the old one, unless they are moved.
+      {
+        key: propertyKey([`user:${settings.name}`], "home files"),
+        role: "sets",
+        value: definiteValue(settings.home),
+        accepts: settings.move_home === true ? () => true : undefined,
+        isInitialOnly: true,
+        setting: "name",
+      },
     ],
   },
   read: {
@@ -92,10 +102,6 @@ export const userKind = defineStep({
   },
   plan: {
     modify: ({ diff }) => planHostAssignedValues(diff, ["uid", "home"]),
-    needs: ({ planned }) => [
-      ...requireAccounts(planned, "group", "group"),
-      ...requireAccounts(planned, "groups", "group"),
-    ],
     check: checkUserPlan,
     sideEffects: ({ planned, facts, changes }) => ({ text: describeSideEffects(planned, facts, changes) }),
   },

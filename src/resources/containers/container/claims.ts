@@ -1,4 +1,6 @@
 /** @module Declares the claims of a container: its published ports, its networks and volumes and, with Quadlet, its unit. */
+
+import type { Reach } from "../../framework/index.ts";
 import {
   type Claim,
   claimSettings,
@@ -36,3 +38,6 @@ export function claimContainer({
     ...(quadlet === true ? claimUnitState(name, { running }) : []),
   ];
 }
+
+/** Returns the reach of the container kinds, which change no network or volume that they do not claim. */
+export const reachContainers = (): Reach => ({ allExcept: [["network:"], ["volume:"]], reads: [[]] });

@@ -21,7 +21,7 @@ import {
   type SettingReader,
 } from "../../framework/index.ts";
 import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
-import { claimContainer } from "./claims.ts";
+import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
 import { listNamedVolumes } from "./image-port-volume-syntax.ts";
@@ -55,7 +55,7 @@ export const containerKind = defineStep({
         known("quadlet") === true ? { fileType: "file", followsLinks: true, whole: {} } : undefined,
     })),
     lock: ({ settings }) => `container ${settings.name}`,
-    reach: "containers",
+    reach: reachContainers,
     claims: ({ settings }) => [
       ...claimContainer(settings),
       ...(settings.quadlet === true ? Object.values(quadletPaths(settings.name)) : []).flatMap((path) =>

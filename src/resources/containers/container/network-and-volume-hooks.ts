@@ -3,6 +3,7 @@
  * place, so any change deletes and recreates it. This is refused if the network or volume is in use or contains data.
  */
 
+import type { OperationNeeds, ScriptOperation } from "../../framework/index.ts";
 import {
   type CommandResponse,
   type Desired,
@@ -26,6 +27,7 @@ import {
   stringMap,
 } from "../../framework/index.ts";
 import { checkBindSources, listVolumeHostPaths } from "./bind-mount-safety.ts";
+import { reachContainers } from "./claims.ts";
 import {
   checkMapKeys,
   defineInspectQuery,
@@ -160,11 +162,15 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
   }
 
   /** A container creates a missing volume with the default settings, and then prevents its recreation. */
-  function checkIfUsed({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
+  function needUnused(planned: AnyPhase, facts: Facts): OperationNeeds | undefined {
     const [setting] = findUnmet(planned, facts.settings ? facts : { ...facts, settings: kind.implicit });
-    if (setting === undefined) return [];
-    const detail = `An earlier step creates a container that uses the ${noun}, so ${setting} can no longer be changed. Move this step before the container's step.`;
-    return [errorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail)];
+    if (setting === undefined) return undefined;
+    const detail = `An earlier step creates a container that uses the ${noun}, so ${setting} can no longer be changed.`;
+    return {
+      listClaims: () => [{ key: [`${noun}:${planned.name}`], role: "needs", scope: "exclusive", setting }],
+      error: errorAt(setting, "in-place-update-unsupported", `Cannot update the ${noun} in place`, detail),
+      explanation: "Move this step before the container's step.",
+    };
   }
 
   function removeIfUnused({
@@ -189,7 +195,10 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     return [
       ...checkBindSources(desired, listVolumeHostPaths(desired.options)),
       ...remove(desired.name, facts),
-      create(noun, facts.engine, desired, kind.flags(request)),
+      {
+        ...create(noun, facts.engine, desired, kind.flags(request)),
+        needs: needUnused(request.desired, facts),
+      },
     ];
   }
 
@@ -200,7 +209,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
       claims: ({ settings }: { settings: { readonly name: string } }) => [
         { key: [`${noun}:${settings.name}`], role: "sets" as const, setting: "name" },
       ],
-      reach: "containers" as const,
+      reach: reachContainers,
     },
     read: {
       query: buildQuery(kind),
@@ -221,7 +230,6 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     },
     preconditions: checkRemovable,
     plan: {
-      checkIfUsed,
       sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
         findUnmet(planned, facts).length > 0 && !facts.removalBlockers?.length
           ? { text: [`removes and recreates the ${noun}`] }
@@ -273,7 +281,7 @@ function create(
   engine: string,
   { name, options, labels }: Desired<NetworkOrVolumeSettings>,
   flags: readonly string[],
-): Operation {
+): ScriptOperation {
   const command = script`${engine} ${noun} create`;
   return engineOperation(
     `create the ${noun}`,

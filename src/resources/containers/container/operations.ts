@@ -6,6 +6,7 @@ import {
   type ChangeContext,
   type DeleteRequest,
   type Diagnostic,
+  dependingOn,
   errorAt,
   findUnmetSettings,
   getFileText,
@@ -69,7 +70,7 @@ export function checkPrerequisites(
       "network",
       knownStrings(planned.networks).filter((name) => !isNetworkMode(name)),
       ["bridge", ...reported("network")],
-    ),
+    ).map((error) => dependingOn(["existence"], error)),
     // Docker would create an empty directory in place of a missing bind source.
     ...reportUnknownNames("volumes", "file or directory", reported("missing"), []),
   ];

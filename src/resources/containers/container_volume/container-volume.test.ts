@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { toPlanRequest, toReadRequest } from "../../framework/hook-requests.ts";
+import { toReadRequest } from "../../framework/hook-requests.ts";
 import type { Operation } from "../../framework/operation.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import {
@@ -103,6 +103,8 @@ test.each([
   ["a volume that is up to date", existing, { labels: { backup: "daily" } }, 0],
 ])("checks whether an earlier container may use %s", (_, inspected, values, errors) => {
   expect(
-    kind.plan!.checkIfUsed!({ ...toPlanRequest(kind, volume(values)), facts: parse(inspected).facts }),
+    buildApplyOperations(kind, { object: volume(values), found: parse(inspected) }).filter(
+      (one) => one.do === "script" && one.needs,
+    ),
   ).toHaveLength(errors);
 });

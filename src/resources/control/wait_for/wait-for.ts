@@ -15,7 +15,6 @@ import {
   defineStep,
   emptyQuery,
   errorDiagnostic,
-  needAccounts,
   type Operation,
   type Probe,
   type Problems,
@@ -48,13 +47,9 @@ export const waitForKind = defineStep({
   validate: validateCondition,
   occupies: {
     id: { from: ["port", "path", "command", "http"], format: ({ settings }) => describeTarget(settings) },
-    claims: ({ settings }) =>
-      settings.command === null ? [] : needAccounts(requireAccounts(settings, "user", "user")),
+    claims: ({ settings }) => (settings.command === null ? [] : requireAccounts(settings, "user", "user")),
   },
   read: { query: emptyQuery, values: () => ({}) },
-  plan: {
-    needs: ({ planned }) => (planned.command === null ? [] : requireAccounts(planned, "user", "user")),
-  },
   apply: (request) => (runCondition.hasToRun(request) ? [buildWaitOperation(request.desired)] : []),
 });
 

@@ -55,7 +55,6 @@ export const hostsEntryKind = defineStep({
   occupies: {
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
-    provides: ({ settings }) => [settings.name],
     paths: [{ pattern: hostsFile, occupies: fileUnlessAbsent() }],
     // The claim on the table as a whole makes the names of all other steps part of `ownership.kept`.
     claims: ({ settings, facts }) => [
@@ -78,7 +77,11 @@ export const hostsEntryKind = defineStep({
     check({ planned, known, prior, facts, context }) {
       // The refresh has checked the prior aliases, and a step for an alias removes it from the other lines.
       const aliases = knownStrings(planned.aliases).filter(
-        (alias) => !prior?.aliases?.includes(alias) && !context?.provided?.("conn3x_hosts_entry").has(alias),
+        (alias) =>
+          !prior?.aliases?.includes(alias) &&
+          !context
+            ?.plannedClaims?.("host table")
+            .some(({ key }) => key[1] === `host name:${alias.toLowerCase()}`),
       );
       return [
         ...file.plan.check({ planned, facts }),

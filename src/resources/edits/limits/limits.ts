@@ -13,7 +13,6 @@
 
 import {
   type AccountDatabase,
-  type AccountRequirement,
   at,
   buildAccountsScript,
   buildSectionsScript,
@@ -30,7 +29,7 @@ import {
   isPlanRead,
   knownEntries,
   nameImport,
-  needAccounts,
+  needAccount,
   type Plain,
   type Planned,
   parseAccounts,
@@ -104,7 +103,7 @@ export const limitsKind = defineStep({
     claims: ({ settings }) => [
       ...claimLimits(settings),
       ...claimWholeFile(limitsPath(settings.name), "limits", { setting: "name" }),
-      ...needAccounts(requireDomainAccount(settings)),
+      ...requireDomainAccount(settings),
     ],
   },
   read: {
@@ -140,7 +139,6 @@ export const limitsKind = defineStep({
   plan: {
     modify: ({ diff }) => planRenderedText(diff, { settings: limitsSettings, from: renderedFrom, render }),
     editedFiles: ({ settings, facts }) => ({ [limitsPath(settings.name)]: facts }),
-    needs: ({ planned }) => requireDomainAccount(planned),
     check: ({ planned, prior, facts, context }) => [
       // The refresh has already checked an existing step.
       ...(prior === undefined ? warnOfOverrides(planned, facts.siblings) : []),
@@ -218,11 +216,9 @@ function checkLimits({ soft, hard }: Config<LimitsSettings>): readonly Diagnosti
     }));
 }
 
-function requireDomainAccount({ domain }: Planned<LimitsSettings>): readonly AccountRequirement[] {
+function requireDomainAccount({ domain }: Planned<LimitsSettings>): readonly Claim[] {
   if (typeof domain !== "string" || /[*%:]/.test(domain)) return [];
-  return [
-    { type: domain.startsWith("@") ? "group" : "user", name: domain.replace(/^@/, ""), attribute: "domain" },
-  ];
+  return [needAccount(domain.startsWith("@") ? "group" : "user", domain.replace(/^@/, ""), "domain")];
 }
 
 function checkOpenFiles(planned: Planned<LimitsSettings>, facts: LimitsFacts): readonly Refusal[] {

@@ -21,7 +21,6 @@ import {
   describeLostConfiguration,
   EditError,
   editBatch,
-  errorDiagnostic,
   getDefaultCreateMode,
   hasUnknown,
   importByRegexp,
@@ -152,6 +151,7 @@ function replaceIfLineIsAbandoned({ diff }: ModifyRequest<LineSettings>): void {
 
 const describeMissingFile = (path: string) => ({
   code: "file-not-found",
+  dependsOn: ["existence"] as const,
   summary: "File not found",
   detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
 });
@@ -173,8 +173,7 @@ function checkPlan({
     return checkEdit(planned, content, file, isKnown, priorLine);
   }
   if (planned.state === "absent" || planned.create === true) return [];
-  const { code, summary, detail } = describeMissingFile(planned.path);
-  return [errorDiagnostic(code, summary, detail, { attribute: at("path") })];
+  return [{ severity: "error", ...describeMissingFile(planned.path), attribute: at("path") }];
 }
 
 function writeLine(

@@ -31,6 +31,7 @@ export const replaceSettings = {
       "The regular expression to search for, in RE2 syntax. It is matched against the whole file. `^` and `$` match at the start and end of each line, `\\n` matches a line ending, and `(?s)` allows `.` to match line endings.",
   }),
   replacement: string({
+    affectsOtherSteps: true,
     required: true,
     description:
       "The string that replaces each match. An empty string removes the match. Use `\\1` to `\\9`, `\\g<10>` or `\\g<name>` to refer to capture groups, and `\\\\` for a literal backslash.",

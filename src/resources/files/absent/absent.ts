@@ -15,6 +15,7 @@ import {
   claimPath,
   defineStep,
   definiteValue,
+  dependingOn,
   enterParentDirectory,
   errorAt,
   type FactQuery,
@@ -130,11 +131,14 @@ const willBeDeleted = (
 ): entry is LinkFacts => entry !== null && exists !== true;
 
 const notEmptyError = (path: string) =>
-  persistentErrorAt(
-    "path",
-    "directory-not-empty",
-    "Directory is not empty",
-    `On the host, ${path} is a directory that is not empty. To delete the directory and its contents, set recurse = true.`,
+  dependingOn(
+    ["inputs"],
+    persistentErrorAt(
+      "path",
+      "directory-not-empty",
+      "Directory is not empty",
+      `On the host, ${path} is a directory that is not empty. To delete the directory and its contents, set recurse = true.`,
+    ),
   );
 
 function checkPath({ config }: ValidateRequest<AbsentSettings>): Problems {

@@ -11,7 +11,6 @@ import {
   isWithin,
   type Key,
   knownStrings,
-  needAccounts,
   normalizeSlashes,
   type Planned,
   pathKey,
@@ -36,7 +35,7 @@ export function claimDirectory({ settings }: ClaimsRequest<DirectorySettings>): 
   return [
     ...claimPath(path, { type: "directory", followsLinks: follow === true }),
     ...claimMetadata(path, settings, "directory"),
-    ...needAccounts(requireOwnerAndGroup(settings)),
+    ...requireOwnerAndGroup(settings),
     ...(purge === true ? [claimPurge(settings, "keep", (entry) => hasUnknown(keep) || isSpared(entry))] : []),
     ...(recurse === true ? claimRecursion(settings, (entry) => hasUnknown(keep) || isKept(entry)) : []),
   ];

@@ -53,7 +53,6 @@ import {
   removeExtraSlashes,
   removeWithContents,
   reportKept,
-  requireOwnerAndGroup,
   type Script,
   type SideEffects,
   sweepDirectory,
@@ -140,7 +139,6 @@ export const directoryKind = defineStep({
   plan: {
     modify: planContents,
     check: ({ planned, facts }) => (facts === null ? [] : checkPlan(planned, facts)),
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
     sideEffects: ({ planned, facts, changes }) =>
       listRemovalEffects(planned, facts) ?? listReleasedEntries(planned, facts, changes),
   },
@@ -321,6 +319,7 @@ export const removeIfEmpty = (path: string): Script =>
 const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "directory-change-blocked",
+  dependsOn: ["inputs"],
   summary: `Cannot ${verb} the directory`,
   detail: describePathConflict(problem, cause),
 });

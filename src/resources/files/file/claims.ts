@@ -7,20 +7,21 @@ import {
   claimPath,
   definiteValue,
   hasUnknown,
-  needAccounts,
   type Planned,
   pathKey,
   propertyKey,
   requireOwnerAndGroup,
 } from "../../framework/index.ts";
+import { needDiskSpace } from "./content.ts";
 import type { FileSettings } from "./schema.ts";
 
 /** Returns the claims on a file, its content and its metadata. */
-export const claimFile = ({ settings }: ClaimsRequest<FileSettings>): readonly Claim[] => [
+export const claimFile = ({ settings, localFiles }: ClaimsRequest<FileSettings>): readonly Claim[] => [
   ...claimPath(settings.path, { type: "file", followsLinks: settings.follow === true }),
   claimContent(settings),
   ...claimMetadata(settings.path, settings, "file"),
-  ...needAccounts(requireOwnerAndGroup(settings)),
+  ...requireOwnerAndGroup(settings),
+  ...(localFiles ? needDiskSpace({ planned: settings, localFiles }) : []),
 ];
 
 function claimContent(settings: Planned<FileSettings>): Claim {

@@ -2,6 +2,7 @@
  * @module Derives the content of a file, its hash and its size from the settings.
  */
 import { isUtf8 } from "node:buffer";
+import type { Claim } from "../../framework/index.ts";
 import {
   type ContentChange,
   computeSha256,
@@ -10,14 +11,11 @@ import {
   type FileFacts,
   formatContentPlaceholder,
   getSecretContent,
-  hasDesiredHash,
   isPrivateFile,
   type LocalContent,
   type LocalFiles,
   type ModifyRequest,
   type Planned,
-  type Requirement,
-  requireOwnerAndGroup,
   spaceCheckThreshold,
   toContentPlaceholder,
   Unknown,
@@ -102,26 +100,12 @@ interface FileContentInputs {
   readonly localFiles: LocalFiles;
 }
 
-/**
- * Returns the prerequisites for writing the file. Its owner and group must exist, and a large file needs enough free
- * disk space for a full copy, because the old file is kept until the write completes.
- */
-export function listFileRequirements({
-  planned,
-  localFiles,
-}: FileContentInputs): readonly Requirement<FileFacts>[] {
-  const owners = requireOwnerAndGroup(planned);
-  const [attribute, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
-  if (bytes <= spaceCheckThreshold) return owners;
-  const space: Requirement<FileFacts> = {
-    type: "space",
-    path: planned.path,
-    bytes,
-    attribute,
-    isMet: (found) =>
-      found.state === "present" && found.facts.kind === "file" && hasDesiredHash(found.facts.sha256, planned),
-  };
-  return [...owners, space];
+/** Returns the claim on the disk space for a large file. */
+export function needDiskSpace({ planned, localFiles }: FileContentInputs): readonly Claim[] {
+  const [setting, bytes] = measureContent(planned, localFiles) ?? ["content", 0];
+  return bytes > spaceCheckThreshold
+    ? [{ key: [`space:${planned.path}`], role: "needs", value: String(bytes), setting }]
+    : [];
 }
 
 /**

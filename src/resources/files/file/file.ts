@@ -48,7 +48,7 @@ import {
   wholeFileRead,
 } from "../../framework/index.ts";
 import { claimFile } from "./claims.ts";
-import { compareContents, getDesiredContent, listFileRequirements, planHash } from "./content.ts";
+import { compareContents, getDesiredContent, planHash } from "./content.ts";
 import { contentFollowUp, readValues } from "./facts.ts";
 import { contentSettings, type FileSettings, fileSettings, isBase64 } from "./schema.ts";
 
@@ -81,7 +81,6 @@ export const fileKind = defineStep({
       ...checkWholeFile(request),
       ...(request.prior ? [] : [...warnOfIgnoredName(request.planned.path), ...warnOfAdoptedMode(request)]),
     ],
-    needs: listFileRequirements,
     sideEffects: ({ planned, facts }) => ({ text: listSideEffects(planned, facts) }),
     contents: compareContents,
   },
@@ -189,6 +188,7 @@ function refuseWrite(problem: string, cause?: FailureCause): Refusal {
   return {
     do: "refuse",
     code: "file-change-blocked",
+    dependsOn: ["inputs"],
     summary: "Cannot write the file",
     detail: describePathConflict(problem, cause),
   };

@@ -27,7 +27,6 @@ import {
   getPathKey,
   hiddenContentReason,
   type ModifyRequest,
-  needAccounts,
   type Operation,
   observeMetadata,
   type PartialValues,
@@ -89,7 +88,7 @@ export const fragmentsKind = defineStep({
         followsLinks: settings.follow === true,
       }),
       ...claimMetadata(settings.path, settings, "file"),
-      ...needAccounts(requireOwnerAndGroup(settings)),
+      ...requireOwnerAndGroup(settings),
     ],
   },
   read: {
@@ -110,7 +109,6 @@ export const fragmentsKind = defineStep({
   plan: {
     modify: planAssembly,
     check: ({ planned, facts }) => checkWrite(planned, facts, writeAssembled(planned, facts)),
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: ({ desired, facts, prior }) => writeAssembled(desired, facts, prior),
   delete: ({ prior, facts }) => removeText(facts, toWriteOptions(prior)),
@@ -210,6 +208,7 @@ function importAsOnePart(facts: FragmentFacts): PartialValues<FragmentsSettings>
 const refuseAssembly = (path: string, problem: string): Refusal => ({
   do: "refuse",
   code: "file-assembly-blocked",
+  dependsOn: ["inputs"],
   summary: "Cannot assemble the file",
   detail: `On the host, ${path} cannot be assembled: ${problem}.`,
 });

@@ -8,6 +8,7 @@
  * - An existing hard link fails the second run (ansible/ansible#3830), or cannot be changed to a symbolic link (#5282).
  */
 
+import type { Claim } from "../../framework/index.ts";
 import {
   type ApplyRequest,
   type CheckRequest,
@@ -22,6 +23,7 @@ import {
   errorAt,
   type FailureCause,
   hasUnknown,
+  knownStrings,
   makeLink,
   type Operation,
   type PartialValues,
@@ -31,7 +33,9 @@ import {
   pathConflictWarning,
   pathId,
   pathImport,
+  pathKey,
   pathLock,
+  propertyKey,
   type ReadRequest,
   type Refusal,
   refuseUnreadablePath,
@@ -60,7 +64,13 @@ export const linkKind = defineStep({
     reach: "paths",
     claims({ settings: { path, target, kind } }) {
       if (hasUnknown(kind)) return claimPath(path, {});
-      if (kind === "hard") return claimPath(path, { type: "file" });
+      if (kind === "hard") {
+        // Files are written atomically, so new content gets a new inode.
+        const inode = knownStrings([target]).map(
+          (one): Claim => ({ key: propertyKey(pathKey(one), "content"), role: "needs", setting: "target" }),
+        );
+        return [...claimPath(path, { type: "file" }), ...inode];
+      }
       const unit = /^\/etc\/systemd\/system\/([^/]+)$/.exec(path)?.[1];
       return [
         ...claimLink(path, target, "path", "target"),
@@ -182,6 +192,7 @@ function removeLink({ prior, facts }: DeleteRequest<LinkSettings, LinkFacts | nu
 const refuse = (verb: "create" | "remove", problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "link-change-blocked",
+  dependsOn: ["inputs"],
   summary: `Cannot ${verb} the link`,
   detail: describePathConflict(problem, cause),
 });

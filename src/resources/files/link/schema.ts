@@ -14,6 +14,7 @@ export const linkSettings = {
     return { fileType: "link", followsLinks: false, ...(typeof target === "string" && { leadsTo: target }) };
   }),
   target: string({
+    affectsOtherSteps: true,
     required: true,
     observed: true,
     inheritsHostValue: true,

@@ -63,7 +63,7 @@ export function setPermissions(
       script: changePinnedPath(path, action, change.operation),
       purpose,
       dedicatedChannel: false,
-      needsTrustedPath: exposes ? getPrivateFileRequirement(path, target, refusal) : undefined,
+      needs: exposes ? getPrivateFileRequirement(path, target, refusal) : undefined,
     },
   ];
 }

@@ -14,10 +14,10 @@ import {
   type DanglingLink,
   type Diagnostic,
   defineStep,
+  dependingOn,
   errorAt,
   exactPrincipals,
   type FactQuery,
-  needAccounts,
   observeMetadata,
   type PartialValues,
   type PathFacts,
@@ -82,7 +82,7 @@ export const permissionsKind = defineStep({
         ? []
         : [
             ...claimPath(settings.path, { role: "needs", followsLinks: true }),
-            ...needAccounts(requireOwnerAndGroup(settings)),
+            ...requireOwnerAndGroup(settings),
           ]),
     ],
   },
@@ -99,7 +99,6 @@ export const permissionsKind = defineStep({
   plan: {
     // Do not require the owner and group to exist if `ignore_missing` is set, because the package that creates them may
     // not be installed.
-    needs: ({ planned }) => (planned.ignore_missing ? [] : requireOwnerAndGroup(planned)),
     sideEffects: ({ planned, facts }) => ({ text: listLostPrivileges(planned, facts) }),
   },
   apply({ desired, facts: { target } }) {
@@ -137,9 +136,12 @@ function readValues({
 }
 
 const missingPathError = (path: string): Diagnostic =>
-  errorAt(
-    "path",
-    "file-not-found",
-    "File not found",
-    `The path ${path} does not exist on the host. Create it in an earlier step, or set ignore_missing = true.`,
+  dependingOn(
+    ["existence"],
+    errorAt(
+      "path",
+      "file-not-found",
+      "File not found",
+      `The path ${path} does not exist on the host. Create it in an earlier step, or set ignore_missing = true.`,
+    ),
   );

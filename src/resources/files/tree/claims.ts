@@ -13,7 +13,6 @@ import {
   isPlainObject,
   type Key,
   knownStrings,
-  needAccounts,
   normalizeSlashes,
   pathKey,
   propertyKey,
@@ -53,7 +52,7 @@ export function claimTree(request: ClaimsRequest<TreeSettings, TreeFacts>): read
     }),
     ...claimAdoptedEntries(request),
     claimUnlistedFiles(path, "tree", "source"),
-    ...needAccounts(requireOwnerAndGroup(settings)),
+    ...requireOwnerAndGroup(settings),
     ...(purge === true ? [claimPurge(settings, "exclude", isSpared)] : []),
   ];
 }

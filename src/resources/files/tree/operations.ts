@@ -73,6 +73,7 @@ const getRootPath = ({ path }: PlannedTreeSettings): string => normalizeSlashes(
 const refuse = (problem: string, cause?: FailureCause): Refusal => ({
   do: "refuse",
   code: "tree-change-blocked",
+  dependsOn: ["inputs"],
   summary: "Cannot update the directory tree",
   detail: describePathConflict(problem, cause),
 });

@@ -20,6 +20,7 @@ import {
   type Desired,
   type Diagnostic,
   defineStep,
+  dependingOn,
   describeEach,
   describeLaterEdits,
   hasUnknown,
@@ -32,7 +33,6 @@ import {
   type ReadFailureRequest,
   type Refusal,
   realPathId,
-  requireOwnerAndGroup,
 } from "../../framework/index.ts";
 import {
   describePurgedEntries,
@@ -91,7 +91,6 @@ export const treeKind = defineStep({
       if (!diff.isIgnored("purge")) diff.setNew("extra", getPlannedNames(diff.get("purge")));
     },
     check: checkPlan,
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: (request) =>
     updateTree(
@@ -159,8 +158,8 @@ function hasAnyFile({ entries }: TreeFacts, settings: Planned<TreeSettings>): bo
 
 const canCheck = ({ files, follow }: Planned<TreeSettings>): boolean => !hasUnknown([files, follow]);
 
-const toPlanError = ({ code, summary, detail }: Refusal): Diagnostic =>
-  persistentErrorAt("path", code, summary, detail);
+const toPlanError = ({ code, summary, detail, dependsOn = [[]] }: Refusal): Diagnostic =>
+  dependingOn(dependsOn, persistentErrorAt("path", code, summary, detail));
 
 function reportUnreadable({
   settings,

@@ -1,10 +1,10 @@
 /** @module Validation and helper functions for the resource types that manage users, groups and access to a host. */
 
 import type { Claim } from "../../../model/claim.ts";
+import { propertyKey } from "../../../model/key.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
-import type { AccountRequirement } from "../kind.ts";
 import { knownStrings } from "../known-setting-values.ts";
 
 /** The settings of a resource type that supports `state = "present"` and `state = "absent"`. */
@@ -59,21 +59,28 @@ export const requireAccounts = <K extends string>(
     PresentOrAbsentSettings & Readonly<Record<K, MaybeUnknown<string | readonly string[]> | null>>
   >,
   attribute: K,
-  type: AccountRequirement["type"],
-): readonly AccountRequirement[] => {
+  type: "user" | "group",
+): readonly Claim[] => {
   const names: MaybeUnknown<string | readonly string[]> | null = settings[attribute];
   return isDesiredAbsent(settings)
     ? []
-    : knownStrings([names].flat()).map((name) => ({ type, name, attribute }));
+    : knownStrings([names].flat()).map((name) => needAccount(type, name, attribute));
 };
 
 /** Returns the home directory that a user has on most hosts. Use it when the user's passwd entry has not been read. */
 export const conventionalHome = (user: string): string => (user === "root" ? "/root" : `/home/${user}`);
 
-/** Returns a claim for each user and group without which a step fails. */
-export const needAccounts = (accounts: readonly AccountRequirement[]): readonly Claim[] =>
-  accounts.map(({ type, name, attribute }) => ({
-    key: [`${type}:${name}`],
-    role: "needs",
-    setting: attribute,
-  }));
+/** Returns the claim that a user or group exists, which the plan checks on the host. */
+export const needAccount = (type: "user" | "group", name: string, setting: string): Claim => ({
+  key: [`${type}:${name}`],
+  role: "needs",
+  setting,
+});
+
+/** Returns the claims of a step whose file is in the home directory of its user, unless it has a `path`. */
+export const needUserAndHome = (
+  settings: PresentOrAbsentSettings & Readonly<Record<"user" | "path", MaybeUnknown<string> | null>>,
+): readonly Claim[] =>
+  requireAccounts(settings, "user", "user").flatMap((user) =>
+    settings.path === null ? [user, { ...user, key: propertyKey(user.key, "home files") }] : user,
+  );

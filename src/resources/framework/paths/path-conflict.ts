@@ -3,6 +3,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../../diagnostics/failure-cause.ts";
 import { at } from "../../../values/path.ts";
+import { dependingOn } from "../setting-diagnostics.ts";
 
 /**
  * Returns a warning that a path is occupied by another object. It is not an error because the run may remove that
@@ -12,11 +13,14 @@ import { at } from "../../../values/path.ts";
  * @param problem a clause that describes the existing object, such as `/srv/web is a directory`
  */
 export const pathConflictWarning = (problem: string): Diagnostic =>
-  warningDiagnostic(
-    "path-type-conflict",
-    "Path is occupied by another object",
-    `On the host, ${problem}. Conn3x does not replace the existing object, so the apply will fail unless that object is removed first. Remove it or choose another path.`,
-    { attribute: at("path") },
+  dependingOn(
+    ["inputs"],
+    warningDiagnostic(
+      "path-type-conflict",
+      "Path is occupied by another object",
+      `On the host, ${problem}. Conn3x does not replace the existing object, so the apply will fail unless that object is removed first. Remove it or choose another path.`,
+      { attribute: at("path") },
+    ),
   );
 
 /**

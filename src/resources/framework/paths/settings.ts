@@ -5,9 +5,11 @@
 
 import { preserveCapabilities } from "../../../host/shell/capabilities.ts";
 import { raw, type Script, script } from "../../../host/shell/script.ts";
+import type { Claim } from "../../../model/claim.ts";
+import { propertyKey } from "../../../model/key.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
 import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
-import type { AccountRequirement } from "../kind.ts";
+import { needAccount } from "../accounts/settings.ts";
 import type { ScriptOperation } from "../operation.ts";
 import { definiteValue } from "../typed-settings.ts";
 import { canonicalPath } from "./checks.ts";
@@ -197,10 +199,13 @@ function observePrincipal(prior: unknown, name: string, id: number): string {
  * Returns the configured owner and group, so that the plan can check that they exist on the host. ID 0 is omitted
  * because it always exists.
  */
-export function requireOwnerAndGroup(settings: MetadataSettings): readonly AccountRequirement[] {
-  const need = (type: "user" | "group", attribute: "owner" | "group"): readonly AccountRequirement[] => {
+export function requireOwnerAndGroup(settings: MetadataSettings): readonly Claim[] {
+  const need = (type: "user" | "group", attribute: "owner" | "group"): readonly Claim[] => {
     const name = definiteValue(settings[attribute]);
-    return name === undefined || /^0+$/.test(name) ? [] : [{ type, name, attribute }];
+    if (name === undefined || /^0+$/.test(name)) return [];
+    const account = needAccount(type, name, attribute);
+    // A file records the numeric ID, so a new ID makes the step run again.
+    return [account, { ...account, key: propertyKey(account.key, type === "user" ? "uid" : "gid") }];
   };
   return [...need("user", "owner"), ...need("group", "group")];
 }

@@ -8,8 +8,9 @@
 import { posix } from "node:path";
 import { type Script, script } from "../../../host/shell/script.ts";
 import { squattedReason, squattingCheckFunctions } from "../../../host/shell/walk/squatting-check.ts";
-import type { Refusal, TrustedPathRequirement } from "../operation.ts";
+import type { OperationNeeds, Refusal } from "../operation.ts";
 import type { Sections } from "../query-output-sections.ts";
+import { needTrustedPath } from "./need-trusted-path.ts";
 import type { PathFacts } from "./path-facts.ts";
 import { type MetadataSettings, matchesPrincipal } from "./settings.ts";
 
@@ -78,6 +79,7 @@ export function refuseUntrustedEntry(
 export const refuseSharedPath = (summary: string, detail: string): Refusal => ({
   do: "refuse",
   code: "file-change-blocked",
+  dependsOn: ["inputs"],
   summary,
   detail,
   failureCause: "unsafe-path",
@@ -98,8 +100,8 @@ export const getPrivateFileRequirement = (
   path: string,
   { kind, mode, owner }: PathFacts,
   refusal: Refusal,
-): TrustedPathRequirement | undefined =>
-  kind === "file" && (mode & 0o040) === 0 ? { path: posix.dirname(path), owner, refusal } : undefined;
+): OperationNeeds | undefined =>
+  kind === "file" && (mode & 0o040) === 0 ? needTrustedPath(posix.dirname(path), refusal, owner) : undefined;
 
 /**
  * Returns an error if a step would write to a file that an untrusted user may have pre-created. If `owner` is set, only

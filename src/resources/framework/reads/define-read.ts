@@ -4,8 +4,8 @@ import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { bool } from "../../../values/schema/schema.ts";
 import { defineStep } from "../define-step.ts";
 import type { FactQuery } from "../fact-query.ts";
-import type { IdHooks } from "../occupancy-hooks.ts";
-import type { CommonDefinition, DisplayHooks, PlanHooks } from "../step-definition.ts";
+import type { IdHooks, OccupancyHooks } from "../occupancy-hooks.ts";
+import type { CommonDefinition, DisplayHooks } from "../step-definition.ts";
 import { reportReadFailure } from "../step-lifecycle.ts";
 import type { PartialValues, Planned, SettingDeclarations, Stored } from "../typed-settings.ts";
 
@@ -51,7 +51,8 @@ interface ReadDefinition<S, F, Q extends Plain> extends CommonDefinition<S> {
   readonly results: (facts: NoInfer<F>, settings: Stored<NoInfer<S>>) => PartialValues<NoInfer<S>>;
   /** Returns the paths on which the results depend. Without this hook, any change of the host can affect them. */
   readonly watchedPaths?: (object: Stored<NoInfer<S>>) => readonly (string | null)[];
-  readonly plan?: Pick<PlanHooks<NoInfer<S>, NoInfer<F>, never>, "needs">;
+  /** Returns the accounts that the read needs. */
+  readonly claims?: OccupancyHooks<NoInfer<S>, NoInfer<F>>["claims"];
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 
@@ -64,13 +65,14 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   query,
   results,
   watchedPaths,
+  claims,
   ...common
 }: ReadDefinition<S, F, Q>): ReturnType<typeof defineStep> {
   const names = Object.keys(common.settings).filter((name) => common.settings[name]!.observed);
   const empty = Object.fromEntries(names.map((name) => [name, null]));
   const kind = defineStep<S, F, Q>({
     ...common,
-    occupies: { id, reach: "paths" },
+    occupies: { id, reach: "paths", ...(claims && { claims }) },
     read: {
       query,
       values: ({ facts, settings }) => ({ ...empty, ...results(facts, settings) }),

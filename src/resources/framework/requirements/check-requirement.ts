@@ -5,10 +5,17 @@
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
+import type { Claim } from "../../../model/claim.ts";
+import { splitSegment } from "../../../model/key.ts";
 import { at } from "../../../values/path.ts";
+import type { PlainObject } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../fact-query.ts";
-import type { AccountRequirement, PlanContext, Requirement } from "../kind.ts";
-import type { RequirementFacts } from "./facts.ts";
+import { toObjectRequest } from "../hook-requests.ts";
+import type { StepKind } from "../kind.ts";
+import type { LocalFiles } from "../local-file.ts";
+import type { PlannedClaims } from "../plan-context.ts";
+import { listClaimedNames } from "../plan-context.ts";
+import type { RequirementFacts, RequirementQueryKey } from "./facts.ts";
 
 /**
  * The minimum file size in bytes for which the plan checks free disk space. For smaller files, the extra query is not
@@ -16,39 +23,54 @@ import type { RequirementFacts } from "./facts.ts";
  */
 export const spaceCheckThreshold = 1024 * 1024;
 
-/** Marks a required user or group as optional, so that a plan reports at most a warning if it is missing. */
-export const asOptional = (need: AccountRequirement): AccountRequirement => ({ ...need, optional: true });
+/** Marks a user or group as one without which the step can succeed. The plan only warns if its name looks like a typo. */
+export const asOptional = (need: Claim): Claim => ({ ...need, isInitialOnly: true });
+
+/** A `needs` claim that the plan checks on the host. The value of a claim on `space:PATH` is a number of bytes. */
+export type Requirement = RequirementQueryKey & Pick<Claim, "setting" | "value" | "isInitialOnly">;
+
+/** Returns the users, groups and disk space that a step needs. */
+export const listRequirements = (
+  kind: StepKind,
+  object: PlainObject,
+  localFiles: LocalFiles,
+): readonly Requirement[] =>
+  (
+    kind.occupies.claims?.({ ...toObjectRequest(kind, object), realNames: undefined, localFiles }) ?? []
+  ).flatMap((claim) => {
+    if (claim.role !== "needs" || claim.key.length !== 1) return [];
+    const [type, name] = splitSegment(claim.key[0]!);
+    return type === "user" || type === "group" || type === "space" ? [{ ...claim, type, name }] : [];
+  });
 
 /**
  * Returns the diagnostics for a requirement that the host does not meet, or an empty list if it is met or could not be
  * checked.
  *
  * @param found the result of querying the requirement
- * @param object the result of reading the step's own object
  * @param othersChange whether the run makes other changes to the host, which may satisfy the requirement
  */
-export function reportUnmetRequirement<F>(
-  need: Requirement<F>,
+export function reportUnmetRequirement(
+  need: Requirement,
   found: ReadResult<RequirementFacts>,
-  object: ReadResult<F>,
   othersChange: boolean,
-  provided?: PlanContext["provided"],
+  plannedClaims?: PlannedClaims,
 ): readonly Diagnostic[] {
   if (found.state !== "present") return [];
-  const attribute = { attribute: at(need.attribute) };
+  const attribute = { attribute: at(need.setting) };
   const { facts } = found;
   if (need.type === "space") {
-    if (facts.type !== "space" || need.bytes <= facts.bytes || need.isMet(object)) return [];
+    if (facts.type !== "space" || Number(need.value) <= facts.bytes) return [];
     const diagnostic = othersChange ? warningDiagnostic : errorDiagnostic;
-    const detail = `${need.path} requires ${formatSize(need.bytes)}, but its file system on the host has only ${formatSize(facts.bytes)} free. Free up space, or choose another path.`;
+    const detail = `${need.name} requires ${formatSize(Number(need.value))}, but its file system on the host has only ${formatSize(facts.bytes)} free. Free up space, or choose another path.`;
     return [diagnostic("insufficient-space", "Not enough disk space", detail, attribute)];
   }
   if (facts.type === "space" || facts.exists) return [];
   if (/^\d+$/.test(need.name))
     return facts.nearest === undefined ? [] : [numericIdWarning(need, facts.nearest)];
   // Creating a user also creates a group with the same name.
-  const types = need.type === "user" ? ["conn3x_user"] : ["conn3x_group", "conn3x_user"];
-  const plannedNames = types.map((type) => provided?.(type) ?? new Set<string>());
+  const types = need.type === "user" ? ["user"] : ["group", "user"];
+  const plannedNames = types.map((type) => listClaimedNames(plannedClaims, type));
   if (plannedNames.some((names) => names.has(need.name))) return [];
   const suggestedName =
     findClosestName(
@@ -56,7 +78,7 @@ export function reportUnmetRequirement<F>(
       plannedNames.flatMap((names) => [...names]),
     ) ?? facts.nearest;
   // A package or command may still create the account during the apply, so warn only if the name looks like a typo.
-  const mayBeRight = othersChange || need.optional === true;
+  const mayBeRight = othersChange || need.isInitialOnly === true;
   if (mayBeRight && suggestedName === undefined) return [];
   const advice =
     suggestedName === undefined
@@ -78,7 +100,7 @@ export function reportUnmetRequirement<F>(
  * hosts.
  */
 const numericIdWarning = (
-  { type, name, attribute }: AccountRequirement,
+  { type, name, setting: attribute }: Requirement,
   suggestedName: string,
 ): Diagnostic => ({
   ...warningDiagnostic(

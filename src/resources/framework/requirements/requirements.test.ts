@@ -7,9 +7,9 @@ import { tmpdir, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { at } from "../../../values/path.ts";
-import type { ReadResult } from "../fact-query.ts";
-import type { AccountRequirement, Requirement } from "../kind.ts";
-import { asOptional, reportUnmetRequirement } from "./check-requirement.ts";
+import type { PlannedClaims } from "../plan-context.ts";
+import type { Requirement } from "./check-requirement.ts";
+import { reportUnmetRequirement } from "./check-requirement.ts";
 import { type RequirementQueryKey, requirementsQuery } from "./facts.ts";
 
 let folder: string;
@@ -99,21 +99,23 @@ describe("the requirements query", () => {
 });
 
 describe("an unmet requirement", () => {
-  const owner: AccountRequirement = { type: "user", name: "www", attribute: "owner" };
+  const owner: Requirement = { type: "user", name: "www", setting: "owner" };
+  const optional = { ...owner, isInitialOnly: true };
+  const planning =
+    (...names: string[]): PlannedClaims =>
+    (type) =>
+      names.map((name) => ({ key: [`${type}:${name}`], role: "sets", setting: "name" }));
   const large: Requirement = {
     type: "space",
-    path: "/srv/big",
-    bytes: 3 * 1024 ** 3,
-    attribute: "source",
-    isMet: ({ state }) => state === "present",
+    name: "/srv/big",
+    value: String(3 * 1024 ** 3),
+    setting: "source",
   };
   const missing = { state: "present", facts: { type: "user", exists: false } } as const;
   const left = (bytes: number) => ({ state: "present", facts: { type: "space", bytes } }) as const;
-  const absent: ReadResult<unknown> = { state: "absent" };
-  const present: ReadResult<unknown> = { state: "present", facts: null };
 
   test("is an error on the setting if no other change could satisfy it", () => {
-    expect(reportUnmetRequirement(owner, missing, absent, false)).toEqual([
+    expect(reportUnmetRequirement(owner, missing, false)).toEqual([
       {
         severity: "error",
         code: "unknown-user",
@@ -123,7 +125,7 @@ describe("an unmet requirement", () => {
         attribute: at("owner"),
       },
     ]);
-    expect(reportUnmetRequirement(large, left(1.5 * 1024 ** 3), absent, false)).toMatchObject([
+    expect(reportUnmetRequirement(large, left(1.5 * 1024 ** 3), false)).toMatchObject([
       {
         severity: "error",
         detail:
@@ -134,30 +136,29 @@ describe("an unmet requirement", () => {
   });
 
   test("is ignored for a user, and is a warning for disk space, if an earlier step may satisfy it", () => {
-    expect(reportUnmetRequirement(owner, missing, absent, true)).toEqual([]);
-    expect(reportUnmetRequirement(large, left(10), absent, true)).toMatchObject([{ severity: "warning" }]);
+    expect(reportUnmetRequirement(owner, missing, true)).toEqual([]);
+    expect(reportUnmetRequirement(large, left(10), true)).toMatchObject([{ severity: "warning" }]);
   });
 
   test("is ignored if an earlier step creates the user, and is a warning if that step creates a similar name", () => {
-    expect(reportUnmetRequirement(owner, missing, absent, true, () => new Set(["www", "www2"]))).toEqual([]);
-    expect(reportUnmetRequirement(owner, missing, absent, true, () => new Set(["www2"]))).toMatchObject([
+    expect(reportUnmetRequirement(owner, missing, true, planning("www", "www2"))).toEqual([]);
+    expect(reportUnmetRequirement(owner, missing, true, planning("www2"))).toMatchObject([
       { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 
   test("is at most a warning if it is optional", () => {
     const near = { state: "present", facts: { type: "user", exists: false, nearest: "www2" } } as const;
-    expect(reportUnmetRequirement(asOptional(owner), missing, absent, false)).toEqual([]);
-    expect(reportUnmetRequirement(asOptional(owner), near, absent, false)).toMatchObject([
+    expect(reportUnmetRequirement(optional, missing, false)).toEqual([]);
+    expect(reportUnmetRequirement(optional, near, false)).toMatchObject([
       { severity: "warning", detail: 'The user www does not exist on the host. Did you mean "www2"?' },
     ]);
   });
 
-  test("is not reported if it is satisfied, no longer applies, or could not be checked", () => {
+  test("is not reported if it is satisfied or could not be checked", () => {
     const there = { state: "present", facts: { type: "user", exists: true } } as const;
-    expect(reportUnmetRequirement(owner, there, absent, false)).toEqual([]);
-    expect(reportUnmetRequirement(owner, { state: "unreadable", why: "" }, absent, false)).toEqual([]);
-    expect(reportUnmetRequirement(large, left(3 * 1024 ** 3), absent, false)).toEqual([]);
-    expect(reportUnmetRequirement(large, left(0), present, false)).toEqual([]);
+    expect(reportUnmetRequirement(owner, there, false)).toEqual([]);
+    expect(reportUnmetRequirement(owner, { state: "unreadable", why: "" }, false)).toEqual([]);
+    expect(reportUnmetRequirement(large, left(3 * 1024 ** 3), false)).toEqual([]);
   });
 });

@@ -34,3 +34,11 @@ export function claimUnitState(name: string, state: RequiredUnitState, source?: 
     return [claim(part, value, part), ...(value && part !== "masked" ? [claim("masked", false, part)] : [])];
   });
 }
+
+/** Returns the claim that no step stops a unit. */
+export const needRunningUnit = (name: string): Claim => ({
+  key: propertyKey([getUnitKey(name)], "running"),
+  role: "needs",
+  value: "true",
+  setting: "name",
+});

@@ -5,9 +5,9 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
 import type { Claim } from "../../../model/claim.ts";
 import { pathKey } from "../../../model/key.ts";
+import { isOnObject } from "../../../model/transition.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
 import type { Occupies } from "../../../values/schema/schema.ts";
@@ -20,7 +20,7 @@ import { claimIfMissing, isCreated } from "../ownership.ts";
 import { checkInPlaceWrite, warnAboutHardLinks } from "../paths/file-write-settings.ts";
 import { requireOwnerAndGroup } from "../paths/settings.ts";
 import { asOptional } from "../requirements/check-requirement.ts";
-import { errorAt, markPersistent } from "../setting-diagnostics.ts";
+import { errorAt, markPersistent, withOrigin } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue } from "../typed-settings.ts";
 import { editBatch } from "./edit-batch.ts";
@@ -131,7 +131,11 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
       }: {
         readonly settings: PlannedFilePartSettings<L, V>;
         readonly facts?: TextFile | undefined;
-      }) => [...claimPart(part, settings, facts), ...(facts ? claimParents(part, settings, facts) : [])],
+      }) => [
+        ...claimPart(part, settings, facts),
+        ...(settings.create === true ? ownersOfNewFile(settings) : []),
+        ...(facts ? claimParents(part, settings, facts) : []),
+      ],
     },
     read: {
       query: defineTextFileQuery((settings: CommonFilePartSettings) => {
@@ -180,8 +184,6 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
       }: RequestWithFileFacts<{ readonly settings: CommonFilePartSettings }>) => ({
         [writeOptions(part, settings).path]: facts,
       }),
-      needs: ({ planned }: { readonly planned: CommonFilePartSettings }) =>
-        planned.create === true ? ownersOfNewFile(planned) : [],
     },
     apply: ({ desired, facts }: RequestWithFileFacts<{ readonly desired: KnownFilePartSettings<L, V> }>) =>
       writePart(part, desired, facts),
@@ -217,9 +219,9 @@ const ownersOfNewFile = ({
   create_owner: owner = null,
   create_group: group = null,
 }: CommonFilePartSettings) =>
-  requireOwnerAndGroup({ owner, group }).map((need) =>
-    asOptional({ ...need, attribute: `create_${need.attribute}` }),
-  );
+  requireOwnerAndGroup({ owner, group })
+    .filter(isOnObject)
+    .map((need) => asOptional({ ...need, setting: `create_${need.setting}` }));
 
 const writeOptions = (
   { file }: { readonly file?: string },
@@ -324,6 +326,7 @@ export const refuseEdit = (path: string, { message }: EditError): Refusal =>
 const noSuchFile = (path: string): Refusal => ({
   do: "refuse",
   code: "file-not-found",
+  dependsOn: ["existence"],
   summary: "File not found",
   detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
 });
@@ -360,10 +363,7 @@ export function checkWrite(
   [first]: readonly Operation[],
 ): readonly Diagnostic[] {
   if (first?.do === "refuse") {
-    const error = withFailureCause(
-      errorAt("path", first.code, first.summary, first.detail),
-      first.failureCause,
-    );
+    const error = withOrigin(errorAt("path", first.code, first.summary, first.detail), first);
     // An earlier step often creates a missing file, but rarely repairs an existing one.
     return [file === undefined ? error : markPersistent(error)];
   }

@@ -3,14 +3,14 @@
  * and are skipped if the file is up to date.
  */
 
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { PutFileRequest } from "../../../host/shell/put-file-request.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode } from "../paths/settings.ts";
-import { markPersistent, notKnownYet } from "../setting-diagnostics.ts";
+import { asDiagnostic, markPersistent, notKnownYet } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
@@ -172,13 +172,14 @@ export const refuseUnreadableFile = (
   const refusal = editFailureRefusal(name, failure);
   if (phase !== "plan") return [refusal];
   if (failure.state !== "unreadable" || failure === notKnownYet || failure.cause === "unsafe-path") return [];
-  return [markPersistent(errorDiagnostic(refusal.code, refusal.summary, refusal.detail))];
+  return [markPersistent(asDiagnostic(refusal))];
 };
 
 /** Returns the error for a file that could not be read. */
 export const editFailureRefusal = (name: string, found: ReadResult<unknown>): Refusal => ({
   do: "refuse",
   code: "file-edit-blocked",
+  dependsOn: ["inputs"],
   summary: "Cannot edit the file",
   detail: `On the host, ${name} ${found.state === "unreadable" ? found.why : "was not found"}.`,
 });

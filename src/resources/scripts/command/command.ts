@@ -57,8 +57,10 @@ export const commandKind = defineStep({
       from: ["creates"],
       format: ({ settings: { creates } }) => (creates === null ? "command" : `command for ${creates}`),
     },
-    claims: ({ settings }) =>
-      claimPath(settings.creates, { role: "creates-if-missing", followsLinks: true, setting: "creates" }),
+    claims: ({ settings }) => [
+      ...claimPath(settings.creates, { role: "creates-if-missing", followsLinks: true, setting: "creates" }),
+      ...requireAccounts(settings, "user", "user").map(asOptional),
+    ],
   },
   read: {
     query: conditionQuery,
@@ -84,7 +86,6 @@ export const commandKind = defineStep({
       condition.modifyPlan(request);
     },
     // The user account is optional at plan time, because `creates`, `unless` or `only_if` may skip the command.
-    needs: ({ planned }) => requireAccounts(planned, "user", "user").map(asOptional),
   },
   apply: runUnlessSkipped,
   display: { title: commandTitle, condition: describeRunConditions },

@@ -17,7 +17,6 @@ import {
   knownEntries,
   knownSettings,
   nameImport,
-  needAccounts,
   type Operation,
   type PartialValues,
   type Planned,
@@ -68,7 +67,7 @@ export const customKind = defineStep({
   validate: validateScripts,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    claims: ({ settings }) => needAccounts(requireAccounts(settings, "user", "user")),
+    claims: ({ settings }) => requireAccounts(settings, "user", "user"),
   },
   read: {
     query: defineScriptQuery<ReadScriptFacts, CustomResourceQueryKey, Planned<CustomResourceSettings>>({
@@ -86,7 +85,6 @@ export const customKind = defineStep({
   plan: {
     // The read for this check lets the plan of an update report a failed read or a refusal.
     check: () => [],
-    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
   },
   apply: createOrUpdate,
   delete: ({ prior, facts }) =>

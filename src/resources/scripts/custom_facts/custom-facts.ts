@@ -18,7 +18,6 @@ import {
   type Json,
   jsonText,
   knownSettings,
-  needAccounts,
   numberValue,
   type Plain,
   type Planned,
@@ -83,7 +82,7 @@ step "motd" {
   settings: customFactsSettings,
   occupies: {
     id: { from: [], format: () => "custom_facts" },
-    claims: ({ settings }) => needAccounts(requireAccounts(settings, "user", "user")),
+    claims: ({ settings }) => requireAccounts(settings, "user", "user"),
   },
   read: {
     query: defineScriptQuery<Plain, CustomFactsQueryKey, Planned<CustomFactsSettings>>({
@@ -99,7 +98,6 @@ step "motd" {
     // The read for this check lets the plan of an update report a failed read or a refusal.
     check: () => [],
     modify: runsWhenChanged(customFactsSettings, ["facts"]).modifyPlan,
-    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
   },
   apply: () => [],
 });

@@ -103,11 +103,11 @@ step "report" {
     script: (subject) => buildInvocation(subject, commandText(subject)),
     interpret,
   }),
+  claims: ({ settings }) => requireAccounts(settings, "user", "user"),
   results: ({ status, stdout, stderr }, { sensitive }) => ({
     exit_code: status,
     ...(sensitive ? { sensitive_stdout: stdout, sensitive_stderr: stderr } : { stdout, stderr }),
   }),
-  plan: { needs: ({ planned }) => requireAccounts(planned, "user", "user") },
   display: { title: commandTitle },
 });
 

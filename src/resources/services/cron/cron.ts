@@ -24,7 +24,6 @@ import {
   isCreated,
   knownEntries,
   missingProgramError,
-  needAccounts,
   type Operation,
   type Planned,
   type Problems,
@@ -101,7 +100,7 @@ export const cronKind = defineStep({
         ),
         ...(["user", "crontab"] as const)
           .filter(isSet)
-          .flatMap((setting) => needAccounts(requireAccounts(settings, setting, "user"))),
+          .flatMap((setting) => requireAccounts(settings, setting, "user")),
       ];
     },
   },
@@ -115,10 +114,6 @@ export const cronKind = defineStep({
   preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
   plan: {
     editedFiles: ({ settings, facts }) => ({ [cronFile(settings.name)]: facts.table }),
-    needs: ({ planned, isSet }) =>
-      (["user", "crontab"] as const)
-        .filter(isSet)
-        .flatMap((setting) => requireAccounts(planned, setting, "user")),
   },
   apply: writeJob,
   delete: removeJob,

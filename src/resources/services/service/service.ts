@@ -18,7 +18,6 @@ import {
   nameImport,
   type PartialValues,
   type Problems,
-  runningServiceKey,
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
@@ -54,7 +53,6 @@ export const serviceKind = defineStep({
   validate: validateState,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    removes: ({ settings: { name, running } }) => (running === false ? [runningServiceKey(name)] : []),
     claims({ settings, realNames }) {
       const name = realNames?.[settings.name] ?? settings.name;
       const hasType = /\.(?:service|socket|timer|mount|automount|swap|target|path|slice)$/.test(

@@ -6,6 +6,7 @@
  * - A service is restarted although it was just started (blueboxgroup/ursula#595).
  */
 
+import type { PlannedClaims } from "../../framework/index.ts";
 import {
   actionTriggers,
   at,
@@ -14,10 +15,10 @@ import {
   defineHostCheck,
   errorAt,
   type HostCheck,
+  listClaimedNames,
   markPersistentIfMisspelled,
   type Operation,
   oneOf,
-  type PlanContext,
   type ReadResult,
   runAgainOnTriggers,
   runningServiceKey,
@@ -91,17 +92,17 @@ function checkReload({
   config: { name, action },
 }: ValidateRequest<ServiceActionSettings>): HostCheck | undefined {
   if (action !== "reload" || typeof name !== "string") return undefined;
-  const about = "conn3x_service";
   const evaluate = (
     found: ReadResult<ServiceFacts>,
-    _removals: unknown,
-    provided?: PlanContext["provided"],
+    plannedClaims?: PlannedClaims,
   ): readonly Diagnostic[] => {
     if (found.state !== "present") return [];
     const { exists, running, canReload, similar } = found.facts;
     if (!exists) {
       // The plan hides ordinary errors of a handler, because the step that notifies it always changes the host.
-      const mayBeInstalled = ["conn3x_package", "conn3x_systemd_unit"].some((type) => provided?.(type).size);
+      const mayBeInstalled = ["package", "unit"].some(
+        (type) => listClaimedNames(plannedClaims, type).size > 0,
+      );
       const error = errorAt(
         "name",
         "service-not-found",
@@ -113,8 +114,8 @@ function checkReload({
     return running && canReload === false ? [reloadUnsupportedWarning(name)] : [];
   };
   return defineHostCheck(
-    { type: about, read: { query: serviceFacts } },
-    { object: { name }, about, evaluate },
+    { type: "conn3x_service", read: { query: serviceFacts } },
+    { object: { name }, evaluate },
   );
 }
 

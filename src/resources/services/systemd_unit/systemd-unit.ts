@@ -18,6 +18,7 @@ import {
   getRootName,
   getUnitKey,
   ignored,
+  listClaimedNames,
   type Operation,
   type PlanContext,
   type Planned,
@@ -82,7 +83,6 @@ handler "restart" {
   settings: unitSettings,
   validate: validateUnit,
   occupies: {
-    provides: ({ settings }) => (settings.drop_in === null ? [settings.name] : []),
     id: { from: ["name", "drop_in"], format: ({ settings }) => fileName(settings) },
     paths: [
       { pattern: `${unitDirectory}/{name}`, unless: "drop_in", occupies: wholeFile },
@@ -213,7 +213,7 @@ function warnOfUnknownUnit(
   if (drop_in === null || unit?.similar === undefined) return [];
   // Skip the warning if this run installs a package with the same name, because that package probably provides the
   // unit.
-  if (context?.provided?.("conn3x_package").has(name.replace(/\.\w+$/, ""))) return [];
+  if (listClaimedNames(context?.plannedClaims, "package").has(name.replace(/\.\w+$/, ""))) return [];
   return [
     warningAt(
       "name",

@@ -22,7 +22,6 @@ import {
   getFileText,
   getUnitKey,
   nameImport,
-  needAccounts,
   type Operation,
   type Planned,
   planRenderedText,
@@ -92,7 +91,7 @@ export const timerKind = defineStep({
         { key: [getUnitKey(unit)], role: "sets", setting: "name" },
         ...claimWholeFile(`${unitDirectory}/${unit}`, "timer", { setting: "name" }),
       ]),
-      ...needAccounts(requireAccounts(settings, "user", "user")),
+      ...requireAccounts(settings, "user", "user"),
     ],
   },
   read: {
@@ -130,7 +129,6 @@ export const timerKind = defineStep({
   plan: {
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: timerSettings, from: renderedSettings, render: renderUnits }),
-    needs: ({ planned }) => requireAccounts(planned, "user", "user"),
     sideEffects: ({ known, facts }) => known && { text: describeImmediateRun(known, facts) },
   },
   apply: installTimer,

@@ -27,6 +27,7 @@ import {
   type Diagnostic,
   defineStep,
   definiteValue,
+  dependingOn,
   describePathConflict,
   didYouMean,
   errorAt,
@@ -45,6 +46,7 @@ import {
   type Problems,
   pathConflictWarning,
   type ReadRequest,
+  reachConfiguration,
   reportReadFailure,
   requireTrustedParents,
   requireTrustedTrees,
@@ -69,7 +71,7 @@ export const alternativesKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "packages",
-    reach: "configuration",
+    reach: reachConfiguration,
     claims: ({ settings, facts }) => [
       claimIfMissing(
         [`alternatives:${settings.name}`, `candidate:${String(settings.path)}`],
@@ -190,11 +192,14 @@ function checkCandidate({
   const isSelectable = link !== null || (typeof path === "string" && group?.candidates.has(path));
   if (isSelectable && isMissing)
     return [
-      errorAt(
-        "path",
-        "file-not-found",
-        "File not found",
-        `The program ${path} does not exist on the host. Install it in an earlier step, or correct the path.`,
+      dependingOn(
+        ["existence"],
+        errorAt(
+          "path",
+          "file-not-found",
+          "File not found",
+          `The program ${path} does not exist on the host. Install it in an earlier step, or correct the path.`,
+        ),
       ),
     ];
   if (isSelectable) return [];
@@ -282,6 +287,7 @@ function selectAlternative({
       {
         do: "refuse",
         code: "link-change-blocked",
+        dependsOn: ["inputs"],
         summary: "Cannot create the link",
         detail: describePathConflict(problem),
       },

@@ -32,7 +32,6 @@ import {
   listPathsWithin,
   listRevertedDrift,
   type ModifyRequest,
-  needAccounts,
   type Operation,
   type Problems,
   pathLock,
@@ -105,7 +104,7 @@ export const archiveKind = defineStep({
         ...claimUnlistedFiles(settings.path, `archive ${String(settings.name ?? "")}`, "differing"),
         remedy: 'Add the file to the "exclude" list of the archive, or use another path.',
       },
-      ...needAccounts(requireOwnerAndGroup(settings)),
+      ...requireOwnerAndGroup(settings),
     ],
   },
   read: {
@@ -147,7 +146,6 @@ export const archiveKind = defineStep({
     // The read for this check lets the plan of an update report a failed read or a refusal.
     check: () => [],
     modify: planArchive,
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: applyArchive,
   delete: deleteArchive,

@@ -26,6 +26,7 @@ import {
   pathEquals,
   programCheckFunctions,
   raw,
+  reachConfiguration,
   reportReadFailure,
   type Script,
   type Stored,
@@ -55,7 +56,7 @@ export const debconfKind = defineStep({
   occupies: {
     id: { from: ["question"], format: ({ settings }) => settings.question },
     lock: () => "packages",
-    reach: "configuration",
+    reach: reachConfiguration,
   },
   read: {
     query: debconfFacts,

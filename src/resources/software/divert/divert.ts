@@ -35,6 +35,7 @@ import {
   persistentErrorAt,
   programCheckFunctions,
   raw,
+  reachConfiguration,
   reportReadFailure,
   requireTrustedParents,
   type Script,
@@ -141,7 +142,7 @@ export const divertKind = defineStep({
       },
     ],
     lock: () => "packages",
-    reach: "configuration",
+    reach: reachConfiguration,
     claims({ settings: { path, to, rename }, isNew }) {
       if (to instanceof Unknown) return [];
       const [from, target] = [normalizeSlashes(path), targetPath({ path, to })];

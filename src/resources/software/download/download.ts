@@ -32,7 +32,6 @@ import {
   hasAnyChange,
   lines,
   type ModifyRequest,
-  needAccounts,
   type Operation,
   observeMetadata,
   pathId,
@@ -79,7 +78,7 @@ export const downloadKind = defineStep({
       }),
       ...claimWholeFile(settings.path, "download", { role: "delivers", followsLinks: false }),
       ...claimMetadata(settings.path, settings, "file"),
-      ...needAccounts(requireOwnerAndGroup(settings)),
+      ...requireOwnerAndGroup(settings),
     ],
   },
   read: {
@@ -97,7 +96,6 @@ export const downloadKind = defineStep({
   plan: {
     modify: planDownload,
     check: checkWholeFile,
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: applyDownload,
   delete: deleteWholeFile,

@@ -22,6 +22,7 @@ import {
   type PreconditionRequest,
   type Problems,
   type ReadRequest,
+  reachPackages,
   reportReadFailure,
   requireTrustedContent,
   type Script,
@@ -58,7 +59,7 @@ export const flatpakKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "flatpak",
-    reach: "software",
+    reach: ({ settings, facts }) => reachPackages("flatpak", facts && [settings.name]),
   },
   read: {
     query: flatpakFacts,

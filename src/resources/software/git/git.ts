@@ -21,6 +21,7 @@ import {
   type Displayed,
   defineStep,
   definiteValue,
+  dependingOn,
   describeEach,
   describeLaterEdits,
   didYouMean,
@@ -30,7 +31,6 @@ import {
   listRevertedDrift,
   type ModifyRequest,
   missingProgramError,
-  needAccounts,
   needEmptyDirectory,
   type Operation,
   type PartialValues,
@@ -91,7 +91,7 @@ export const gitKind = defineStep({
         remedy: 'Set local_changes = "keep" for the checkout, or use another path.',
       },
       ...(isNew ? [needEmptyDirectory(settings.path)] : []),
-      ...needAccounts(requireOwnerAndGroup(settings)),
+      ...requireOwnerAndGroup(settings),
     ],
   },
   read: {
@@ -126,7 +126,6 @@ export const gitKind = defineStep({
             ...warnAboutOwner(planned, facts.checkout?.owner),
           ]
         : [],
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: applyCheckout,
   delete: deleteCheckout,
@@ -234,9 +233,12 @@ function warnAboutEdits(planned: Planned<GitSettings>, { checkout }: GitFacts): 
   if (files.length === 0 || (planned.local_changes ?? "refuse") !== "refuse") return [];
   const detail = `These files in ${planned.path} were edited on the host: ${truncateDriftList(files).join(", ")}. The step will fail rather than overwrite them. To continue, set local_changes to "discard" or "keep".`;
   return [
-    warningDiagnostic("git-local-changes", "Checkout has local changes", detail, {
-      attribute: at("local_changes"),
-    }),
+    dependingOn(
+      ["inputs"],
+      warningDiagnostic("git-local-changes", "Checkout has local changes", detail, {
+        attribute: at("local_changes"),
+      }),
+    ),
   ];
 }
 

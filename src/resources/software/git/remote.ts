@@ -3,6 +3,7 @@
 import {
   type Diagnostic,
   definiteValue,
+  dependingOn,
   describeUntrustedEntry,
   enterDirectory,
   excerpt,
@@ -147,7 +148,9 @@ export const remoteReferences: FollowUpHooks<GitSettings, GitFacts> = {
 export function warnOfUnreadableRemote({ remoteFailure }: GitFacts): readonly Diagnostic[] {
   if (remoteFailure === undefined) return [];
   const detail = `The host could not read the repository: ${remoteFailure}\nThe step will fail unless an earlier step resolves this. Check url and the login, and that the host can reach the server.`;
-  return [warningAt("url", "git-remote-unreadable", "Failed to read the Git repository", detail)];
+  return [
+    dependingOn([[]], warningAt("url", "git-remote-unreadable", "Failed to read the Git repository", detail)),
+  ];
 }
 
 /** Warns if `ref` now selects other code than the checkout, which follows only the commits of its branch. */

@@ -3,7 +3,9 @@
  * show this, because it does not distinguish a dependency from a recommendation or from one of several alternatives.
  */
 import {
+  availablePackages,
   type Diagnostic,
+  dependingOn,
   knownStrings,
   type Planned,
   persistentErrorAt,
@@ -60,11 +62,14 @@ export function checkAbsentDependencies(
   if (isRemoval(planned) || simulation?.conflicts === undefined) return [];
   const [own, needed] = [simulation.of.join(", "), simulation.conflicts.join(", ")];
   return [
-    persistentErrorAt(
-      getNameSetting(planned),
-      "absent-package-required",
-      "Dependency is declared absent",
-      `The package manager cannot install ${own} without ${needed}, which another package step in this circuit removes. The host cannot satisfy both steps. Remove one of them.`,
+    dependingOn(
+      [availablePackages],
+      persistentErrorAt(
+        getNameSetting(planned),
+        "absent-package-required",
+        "Dependency is declared absent",
+        `The package manager cannot install ${own} without ${needed}, which another package step in this circuit removes. The host cannot satisfy both steps. Remove one of them.`,
+      ),
     ),
   ];
 }

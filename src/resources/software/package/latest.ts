@@ -1,5 +1,6 @@
 /** @module Implements `state = "latest"` of `conn3x_package`. */
 
+import type { PlannedClaims } from "../../framework/index.ts";
 import {
   asRefusal,
   at,
@@ -9,9 +10,9 @@ import {
   definiteValue,
   type FollowUpHooks,
   lines,
+  listClaimedNames,
   type Operation,
   type PartialValues,
-  type PlanContext,
   type PlannedRemovals,
   type PlanRequest,
   type SettingsDiff,
@@ -99,13 +100,14 @@ export function predictLatest({
   known,
   facts,
   mayBeSkipped,
-  provided,
+  plannedClaims,
 }: PlanRequest<PackageSettings> & {
   readonly facts: PackageFacts | undefined;
-  readonly provided?: PlanContext["provided"];
+  readonly plannedClaims?: PlannedClaims | undefined;
 }): PartialValues<PackageSettings> {
   if (facts === undefined || known === undefined || mayBeSkipped) return {};
-  const awaitsRepository = provided?.("conn3x_repository").size && findRequiredChange(planned, facts);
+  const awaitsRepository =
+    listClaimedNames(plannedClaims, "repository").size && findRequiredChange(planned, facts);
   return awaitsRepository ? {} : { package_changes: facts.upgrade?.available };
 }
 

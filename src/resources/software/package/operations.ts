@@ -10,6 +10,7 @@ import type {
   Script,
   Stored,
 } from "../../framework/index.ts";
+import { availablePackages, dependingOn } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { upgradeToLatest } from "./latest.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
@@ -63,7 +64,12 @@ export function changePackages(
   const change = findRequiredChange(desired, facts);
   const held = change === undefined ? [] : findExternalHolds(desired, change, facts, prior);
   if (held.length > 0)
-    return [refusal("package-held", "Package is held", describeExternalHolds(held, desired))];
+    return [
+      dependingOn(
+        ["inputs", availablePackages],
+        refusal("package-held", "Package is held", describeExternalHolds(held, desired)),
+      ),
+    ];
   const { release, hold } = planHolds(desired, facts, change, prior);
   const keep = listPackagesToMarkManual(desired, facts, change);
   const operations = [

@@ -11,10 +11,12 @@
 
 import {
   at,
+  availablePackages,
   type CheckRequest,
   type Diagnostic,
   defineStep,
   definiteValue,
+  dependingOn,
   describeLostPrograms,
   didYouMean,
   errorDiagnostic,
@@ -23,6 +25,7 @@ import {
   type PlanContext,
   type Planned,
   type Problems,
+  reachPackages,
   subtractStrings,
   Unknown,
   type ValidateRequest,
@@ -69,10 +72,10 @@ export const packageKind = defineStep({
     id: { from: ["name", "names"], format: ({ settings }) => getPackageNames(settings).join(", ") },
     // A package manager runs one transaction at a time.
     lock: () => "packages",
-    reach: "software",
-    involves: ({ settings, facts }) => listInvolvedPackages(settings, facts),
-    provides: ({ settings }) => (isRemoval(settings) ? [] : getPackageNames(settings)),
-    removes: ({ settings }) => (isRemoval(settings) ? getPackageNames(settings) : []),
+    reach({ settings, facts }) {
+      const involved = facts && listInvolvedPackages(settings, facts);
+      return reachPackages("package", involved && [...getPackageNames(settings), ...involved]);
+    },
     claims: ({ settings, realNames }) =>
       getPackageNames(settings).map((name) => ({
         key: [`package:${realNames?.[name] ?? name}`],
@@ -264,9 +267,12 @@ function checkChange({
     ...(held.length === 0
       ? []
       : [
-          diagnostic("package-held", "Package is held", describeExternalHolds(held, planned), {
-            attribute: at(getNameSetting(planned)),
-          }),
+          dependingOn(
+            ["inputs", availablePackages],
+            diagnostic("package-held", "Package is held", describeExternalHolds(held, planned), {
+              attribute: at(getNameSetting(planned)),
+            }),
+          ),
         ]),
     ...(facts.interrupted ? [interruptedWarning] : []),
     ...unknown,

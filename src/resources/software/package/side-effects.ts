@@ -5,7 +5,9 @@
 
 import {
   at,
+  availablePackages,
   type Diagnostic,
+  dependingOn,
   errorDiagnostic,
   knownStrings,
   type Planned,
@@ -130,21 +132,27 @@ export function checkSideEffects(
     ...(unrequested.length === 0
       ? []
       : [
-          diagnostic(
-            "unrequested-package-removal",
-            "Change would remove other packages",
-            `To change ${subject}, the package manager would also remove ${unrequested.join(", ")}. ${consequence}To allow the removal, list ${unrequested.length === 1 ? "that package" : "those packages"} in a package step with state = "absent", or set allow_removal = [${unrequested.map((name) => JSON.stringify(name)).join(", ")}].`,
-            { attribute },
+          dependingOn(
+            ["inputs", availablePackages],
+            diagnostic(
+              "unrequested-package-removal",
+              "Change would remove other packages",
+              `To change ${subject}, the package manager would also remove ${unrequested.join(", ")}. ${consequence}To allow the removal, list ${unrequested.length === 1 ? "that package" : "those packages"} in a package step with state = "absent", or set allow_removal = [${unrequested.map((name) => JSON.stringify(name)).join(", ")}].`,
+              { attribute },
+            ),
           ),
         ]),
     ...(held.length === 0
       ? []
       : [
-          diagnostic(
-            "held-package-change",
-            "Change would affect held packages",
-            `To change ${subject}, the package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${consequence}Release ${held.length === 1 ? "it" : "them"} with hold = false in a separate package step.`,
-            { attribute },
+          dependingOn(
+            ["inputs", availablePackages],
+            diagnostic(
+              "held-package-change",
+              "Change would affect held packages",
+              `To change ${subject}, the package manager would also have to change ${held.join(", ")}, which ${held.length === 1 ? "is" : "are"} held on the host. ${consequence}Release ${held.length === 1 ? "it" : "them"} with hold = false in a separate package step.`,
+              { attribute },
+            ),
           ),
         ]),
     ...(simulation !== undefined && "impossible" in simulation

@@ -24,7 +24,6 @@ import {
   knownEntries,
   listRevertedDrift,
   type ModifyRequest,
-  needAccounts,
   needEmptyDirectory,
   type Operation,
   type PreconditionRequest,
@@ -81,7 +80,7 @@ export const pythonEnvironmentKind = defineStep({
       ...claimPath(settings.path, { type: "directory", followsLinks: true }),
       claimUnlistedFiles(settings.path, "virtual environment", "path"),
       ...(isNew ? [needEmptyDirectory(settings.path)] : []),
-      ...needAccounts(requireOwnerAndGroup(settings)),
+      ...requireOwnerAndGroup(settings),
     ],
   },
   read: {
@@ -107,7 +106,6 @@ export const pythonEnvironmentKind = defineStep({
     modify: planEnvironment,
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions ? warnAboutOwner(planned, facts.owner) : [],
-    needs: ({ planned }) => requireOwnerAndGroup(planned),
   },
   apply: applyEnvironment,
   delete: deleteEnvironment,

@@ -18,7 +18,6 @@ import {
   listRevertedDrift,
   type ModifyRequest,
   markBlocking,
-  needAccounts,
   type Operation,
   type Planned,
   type PreconditionRequest,
@@ -63,7 +62,7 @@ export const releaseDirectoryKind = defineStep({
   occupies: {
     id: { from: ["path", "version"], format: ({ settings }) => getReleasePath(settings) },
     lock: pathLock,
-    claims: ({ settings }) => needAccounts(requireAccounts(settings, "owner", "user")),
+    claims: ({ settings }) => requireAccounts(settings, "owner", "user"),
   },
   read: {
     query: releaseFacts,
@@ -95,7 +94,6 @@ export const releaseDirectoryKind = defineStep({
   preconditions: checkExistingDirectory,
   plan: {
     modify: planRelease,
-    needs: ({ planned }) => requireAccounts(planned, "owner", "user"),
   },
   apply: applyRelease,
   display: {

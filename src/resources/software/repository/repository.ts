@@ -13,6 +13,7 @@
 import type { Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
+  availablePackages,
   type Claim,
   claimIfMissing,
   claimSettings,
@@ -32,6 +33,7 @@ import {
   type Planned,
   type Problems,
   planRenderedText,
+  reachConfiguration,
   reportReadFailure,
   type SettingReader,
   type Stored,
@@ -81,8 +83,11 @@ export const repositoryKind = defineStep({
       occupies: keyPatterns.has(pattern) ? occupiesKeyFile : wholeFile,
     })),
     lock: () => "packages",
-    reach: "repositories",
-    provides: ({ settings }) => [settings.name],
+    // Disabling a repository withdraws its packages.
+    reach: ({ settings, prior }) => ({
+      ...reachConfiguration(),
+      changes: settings.enabled !== false || (prior && prior.enabled !== false) ? [availablePackages] : [],
+    }),
     claims: ({ settings, facts }) => [
       claimIfMissing(getSigningKey(settings.name), facts && facts.keySha256 !== null, "name"),
       ...claimSettings([`repository:${settings.name}`], {

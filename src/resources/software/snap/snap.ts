@@ -21,6 +21,7 @@ import {
   type PartialValues,
   type ReadRequest,
   raw,
+  reachPackages,
   reportReadFailure,
   type Stored,
   script,
@@ -44,7 +45,7 @@ export const snapKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => "snap",
-    reach: "software",
+    reach: ({ settings, facts }) => reachPackages("snap", facts && [settings.name]),
     claims: ({ settings: { name, options } }) => [
       claimParts([`snap:${name}`], "name"),
       ...knownEntries(options).map(

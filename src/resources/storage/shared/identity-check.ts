@@ -231,7 +231,6 @@ export function defineStorageStep<
               // The casts are safe, because the prior state and the facts come from this resource type. The framework
               // only passes them around untyped.
               object: prior as Stored<DeviceIdentityAttributes>,
-              about: kind.type,
               evaluate(found) {
                 const error =
                   found.state === "present" && checkIdentity(found.facts as F, prior, prior, removalAdvice);

@@ -20,6 +20,7 @@ import {
   matching,
   type Operation,
   quickScript,
+  reachConfiguration,
   reportReadFailure,
   script,
   string,
@@ -87,7 +88,7 @@ export const hostnameKind = defineStep({
     id: { from: [], format: () => "hostname" },
     paths: [{ pattern: path, occupies: wholeFile }],
     lock: () => path,
-    reach: "configuration",
+    reach: reachConfiguration,
     claims: ({ settings }) => [
       { key: ["host name:"], role: "sets", value: definiteValue(settings.name), setting: "name" },
       ...claimWholeFile(path, "hostname", { setting: "name" }),

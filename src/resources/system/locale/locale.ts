@@ -30,6 +30,7 @@ import {
   onRemove,
   type Planned,
   type Problems,
+  reachConfiguration,
   readShellVariable,
   reportReadFailure,
   type Script,
@@ -87,7 +88,7 @@ export const localeKind = defineStep({
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     lock: () => listPath,
-    reach: "configuration",
+    reach: reachConfiguration,
     claims: ({ settings, facts }) => [
       claimIfMissing(getCompiledKey(settings.name), facts?.available, "name"),
       ...claimLocale(settings),

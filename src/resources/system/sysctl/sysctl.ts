@@ -36,6 +36,7 @@ import {
   type ReadRequest,
   type ReadResult,
   type ResultRequest,
+  reachConfiguration,
   reportReadFailure,
   type Script,
   type Settings,
@@ -77,7 +78,7 @@ export const sysctlKind = defineStep({
       { pattern: "{path}", occupies: sharedFile },
     ],
     lock: ({ settings }) => configPath(settings),
-    reach: "configuration",
+    reach: reachConfiguration,
     claims: ({ settings, facts }) => [
       ...claimAliasedValue(settings),
       ...claimAssignment(settings, fileExists(facts?.file)),

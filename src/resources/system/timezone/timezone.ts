@@ -25,6 +25,7 @@ import {
   type Operation,
   type Problems,
   putContent,
+  reachConfiguration,
   reportReadFailure,
   string,
   suggestName,
@@ -57,7 +58,7 @@ export const timezoneKind = defineStep({
   occupies: {
     id: { from: [], format: () => "timezone" },
     lock: () => "/etc/localtime",
-    reach: "configuration",
+    reach: reachConfiguration,
     claims: ({ settings: { name } }) =>
       typeof name === "string"
         ? [

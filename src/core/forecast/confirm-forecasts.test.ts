@@ -1,12 +1,23 @@
 import { expect, test } from "vitest";
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Claim } from "../../model/claim.ts";
+import type { Key } from "../../model/key.ts";
+import { pathKey } from "../../model/key.ts";
+import { creationKey } from "../../model/transition.ts";
+import { needTrustedPath } from "../../resources/framework/paths/need-trusted-path.ts";
+import { refuseSharedPath } from "../../resources/framework/paths/untrusted-owner.ts";
+import { availablePackages, reachPackages } from "../../resources/framework/reach.ts";
+import { dependingOn } from "../../resources/framework/setting-diagnostics.ts";
 import { kinds } from "../../resources/index.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue, Unknown } from "../../values/value.ts";
-import type { DeferredError } from "../provider.ts";
 import type { Change } from "../review/change.ts";
-import { confirmForecasts } from "./planned-sequence.ts";
+import { findUnmetNeeds } from "../review/find-unmet-needs.ts";
+import { confirmForecasts } from "./confirm-forecasts.ts";
+import { listErrorKeys } from "./forecast-apply.ts";
+import { toApply } from "./instance-transition.ts";
 
 function planChange(action: "create" | "delete", kind: string, settings: PlainObject): Change {
   const type = `conn3x_${kind}`;
@@ -31,7 +42,10 @@ function planChange(action: "create" | "delete", kind: string, settings: PlainOb
 }
 
 /** Checks whether the plan reports a deferred error of a step for `/srv/app/tool` that follows the given change. */
-function failsAfter(earlier: Change, deferred: Omit<DeferredError, "error">): boolean {
+function failsAfter(
+  earlier: Change,
+  deferred: { dependsOn: readonly Key[] } | { needs: readonly Claim[] },
+): boolean {
   const step = {
     ...planChange("create", "capabilities", { path: "/srv/app/tool", capabilities: ["cap_chown"] }),
     predecessors: [earlier.resource],
@@ -50,8 +64,8 @@ test.each([
 ] as const)(
   "reports a missing file unless an earlier change can create it: %s %s",
   (action, kind, settings, fails) => {
-    const cause = { type: "paths", aspect: "existence" } as const;
-    expect(failsAfter(planChange(action, kind, settings), { cause })).toBe(fails);
+    const dependsOn = [creationKey(pathKey("/srv/app/tool"))];
+    expect(failsAfter(planChange(action, kind, settings), { dependsOn })).toBe(fails);
   },
 );
 
@@ -77,10 +91,20 @@ test("rejects the removal of a file that an unchanged step needs, unless another
     decision: { ...planned.decision, action: "none" },
   };
   const changes = [planChange("delete", "file", { path: "/srv/app/a" }), step];
-  expect(confirmForecasts(changes).failing.get(step)).toMatchObject([{ code: "file-not-found" }]);
-  expect(
-    confirmForecasts([...changes, planChange("create", "tree", { path: "/srv/app" })]).failing.size,
-  ).toBe(0);
+  expect(findUnmetNeeds(changes, changes).get(step)).toMatchObject({ code: "file-not-found" });
+  changes.push(planChange("create", "tree", { path: "/srv/app" }));
+  expect(findUnmetNeeds(changes, changes).size).toBe(0);
+});
+
+test("rejects a step that needs a file which a new diversion moves away, unless another step supplies one", () => {
+  const path = "/usr/bin/tool";
+  const changes = [
+    planChange("create", "divert", { path }),
+    planChange("create", "permissions", { path, mode: "0755" }),
+  ];
+  expect(findUnmetNeeds(changes, changes).get(changes[1]!)?.detail).toContain("moves it away");
+  changes.push(planChange("create", "file", { path }));
+  expect(findUnmetNeeds(changes, changes).size).toBe(0);
 });
 
 test.each([
@@ -109,21 +133,32 @@ test.each([
 ] as const)(
   "reports an operation that needs a trusted path if an earlier step lets others modify it: %s %j",
   (kind, settings, fails) => {
-    const ifUntrusted = { path: "/srv/app/tool", trustedUsers: ["root"] };
-    expect(failsAfter(planChange("create", kind, settings), { cause: { type: "paths" }, ifUntrusted })).toBe(
-      fails,
-    );
+    const needs = needTrustedPath("/srv/app/tool", refuseSharedPath("", "")).listClaims("root");
+    expect(failsAfter(planChange("create", kind, settings), { needs })).toBe(fails);
   },
 );
+
+/** Returns a step with a problem that depends on the given keys. */
+function withProblem(
+  step: Change,
+  problem: Diagnostic,
+  sources: NonNullable<Diagnostic["dependsOn"]>,
+): Change {
+  const { claims, reach } = toApply(step);
+  return {
+    ...step,
+    deferredErrors: [
+      { error: problem, dependsOn: listErrorKeys(dependingOn(sources, problem), claims, reach) },
+    ],
+  };
+}
 
 const checkout = { path: "/srv/app", url: "/srv/origin" };
 
 /** Checks whether the plan reports a deferred error of a checkout that follows the given change. */
 function rejectsCheckoutAfter(earlier: Change, code: string): boolean {
-  const step: Change = {
-    ...planChange("create", "git", checkout),
-    deferredErrors: [{ error: errorDiagnostic(code, "", ""), cause: { type: "paths" } }],
-  };
+  const problem = (code === "git-local-changes" ? warningDiagnostic : errorDiagnostic)(code, "", "");
+  const step = withProblem(planChange("create", "git", checkout), problem, ["inputs"]);
   return confirmForecasts([earlier, step]).failing.has(step);
 }
 
@@ -182,7 +217,10 @@ function planPackage(kind: string, name: string, involvedPackages?: readonly str
   return {
     ...change,
     resource: name,
-    decision: { ...change.decision, ...(involvedPackages && { involvedPackages }) },
+    decision: {
+      ...change.decision,
+      ...(involvedPackages && { reach: reachPackages(kind, [name, ...involvedPackages]) }),
+    },
   };
 }
 
@@ -199,7 +237,7 @@ test.each<[string, boolean, Change]>([
   const upToDate = { ...step, decision: { ...step.decision, forecast: { outcome: "up_to_date" as const } } };
   expect(confirmForecasts([earlier, upToDate]).idle.has(upToDate)).toBe(!affects);
   const error = errorDiagnostic("package-held", "Package is held", "");
-  const held = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
+  const held = withProblem(step, error, ["inputs", availablePackages]);
   expect(confirmForecasts([earlier, held]).failing.has(held)).toBe(!affects);
 });
 
@@ -209,7 +247,7 @@ test("a new repository can resolve a package error, but leaves an installed pack
   const upToDate = { ...step, decision: { ...step.decision, forecast: { outcome: "up_to_date" as const } } };
   expect(confirmForecasts([repository, upToDate]).idle.has(upToDate)).toBe(true);
   const error = errorDiagnostic("unrequested-package-removal", "", "");
-  const refused = { ...step, deferredErrors: [{ error, cause: { type: "software" as const } }] };
+  const refused = withProblem(step, error, ["inputs", availablePackages]);
   expect(confirmForecasts([repository, refused]).failing.size).toBe(0);
 });
 
@@ -260,7 +298,7 @@ test.each<[string, boolean, Change]>([
   const step: Change = {
     ...planPackage("package", "demo", ["lib"]),
     predecessors: [earlier.resource],
-    deferredErrors: [{ error, cause: { type: "repositories" } }],
+    deferredErrors: [{ error, dependsOn: [availablePackages] }],
   };
   expect(confirmForecasts([earlier, step]).failing.has(step)).toBe(fails);
 });

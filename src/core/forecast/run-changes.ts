@@ -1,0 +1,62 @@
+/** @module Extends the question whether an earlier step affects a step from one host to all hosts of a run. */
+
+import { HostChanges } from "../../model/changes.ts";
+import type { Key } from "../../model/key.ts";
+import type { Containment } from "../../model/transition.ts";
+import { isWrite, listObjects } from "../../model/transition.ts";
+import type { InstanceTransition } from "./instance-transition.ts";
+
+/** The transitions of a plan, indexed by host and by resource. */
+export class RunChanges {
+  readonly #byHost = new Map<string | undefined, HostChanges<InstanceTransition>>();
+  /** The transitions without a known host, which count for every host. */
+  readonly #anywhere: InstanceTransition[] = [];
+  readonly #changedHosts = new Set<string | undefined>();
+  /** The hosts on which each resource makes each of its distinct changes. */
+  readonly #byResource = new Map<string, Map<string, Set<string | undefined>>>();
+
+  constructor(transitions: Iterable<InstanceTransition>) {
+    for (const transition of transitions) this.add(transition);
+  }
+
+  /** The number of hosts that change. All resources without a known host count as one. */
+  get hostCount(): number {
+    return this.#changedHosts.size;
+  }
+
+  on(host: string | undefined): HostChanges<InstanceTransition> {
+    if (!this.#byHost.has(host)) this.#byHost.set(host, new HostChanges(this.#anywhere));
+    return this.#byHost.get(host)!;
+  }
+
+  add(transition: InstanceTransition): void {
+    const { host, change, stored, claims, reach } = transition;
+    for (const changes of host === undefined ? this.#byHost.values() : [this.on(host)])
+      changes.add(transition);
+    if (host === undefined) this.#anywhere.push(transition);
+    this.#changedHosts.add(host);
+    const variant = JSON.stringify([
+      reach.changes,
+      reach.allExcept ?? listObjects([...stored, ...claims].filter(isWrite)),
+    ]);
+    const variants = this.#byResource.get(change.resource) ?? new Map<string, Set<string | undefined>>();
+    this.#byResource.set(
+      change.resource,
+      variants.set(variant, (variants.get(variant) ?? new Set()).add(host)),
+    );
+  }
+
+  /** Checks whether a step may depend on a resource that changes any host. */
+  followsAnyChange({ change }: InstanceTransition): boolean {
+    return change.predecessors?.some((resource) => this.#byResource.has(resource)) ?? true;
+  }
+
+  /** Checks whether one of the keys may change before a step. See `HostChanges.changesBefore`. */
+  mayAffect(step: InstanceTransition, keys: readonly Key[], contains?: Containment): boolean {
+    if (keys.some((key) => this.on(step.host).changesBefore(step, key, contains) !== "no")) return true;
+    // A change that is only made on other hosts can have any effect, for example through a network file system.
+    const differsElsewhere = (resource: string) =>
+      [...(this.#byResource.get(resource)?.values() ?? [])].some((hosts) => !hosts.has(step.host));
+    return keys.length > 0 && (step.change.predecessors ?? []).some(differsElsewhere);
+  }
+}

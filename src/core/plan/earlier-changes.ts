@@ -1,0 +1,65 @@
+/**
+ * @module Records the changes that the provider has planned on one host so far. They count as earlier than the instance
+ * that it plans next, because the engines plan in dependency order wherever that matters.
+ */
+
+import type { Claim } from "../../model/claim.ts";
+import { splitSegment, startsWithPath } from "../../model/key.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
+import type { Value } from "../../values/value-representation.ts";
+import { listClaims } from "../claims/list-claims.ts";
+import type { PlacedChange } from "../forecast/instance-transition.ts";
+import type { EngineWalk } from "../login/engine-walk.ts";
+import type { PlanRequest } from "../provider.ts";
+
+/** A change whose plan is complete. */
+export interface CompletedChange extends PlacedChange, Pick<PlanRequest, "recordableAs"> {
+  /** The files that the change edits, as they are now. They are only kept if the change can invalidate later steps. */
+  readonly currentFiles?: EditedFiles | undefined;
+}
+
+export class EarlierChanges {
+  readonly #instances = new Set<string>();
+  /** The claims by the type of their outermost object. Most runs never query them, so they are built on demand. */
+  readonly #claims = new Map<string, Claim[]>();
+  readonly #unindexed: (() => readonly Claim[])[] = [];
+  /** An external engine plans again during the apply, and must then not find the later steps of its first walk. */
+  readonly #completed = new WeakMap<EngineWalk, CompletedChange[]>();
+
+  /**
+   * Records that an instance changes the host. Call it before reading the host, for the instances that share that read.
+   *
+   * @param instance a key that is unique on the host and stays the same if the instance is planned again
+   */
+  announce(instance: string): void {
+    this.#instances.add(instance);
+  }
+
+  /** Checks whether any other instance has been announced. */
+  hasOthers(instance: string): boolean {
+    return this.#instances.size > (this.#instances.has(instance) ? 1 : 0);
+  }
+
+  /** Records the object that a change leaves on the host. */
+  addClaims(kind: StepKind, object: Value): void {
+    this.#unindexed.push(() => listClaims(kind, object));
+  }
+
+  /** See `PlanContext.plannedClaims`. */
+  readonly listClaims = (type: string): readonly Claim[] => {
+    for (const claim of this.#unindexed.splice(0).flatMap((list) => list())) {
+      if (claim.role === "needs" || startsWithPath(claim.key)) continue;
+      const [own] = splitSegment(claim.key[0]!);
+      if (!this.#claims.has(own)) this.#claims.set(own, []);
+      this.#claims.get(own)!.push(claim);
+    }
+    return this.#claims.get(type) ?? [];
+  };
+
+  /** Returns the list of the changes that have been planned completely in one walk of the engine. */
+  completed(walk: EngineWalk): CompletedChange[] {
+    if (!this.#completed.has(walk)) this.#completed.set(walk, []);
+    return this.#completed.get(walk)!;
+  }
+}
