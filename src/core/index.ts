@@ -65,7 +65,7 @@ export { getStepPath, listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { mayInvalidate } from "./plan/find-invalidated-aspect.ts";
 export { createConflictCheck, findConflicts } from "./conflicts/find-conflicts.ts";
 export type { DeclaredInstance } from "./claims/model-step.ts";
-export { type PlannedInstance, enforcedSettings } from "./objects/planned-instance.ts";
+export { enforcedSettings } from "./claims/enforced-settings.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete

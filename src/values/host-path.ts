@@ -16,3 +16,13 @@ export function withAncestors(path: string): readonly string[] {
     paths.push(path.slice(0, end));
   return path === "" ? paths : [...paths, path];
 }
+
+/**
+ * Returns a path relative to a root, or undefined if it is outside that root. Both paths must
+ * be normalised. The result is empty if they are equal.
+ */
+export function getNameBelow(root: string, path: string): string | undefined {
+  if (path === root) return "";
+  const prefix = root.endsWith("/") ? root : `${root}/`;
+  return path.startsWith(prefix) ? path.slice(prefix.length) : undefined;
+}

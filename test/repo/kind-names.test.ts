@@ -16,12 +16,7 @@ const generalLayers = /^(src\/(core|model|engine|values)|provider)\//;
 const safeguardLists = "src/core/guards/kind-safeguards.ts";
 
 /** The files and folders that the host model has yet to replace. Do not add to this list. */
-const awaitingHostModel: readonly string[] = [
-  "src/core/claims/",
-  "src/core/later-edits/",
-  "src/core/objects/",
-  "src/values/schema/file-roles.ts",
-];
+const awaitingHostModel: readonly string[] = ["src/core/claims/", "src/core/objects/"];
 
 /** This code reads the settings of backends, logins, hosts and secrets, some of which have the names of a kind's settings. */
 const readsOtherSettings = /^src\/(engine\/(state|encryption|history|evaluate)\/|core\/ephemeral\/)/;

@@ -8,8 +8,8 @@
 
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { getPathRole, type PathRole } from "../../resources/framework/paths/path-role.ts";
 import { fillPath, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
-import type { Occupies } from "../../values/schema/schema.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
@@ -99,27 +99,25 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
     settings.body.items.flatMap((item) => (item.kind === "attribute" ? [[item.name, item.expression]] : [])),
   );
   const named = Object.entries(kind.schema.attributes).flatMap(
-    ([name, { occupies, default: defaultValue }]) => {
+    ([name, { hostPath, default: defaultValue }]) => {
       const path =
         written.get(name) ?? (typeof defaultValue === "string" ? build.string(defaultValue) : undefined);
-      return occupies === undefined || path === undefined
+      return !hostPath || path === undefined
         ? []
-        : encodeManagedPath(step, occupies, path, build);
+        : encodeManagedPath(step, name === "path" ? getPathRole(kind.schema) : {}, path, build);
     },
   );
-  const derived = (kind.schema.paths ?? []).flatMap((declared) => {
+  const derived = (kind.schema.paths ?? []).flatMap((declared): Expression | readonly [] => {
     const pieces = fillPath(kind.schema, declared, (name) => written.get(name));
     if (pieces === undefined) return [];
     const texts = pieces.map((piece) => (typeof piece === "string" ? piece : literalString(piece)));
-    if (!texts.includes(undefined))
-      return encodeManagedPath(step, declared.occupies, build.string(texts.join("")), build);
+    if (!texts.includes(undefined)) return build.string(texts.join(""));
     // Interpolating null into a string is an error. If an optional setting is null, use the path that applies when the
     // optional settings are omitted.
     const otherwise = fillPath(kind.schema, declared, (name) =>
       kind.schema.attributes[name]?.required ? written.get(name) : null,
     );
-    const path = build.call("try", build.template(...pieces), build.template(...(otherwise ?? [])));
-    return encodeManagedPath(step, declared.occupies, path, build);
+    return build.call("try", build.template(...pieces), build.template(...(otherwise ?? [])));
   });
   return [...named, ...derived];
 }
@@ -131,13 +129,13 @@ function listOccupiedPaths(step: StepDeclaration): readonly Expression[] {
  */
 function encodeManagedPath(
   step: StepDeclaration,
-  occupies: Occupies,
+  { fills, getTarget }: PathRole,
   path: Expression,
   build: SyntaxNodeBuilder,
 ): readonly Expression[] {
-  if (occupies(() => undefined)?.fills) return [path, withSuffix(path, subtreeSuffix, build)];
-  const target = occupies((name) => readLiteralSetting(step, name))?.leadsTo;
-  if (target !== undefined) return encodeLink(step, path, target, build);
+  if (fills) return [path, withSuffix(path, subtreeSuffix, build)];
+  const target = getTarget?.((name) => readLiteralSetting(step, name));
+  if (typeof target === "string") return encodeLink(step, path, target, build);
   const recurses =
     step.kind?.schema.attributes.managed !== undefined &&
     findPossiblyTrueArgument(step, "recurse") !== undefined;

@@ -9,12 +9,12 @@ import { includesKey } from "../../model/key.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { keptResponse, type Operation, type ScriptOperation } from "../../resources/framework/operation.ts";
+import { getPathRole } from "../../resources/framework/paths/path-role.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { getPathOccupant } from "../../values/schema/file-roles.ts";
 import { isNull } from "../../values/value.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
@@ -82,7 +82,7 @@ async function removeObject(
       : failureResponse(request, undeletableError(kind, restored));
   // The step that delivers the file has already restored it. Removing the edit again could delete delivered content.
   if (
-    getPathOccupant(kind.schema)?.amends === "content" &&
+    getPathRole(kind.schema).amends === "content" &&
     editsDeliveredFile(context, kind, request.prior, "restored")
   )
     return deletedResponse(request);

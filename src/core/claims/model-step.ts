@@ -6,10 +6,11 @@ import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
-import { enforcedSettings, isSkipped } from "../objects/planned-instance.ts";
 import type { Change } from "../review/change.ts";
+import { enforcedSettings } from "./enforced-settings.ts";
 import { listClaims } from "./list-claims.ts";
 
 /** An instance that stays in the configuration. It has no decision if it has only been validated. */
@@ -40,7 +41,7 @@ export function toModelStep<I extends DeclaredInstance>(instance: I): ModelStep<
   const { type, after, resource, predecessors, realNames, addSecrets } = instance;
   const [kind, when] = [kinds.get(type), getFields(after)?.get("when")];
   const claims =
-    kind?.role !== "step" || isSkipped(after) || instance.decision?.isSuspended
+    kind?.role !== "step" || wasSkipped(getFields(after)) || instance.decision?.isSuspended
       ? []
       : applyDriftPolicy(
           kind.schema,
@@ -69,7 +70,7 @@ export const createsObject = ({
   decision.found === undefined &&
   (decision.action === "create" ||
     decision.action === "replace" ||
-    (before !== undefined && isSkipped(before)));
+    (before !== undefined && wasSkipped(getFields(before))));
 
 /** Drops the claims whose values were only read from the host, and marks those whose drift is not reverted. */
 function applyDriftPolicy(

@@ -11,7 +11,7 @@ import { knownStrings } from "../../resources/framework/known-setting-values.ts"
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { getDeliveredName } from "../../values/schema/file-roles.ts";
+import { getNameBelow } from "../../values/host-path.ts";
 import { attributeEntries, isConfigurable } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
@@ -125,5 +125,5 @@ function listChangedFiles(
   const root = getKeyPath(configuredKey ?? key)!;
   return isEdited
     ? []
-    : knownStrings(plainObject(before)[setting]).map((name) => getDeliveredName(root, name) ?? name);
+    : knownStrings(plainObject(before)[setting]).map((name) => getNameBelow(root, name) ?? name);
 }

@@ -88,7 +88,7 @@ export function getExtent(
   if (kind?.role !== "step" || !isEnabledObject(object)) return { claims: [], reach: unlimitedReach };
   const claims = listClaims(kind, object, options);
   const hasUnknownPath = [...getFields(object)!].some(
-    ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.occupies),
+    ([name, value]) => isUnknown(value) && (name === "id" || kind.schema.attributes[name]?.hostPath),
   );
   if (hasUnknownPath || findHost(type, object) === undefined) return { claims, reach: unlimitedReach };
   if (kind.occupies.reach !== "paths")

@@ -7,7 +7,9 @@ import type { RunLogin } from "../../resources/framework/plan-context.ts";
 import { allGuards, type Guard } from "../../resources/index.ts";
 import { isWithin } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { listDeclaredPaths } from "../objects/path-conflicts.ts";
+import { fillPath } from "../../values/schema/attribute-flags.ts";
+import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
+import { Unknown } from "../../values/value.ts";
 import { getRunContext } from "../plan/plan-check-result.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
@@ -99,6 +101,15 @@ export function listStepPaths(
   listDeclaredPaths(kind.schema, object).forEach(add);
   for (const operation of operations) listWrittenPaths(operation).forEach(add);
   return [...paths];
+}
+
+/** Returns the known paths that an object's settings name or imply. */
+function listDeclaredPaths(schema: ResourceSchema, object: PlainObject): readonly string[] {
+  const named = attributeEntries(schema).flatMap(([name, { hostPath }]) => (hostPath ? `{${name}}` : []));
+  return [...named, ...(schema.paths ?? [])].flatMap((pattern) => {
+    const pieces = fillPath(schema, pattern, (name) => object[name]);
+    return pieces === undefined || pieces.some((piece) => piece instanceof Unknown) ? [] : pieces.join("");
+  });
 }
 
 function listWrittenPaths(operation: Operation): readonly string[] {

@@ -17,15 +17,16 @@ import {
   findOutdatedFiles,
   type LaterEdit,
   parseLaterEdits,
+  secretEditMarker,
 } from "../../resources/framework/later-edits.ts";
 import { getOwnPath } from "../../resources/framework/paths/path-role.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { getNameBelow } from "../../values/host-path.ts";
 import { once } from "../../values/memoize.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { getDeliveredName, secretEditMarker } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
 import { findPeer } from "../objects/object-peers.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -54,7 +55,7 @@ export function findFile(
   path: string,
 ): (FileHashes & { readonly name: string }) | undefined {
   const root = getOwnPath(object);
-  const name = root && getDeliveredName(root, path);
+  const name = root && getNameBelow(root, path);
   return name === undefined || found.state !== "present"
     ? undefined
     : {

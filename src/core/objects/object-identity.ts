@@ -15,10 +15,6 @@ import { toPlain } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, stringValue, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import type { PlannedInstance } from "./planned-instance.ts";
-
-/** The fields of a resource instance that determine which file, package or other object it manages. */
-export type InstanceObjectIdentity = Pick<PlannedInstance, "type" | "planned" | "realNames">;
 
 /**
  * Returns the names of the host objects that an instance manages, using canonical names if they are known. An instance
@@ -85,7 +81,7 @@ const normalizeId = (id: string): string =>
  * @returns undefined if those settings are unknown or sensitive, or if the instance may be skipped
  */
 export function withProvisionalId(
-  { schema }: Pick<PlannedInstance["type"], "schema">,
+  { schema }: { readonly schema: ResourceSchema },
   config: Value,
   marks: readonly ValuePathWithMarks[],
 ): Value | undefined {

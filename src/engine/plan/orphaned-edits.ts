@@ -6,8 +6,8 @@ import { getPathRole, getStepPath, isKeptOnRemoval, listEditedDeliveries } from 
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { getNameBelow } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getDeliveredName } from "../../values/schema/file-roles.ts";
 import type { Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
@@ -84,7 +84,5 @@ const getFileKey = ({ subject }: RefreshedInstance, path: string): string =>
 
 function mayDeliver(deliverer: Value, path: string): boolean {
   const root = getStepPath(deliverer);
-  return (
-    !wasSkipped(getFields(deliverer)) && (root === undefined || getDeliveredName(root, path) !== undefined)
-  );
+  return !wasSkipped(getFields(deliverer)) && (root === undefined || getNameBelow(root, path) !== undefined);
 }

@@ -15,7 +15,7 @@ import { typeFromJson } from "../../values/json/json.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { fillPath, settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
-import type { AttributeSchema, Occupies, ResourceSchema } from "../../values/schema/schema.ts";
+import type { AttributeSchema, ResourceSchema } from "../../values/schema/schema.ts";
 import { hasDynamic, type Type } from "../../values/type.ts";
 import { isKindName } from "../validate-resource-types.ts";
 import { InvalidPluginResponseError } from "./client.ts";
@@ -39,8 +39,6 @@ export interface PluginResourceDeclaration extends Pick<PluginDefinition, "setti
   readonly has: (method: OptionalPluginMethod) => boolean;
 }
 
-const occupiesAnyFileType: Occupies = () => ({ fileType: "anything", followsLinks: false });
-
 /**
  * Converts a plug-in's GetSchema response to the schema and metadata of its resource type.
  *
@@ -61,14 +59,14 @@ export function parseDeclaration(response: GetSchemaResponse): PluginResourceDec
   };
   const schema = buildHostResourceSchema(sanitizeText(response.description), settings);
   const createPatternFiller = (pattern: string) => (request: { readonly settings: PlainObject }) =>
-    fillPath(schema, { pattern }, (name) => request.settings[name])?.join("") ?? pattern;
+    fillPath(schema, pattern, (name) => request.settings[name])?.join("") ?? pattern;
   return {
     schema,
     ownAttributes,
     settings,
     occupies: {
       id: { from: identities, format: createPatternFiller(response.id) },
-      paths: response.paths.map((pattern) => ({ pattern, occupies: occupiesAnyFileType })),
+      paths: response.paths,
       ...(response.lock !== "" && { lock: createPatternFiller(response.lock) }),
     },
     queried: namesOf(({ identity, queried }) => identity || queried),
@@ -90,7 +88,7 @@ function checkNames(
       );
   if (identities.length === 0) throw new InvalidPluginResponseError("does not declare an identity attribute");
   for (const pattern of [response.id, response.lock, ...response.paths])
-    for (const name of settingsInPathPattern({ pattern })) requireAttribute(ownAttributes, name, "identity");
+    for (const name of settingsInPathPattern(pattern)) requireAttribute(ownAttributes, name, "identity");
   const unnamed = identities.find((name) => !response.id.includes(`{${name}}`));
   if (unnamed !== undefined)
     throw new InvalidPluginResponseError(

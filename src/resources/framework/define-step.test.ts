@@ -1,7 +1,7 @@
 import { describe, expect, expectTypeOf, test } from "vitest";
 import { toPlannable } from "../../core/plan/decide-change.ts";
 import { raw } from "../../host/shell/script.ts";
-import { bool, number, oneOf, type SettingReader, string, stringList } from "../../values/schema/schema.ts";
+import { bool, number, oneOf, string, stringList } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import { defineStep } from "./define-step.ts";
 import type { FactQuery } from "./fact-query.ts";
@@ -129,7 +129,6 @@ describe("the inferred types", () => {
       read: { query, values: () => ({}) },
     } as const;
     const computed = { computed: true, description: "" } as const;
-    const file = { fileType: "file", followsLinks: false } as const;
     defineStep({
       ...rest,
       settings: {
@@ -142,7 +141,7 @@ describe("the inferred types", () => {
           writeOnly: "live",
         }),
         path: {
-          ...absolutePath<"live" | "drift">((setting) => (setting("live") ? file : undefined)),
+          ...absolutePath(),
           identity: false,
         },
       },
@@ -155,23 +154,14 @@ describe("the inferred types", () => {
     defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, twin: "sise" }) } });
     // @ts-expect-error The setting is called `live`.
     defineStep({ ...rest, settings: { ...settings, a: string({ ...computed, writeOnly: "lvie" }) } });
-    const misspeltPath = string({ ...computed, occupies: (_: SettingReader<"lvie">) => file });
-    // @ts-expect-error The setting is called `live`.
-    defineStep({ ...rest, settings: { ...settings, a: misspeltPath } });
-    // @ts-expect-error The function has to list each setting that it reads.
-    absolutePath<"live">((setting) => (setting("lvie") ? file : undefined));
   });
 
   test("reject a path that refers to a misspelt setting", () => {
     const withPath = (path: NonNullable<typeof base.occupies.paths>[number]) =>
       defineStep({ ...base, occupies: { ...base.occupies, paths: [path] } });
-    withPath({ pattern: "/etc/{name}", unless: "owner", occupies: (setting) => void setting("live") });
-    // @ts-expect-error The setting is called `owner`.
-    withPath({ pattern: "/etc/{name}", unless: "onwer", occupies: () => undefined });
-    // @ts-expect-error The setting is called `live`.
-    withPath({ pattern: "/etc/{name}", occupies: (setting) => void setting("lvie") });
+    withPath("/etc/{name}");
     // A pattern is usually built from constants, so it is checked when the kind is defined.
-    expect(() => withPath({ pattern: "/etc/{nmae}", occupies: () => undefined })).toThrow("{nmae}");
+    expect(() => withPath("/etc/{nmae}")).toThrow("{nmae}");
   });
 
   test("reject misspelt options and mistyped defaults", () => {

@@ -150,13 +150,10 @@ export {
   hideValues,
   number,
   numberList,
-  type Occupant,
-  type Occupies,
   ofType,
   oneOf,
   type References,
   type ResourceSchema,
-  type SettingReader,
   type Show,
   string,
   stringList,
@@ -245,7 +242,7 @@ export {
   isDeliveredMode,
   type OverrideTest,
 } from "./later-edits.ts";
-export { getDeliveredName } from "../../values/schema/file-roles.ts";
+export { getNameBelow } from "../../values/host-path.ts";
 export { claimUnitState, getUnitKey } from "./system/unit-claims.ts";
 export { hiddenContentReason } from "./paths/path-facts.ts";
 export {

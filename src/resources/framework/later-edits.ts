@@ -24,6 +24,12 @@ export const laterEdits = stringList({
     'The later steps that edit a file that this step delivers, each encoded as JSON. This step applies their edits again whenever it writes the file, and does not report them as drift. The element `{"secret":true}` states that another step writes a secret into the file. Conn3x sets this value automatically.',
 });
 
+/**
+ * The element of `later_edits` that states that another step writes a secret into the delivered file. A refresh then
+ * stores neither the content of the file nor its hash.
+ */
+export const secretEditMarker = '{"secret":true}';
+
 /** One element of `later_edits`: an instance of a later step that changes part of a file. */
 export interface LaterEdit {
   /** The resource type of the step, such as `conn3x_line`. */

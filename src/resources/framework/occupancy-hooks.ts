@@ -2,12 +2,11 @@
 
 import type { Claim } from "../../model/claim.ts";
 import type { Reach } from "../../model/transition.ts";
-import type { DerivedPath } from "../../values/schema/schema.ts";
 import type { RealNames } from "./fact-query.ts";
 import type { LocalFiles } from "./local-file.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { TextFile } from "./text/text-file.ts";
-import type { SettingName, SettingOrDriftBlockName, Stored } from "./typed-settings.ts";
+import type { SettingName, Stored } from "./typed-settings.ts";
 
 /**
  * The hooks that compute a resource's `id` and detect when two different IDs refer to the same object. The `id` also
@@ -72,9 +71,10 @@ export interface OccupancyHooks<S, F> {
   readonly id: IdHooks<S, F>;
   /**
    * The managed paths that are derived from settings rather than configured directly. Declaring them protects them from
-   * a directory `purge`.
+   * a directory `purge`. A pattern has setting names in braces, as in `/etc/sudoers.d/{name}`. It does not apply if one of
+   * those settings is omitted and has no default.
    */
-  readonly paths?: readonly DerivedPath<SettingOrDriftBlockName<S>>[];
+  readonly paths?: readonly string[];
   /**
    * Returns everything that the step sets, needs or forbids on its host. Conn3x adds a claim on the object `KIND:ID`, with
    * a property for each observed setting. The identity settings in `id.from` are known. Return no value for another

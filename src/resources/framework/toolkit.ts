@@ -139,7 +139,6 @@ export {
 export {
   checkPresence,
   checkWrite,
-  occupiesFilePart,
   type FilePart,
   filePartHooks,
   importByRegexp,
@@ -208,7 +207,6 @@ export {
   checkAccountId,
   checkAccountName,
   conventionalHome,
-  fileUnlessAbsent,
   mayBeDesiredAbsent,
   requireAccounts,
   isDesiredAbsent,
@@ -221,10 +219,8 @@ export { programCheckFunctions, missingProgramError } from "./missing-programs.t
 // Helpers for configuration files, systemd and the state of the running system.
 export { buildCaseStatement } from "./shell-case-statement.ts";
 export {
-  sharedFile,
   systemFile,
   readShellVariable,
-  wholeFile,
   withEntry,
   withShellVariable,
 } from "./system/config-files.ts";

@@ -7,7 +7,6 @@ import { isEntries } from "../compact-entries.ts";
 import { memoize } from "../memoize.ts";
 import { isElements } from "../nested-values.ts";
 import { nullValue, objectValue, type Value } from "../value.ts";
-import type { DerivedPath } from "./schema.ts";
 import { type BlockSchema, isConfigurable } from "./schema.ts";
 
 /** Returns the names of the settings that `drift.ignore` may list, in schema order. */
@@ -96,7 +95,7 @@ function setsWriteOnly(schema: BlockSchema, { data, marks }: Value): boolean {
 }
 
 /** Returns the setting names in a path pattern, such as `name` in `/etc/sudoers.d/{name}`. */
-export const settingsInPathPattern = ({ pattern }: Pick<DerivedPath, "pattern">): readonly string[] =>
+export const settingsInPathPattern = (pattern: string): readonly string[] =>
   [...pattern.matchAll(/\{(\w+)\}/g)].map(([, name]) => name!);
 
 /**
@@ -108,7 +107,7 @@ export const settingsInPathPattern = ({ pattern }: Pick<DerivedPath, "pattern">)
  */
 export function fillPath<T>(
   schema: BlockSchema,
-  { pattern }: Pick<DerivedPath, "pattern">,
+  pattern: string,
   setting: (name: string) => T | undefined | null,
 ): readonly (string | T)[] | undefined {
   const pieces = pattern

@@ -111,7 +111,7 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly keepsOnHost?:
     | "value"
     | "elements"
-    | ((before: P, after: P, setting: SettingReader) => ReleasedParts | undefined);
+    | ((before: P, after: P, setting: (name: string) => Plain | undefined) => ReleasedParts | undefined);
   /**
    * Makes the setting write-only, so that its value is sent to the host but never stored in a plan or state. The option
    * names the computed boolean attribute that reports whether the host still has the written value.
@@ -133,11 +133,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
    * of that setting, and the value that they read from the host is discarded. See `secretForm`.
    */
   readonly secretFormOf?: string;
-  /**
-   * For a path setting, describes the file, directory or link that the step manages at that path. Conn3x uses this to
-   * detect conflicts between steps.
-   */
-  readonly occupies?: Occupies;
+  /** Whether the setting is a path that the step manages on its host. It counts as one of the schema's `paths`. */
+  readonly hostPath?: true;
   /**
    * For a result of a step that runs once, the value to store if `-adopt` records the step without running it (rule C18).
    * Use null for output, and true for a flag that shows that the step has run.
@@ -223,64 +220,6 @@ export interface ReleasedParts {
   readonly parts: readonly string[];
 }
 
-/** Describes the file system object that a step expects at a path. Conn3x uses it to detect conflicts between steps. */
-export interface Occupant {
-  /**
-   * The file type that the step expects at the path. `nothing` means that there is no requirement, and `absent` means
-   * that the path must not exist.
-   */
-  readonly fileType: "file" | "directory" | "link" | "anything" | "nothing" | "absent";
-  /** Whether the step fails if the path is missing, although it neither creates the path nor requires a file type. */
-  readonly mustExist?: boolean;
-  /** Whether the path may be a symbolic link to the expected file or directory. */
-  readonly followsLinks: boolean;
-  /**
-   * Whether the step creates files in this directory that are not listed in its settings. They are preserved when
-   * another step purges a parent directory.
-   */
-  readonly fills?: boolean;
-  /** Whether the modes of those files come from the settings of the step, instead of from its source. */
-  readonly configuresModes?: boolean;
-  /** Set if the step manages the entire content of a file. `text` is that content, if it is known. */
-  readonly whole?: { readonly text?: Uint8Array };
-  /** For a symbolic link, the target exactly as it is stored in the link, if it is known. */
-  readonly leadsTo?: string;
-  /** The property of a file that the step changes in a way that an earlier step that delivers the file can repeat. */
-  readonly amends?: "content" | "permissions" | "capabilities";
-  /** The permissions that the step grants with an ACL entry, such as `rwX`, and whether they apply below the path too. */
-  readonly grants?: { readonly permissions: string; readonly recurses: boolean };
-  /** Set if later steps may edit the files of this step. Lists the settings that provide the content of those files. */
-  readonly delivers?: readonly string[];
-}
-
-/**
- * Returns the configured value of a setting without applying its default, or undefined if the value is not known yet.
- */
-export type SettingReader<N extends string = string> = (name: N) => Plain | undefined;
-
-/**
- * A function that describes the file, directory or link that a step expects at a path. It returns undefined if this is
- * not known yet or the path does not have to exist.
- *
- * @template N the settings that the function uses. `defineStep` checks that the kind declares them.
- */
-export type Occupies<N extends string = string> = (setting: SettingReader<N>) => Occupant | undefined;
-
-/** A path on the host that is built from a resource's settings, such as `/etc/sudoers.d/{name}`. */
-export interface DerivedPath<N extends string = string> {
-  /**
-   * An absolute path with setting names in braces, such as `/etc/sudoers.d/{name}`. An omitted setting is replaced by
-   * its default. Without a default, the resource does not use this path.
-   */
-  readonly pattern: string;
-  /**
-   * The name of a setting that specifies a custom location. If it is configured, the resource does not use this path.
-   */
-  readonly unless?: N;
-  /** Describes the file, directory or link that the resource expects at this path. */
-  readonly occupies: Occupies<N>;
-}
-
 /** The declaration of an attribute, which consists of its options and its type. */
 export interface AttributeSchema<P extends Plain = Plain> extends AttributeOptions<P> {
   readonly type: Type;
@@ -304,11 +243,8 @@ export interface BlockSchema {
 
 /** The schema of a resource type. */
 export interface ResourceSchema extends BlockSchema {
-  /**
-   * Host paths that the resource manages implicitly, such as `/etc/sudoers.d/{name}`. Conn3x checks them for conflicts
-   * with other steps and keeps them when it purges unmanaged files from a directory.
-   */
-  readonly paths?: readonly DerivedPath[];
+  /** The patterns of the paths that the resource manages implicitly. See `occupies.paths`. */
+  readonly paths?: readonly string[];
   /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
   readonly checksum?: string;
   /** The version of the state format. Objects of an older version are refused. */
@@ -336,12 +272,7 @@ type ReferencedSettingNames<O> =
   | (O extends { readonly reveals: readonly (infer N)[] } ? N : never)
   | (O extends { readonly inheritedIfEqual: readonly (infer N)[] } ? N : never)
   | (O extends { readonly writeOnly: infer N } ? N : never)
-  | (O extends { readonly twin: infer N } ? N : never)
-  | (O extends { readonly occupies: () => unknown }
-      ? never
-      : O extends { readonly occupies: Occupies<infer N> }
-        ? N
-        : never);
+  | (O extends { readonly twin: infer N } ? N : never);
 
 /** The attribute options that affect which TypeScript type a resource type's callbacks see for the attribute. */
 type TypeAffectingAttributeOptions =

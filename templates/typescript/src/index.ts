@@ -14,7 +14,6 @@ import {
   redactPrivateText,
   removeText,
   string,
-  wholeFile,
   writeText,
 } from "conn3x/kind";
 
@@ -49,7 +48,7 @@ const kind = defineStep({
   occupies: {
     id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) },
     // A `directory` step with `purge` spares this file.
-    paths: [{ pattern: "{directory}/{name}", occupies: wholeFile }],
+    paths: ["{directory}/{name}"],
     // A plan reports another step that writes the file.
     claims: ({ settings }) => claimWholeFile(filePath(settings), "KIND_NAME", { setting: "name" }),
   },

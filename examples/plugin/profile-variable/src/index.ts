@@ -18,7 +18,6 @@ import {
   ResponseError,
   script,
   string,
-  wholeFile,
 } from "conn3x/kind";
 
 const settings = {
@@ -82,7 +81,7 @@ const profileVariable = defineStep({
   settings,
   occupies: {
     id: { from: ["directory", "name"], format: ({ settings }) => filePath(settings) },
-    paths: [{ pattern: "{directory}/conn3x-{name}.sh", occupies: wholeFile }],
+    paths: ["{directory}/conn3x-{name}.sh"],
     claims: ({ settings }) => claimWholeFile(filePath(settings), "profile_variable", { setting: "name" }),
   },
   read: {

@@ -6,9 +6,9 @@
  */
 
 import { type Attribute, type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { secretEditMarker } from "../../../resources/framework/later-edits.ts";
 import { getPathRole } from "../../../resources/framework/paths/path-role.ts";
-import { removeExtraSlashes } from "../../../values/host-path.ts";
-import { getDeliveredName, secretEditMarker } from "../../../values/schema/file-roles.ts";
+import { getNameBelow, removeExtraSlashes } from "../../../values/host-path.ts";
 import type { StepDeclaration } from "../../declare/declaration.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
 import { addListFallback } from "../for-each-fallback.ts";
@@ -196,7 +196,7 @@ function isDelivered(
   const [outer, inner] = [root, path].map((one) => removeExtraSlashes(spell(one))) as [string, string];
   // `each` has a different value in each step.
   if (outer.includes("\0") && /\beach\b/.test(outer)) return false;
-  const name = getDeliveredName(outer, inner);
+  const name = getNameBelow(outer, inner);
   if (name !== "") return name !== undefined && isDirectory;
   return !isDirectory || findArgument(settings, "recurse") !== undefined;
 }

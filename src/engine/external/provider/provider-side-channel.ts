@@ -8,11 +8,10 @@
 
 import type { Key } from "../../../core/index.ts";
 import {
+  type Change,
   type DriftDescriptionsByAttribute,
   enforcedSettings,
   ownObject,
-  type PlannedInstance,
-  type PlanResponse,
   type Provider,
   type ReadResponse,
   type RealNames,
@@ -117,8 +116,10 @@ export interface ProviderSideChannel {
  * The desired settings of a planned object and its names on the host. They are used to detect two resources that manage
  * the same object.
  */
-export type DesiredObjectSettings = Pick<PlannedInstance, "wanted" | "realNames" | "currentFiles"> &
-  Pick<PlanResponse, "deferredErrors" | "addSecrets">;
+export type DesiredObjectSettings = Pick<
+  Change,
+  "wanted" | "realNames" | "currentFiles" | "deferredErrors" | "addSecrets"
+>;
 
 /**
  * The results of plan-time provider calls that are stored in a saved plan file, so that they are available at apply

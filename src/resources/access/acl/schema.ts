@@ -1,15 +1,7 @@
 /**
  * @module Settings of `conn3x_acl`.
  */
-import {
-  absolutePath,
-  bool,
-  type Occupies,
-  onRemove,
-  presence,
-  string,
-  stringMap,
-} from "../../framework/index.ts";
+import { absolutePath, bool, onRemove, presence, string, stringMap } from "../../framework/index.ts";
 import { formatEntry, normalisePermissions, parseEntry } from "./entry.ts";
 
 function validateEntry(text: string): string | undefined {
@@ -29,21 +21,10 @@ const toLongForm = (text: string): string => {
   return entry ? formatEntry(entry) : text;
 };
 
-const describeOccupiedPath: Occupies<"entry" | "permissions" | "recurse" | "state"> = (known) => {
-  const [entry, permissions, state] = [known("entry"), known("permissions"), known("state")];
-  const mustExist = state === null || state === "present";
-  const occupant = { fileType: "nothing", mustExist, followsLinks: true, amends: "permissions" } as const;
-  // A default entry has its own mask, which is not part of the mode.
-  const isAccessEntry = typeof entry === "string" && parseEntry(entry)?.isDefault === false;
-  return isAccessEntry && typeof permissions === "string" && mustExist
-    ? { ...occupant, grants: { permissions, recurses: known("recurse") === true } }
-    : occupant;
-};
-
 export type AclSettings = typeof aclSettings;
 
 export const aclSettings = {
-  path: absolutePath(describeOccupiedPath, { amends: "permissions" }),
+  path: absolutePath({ amends: "permissions" }),
   entry: string({
     required: true,
     identity: true,

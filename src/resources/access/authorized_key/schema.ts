@@ -6,7 +6,6 @@ import {
   bool,
   checkAccountName,
   type Desired,
-  fileUnlessAbsent,
   isSameSet,
   onRemove,
   type Planned,
@@ -93,7 +92,7 @@ export const authorizedKeySettings = {
     description:
       "The absolute path of the authorized keys file. Set this if sshd's `AuthorizedKeysFile` is not `~/.ssh/authorized_keys`. The step then reads and changes only this file.",
     check: printablePath,
-    occupies: fileUnlessAbsent(),
+    hostPath: true,
   }),
   on_remove: onRemove,
 };

@@ -24,14 +24,7 @@ function validateCapability(name: string, show: Show): string | undefined {
 export type CapabilitiesSettings = typeof capabilitiesSettings;
 
 export const capabilitiesSettings = {
-  path: absolutePath<"capabilities">(
-    (known) => {
-      const names = known("capabilities");
-      const mustExist = Array.isArray(names) && names.length > 0;
-      return { fileType: "nothing", mustExist, followsLinks: true, amends: "capabilities" };
-    },
-    { amends: "capabilities" },
-  ),
+  path: absolutePath({ amends: "capabilities" }),
   capabilities: stringList({
     required: true,
     observed: true,

@@ -78,13 +78,13 @@ export type CertificateSettings = typeof certificateSettings;
 
 export const certificateSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "file", followsLinks: false, whole: {} })),
+    ...absolutePath({ isFile: true }),
     inheritsHostValue: true,
   } as const,
   key_path: string({
     optional: true,
     oneOf: "key",
-    occupies: () => ({ fileType: "file", followsLinks: true }),
+    hostPath: true,
     description:
       "The path of the private key on the host. The key is generated if it is missing, and an existing key is never replaced. Removing the step deletes a generated key only if `on_remove` is `delete` and no other `certificate` step uses the key.",
     check: hostPath,

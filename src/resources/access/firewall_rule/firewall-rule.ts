@@ -75,7 +75,7 @@ step "close_the_rest" {
   validate: checkRule,
   occupies: {
     id: { from: ["port", "protocol", "source", "zone"], format: ({ settings }) => formatId(settings) },
-    paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
+    paths: nftablesFiles,
     claims: ({ settings }) => [
       ...nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
       ...claimRule(settings),

@@ -70,7 +70,7 @@ export const firewallRulesKind = defineStep({
       from: ["zone"],
       format: ({ settings: { zone } }) => (zone === null ? "rules" : `rules in ${zone}`),
     },
-    paths: nftablesFiles.map((pattern) => ({ pattern, occupies: () => undefined })),
+    paths: nftablesFiles,
     claims: ({ settings }) => [
       ...nftablesFiles.map((path) => claimIfMissing(pathKey(path), undefined, "zone")),
       ...knownStrings(settings.rules).map(

@@ -24,7 +24,6 @@ import {
   subtractStrings,
   unconfirmedChangeLock,
   warningAt,
-  wholeFile,
 } from "../../framework/index.ts";
 import { claimDropIn, claimKeywords } from "./claims.ts";
 import {
@@ -64,7 +63,7 @@ export const sshdKind = defineStep({
   settings: sshdSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [{ pattern: "/etc/ssh/sshd_config.d/00-{name}.conf", occupies: wholeFile }],
+    paths: ["/etc/ssh/sshd_config.d/00-{name}.conf"],
     lock: unconfirmedChangeLock,
     // Expose the configured SSH ports to later firewall steps, so that their lockout checks test the new ports instead
     // of the current one.

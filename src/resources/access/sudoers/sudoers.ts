@@ -27,7 +27,6 @@ import {
   type FactQuery,
   type FileWithSiblings,
   type FollowUpHooks,
-  fileUnlessAbsent,
   getFileText,
   isDesiredAbsent,
   isPlanRead,
@@ -144,7 +143,7 @@ export const sudoersKind = defineStep({
   validate: checkSudoers,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [{ pattern: "/etc/sudoers.d/{name}", occupies: fileUnlessAbsent({ whole: {} }) }],
+    paths: ["/etc/sudoers.d/{name}"],
     lock: fileHooks.lock,
     reach: "paths",
     claims({ settings, isSet }) {

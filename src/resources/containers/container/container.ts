@@ -13,13 +13,7 @@
  * - A stopped daemon is mistaken for a missing container.
  */
 
-import {
-  claimWholeFile,
-  defineStep,
-  getFileText,
-  type Planned,
-  type SettingReader,
-} from "../../framework/index.ts";
+import { claimWholeFile, defineStep, getFileText, type Planned } from "../../framework/index.ts";
 import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
 import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
@@ -49,11 +43,7 @@ export const containerKind = defineStep({
   validate: validateContainer,
   occupies: {
     id: engineObjectId,
-    paths: Object.values(quadletPaths("{name}")).map((pattern) => ({
-      pattern,
-      occupies: (known: SettingReader<"quadlet">) =>
-        known("quadlet") === true ? { fileType: "file", followsLinks: true, whole: {} } : undefined,
-    })),
+    paths: Object.values(quadletPaths("{name}")),
     lock: ({ settings }) => `container ${settings.name}`,
     reach: reachContainers,
     claims: ({ settings }) => [

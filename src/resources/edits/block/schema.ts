@@ -8,7 +8,6 @@ import {
   checkEntryName,
   createSettings,
   editWriteSettings,
-  occupiesFilePart,
   onRemove,
   partPresence,
   secretForm,
@@ -20,7 +19,7 @@ import { defaultMarker, isSameContent } from "./edit.ts";
 export type BlockSettings = typeof blockSettings;
 
 export const blockSettings = {
-  path: absolutePath(occupiesFilePart, { amends: "content" }),
+  path: absolutePath({ isFile: true, amends: "content" }),
   name: string({
     required: true,
     identity: true,

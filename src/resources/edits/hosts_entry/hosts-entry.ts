@@ -20,7 +20,6 @@ import {
   defineStep,
   errorAt,
   filePartHooks,
-  fileUnlessAbsent,
   knownStrings,
   listPartNames,
   nameImport,
@@ -55,7 +54,7 @@ export const hostsEntryKind = defineStep({
   occupies: {
     ...file.occupies,
     id: { from: ["name"], format: ({ settings }) => settings.name.toLowerCase() },
-    paths: [{ pattern: hostsFile, occupies: fileUnlessAbsent() }],
+    paths: [hostsFile],
     // The claim on the table as a whole makes the names of all other steps part of `ownership.kept`.
     claims: ({ settings, facts }) => [
       ...file.occupies.claims({ settings, facts }).map((claim) => ({ ...claim, setting: "name" })),

@@ -9,7 +9,6 @@ import {
   createSettings,
   editWriteSettings,
   hasLineBreak,
-  occupiesFilePart,
   onRemove,
   partPresence,
   secretForm,
@@ -37,7 +36,7 @@ const checkValue = (value: string): string | undefined =>
 export type IniSettings = typeof iniSettings;
 
 export const iniSettings = {
-  path: absolutePath(occupiesFilePart, { amends: "content" }),
+  path: absolutePath({ isFile: true, amends: "content" }),
   section: string({
     optional: true,
     identity: true,

@@ -92,12 +92,7 @@ export const limitsKind = defineStep({
   validate: ({ config }) => checkLimits(config),
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [
-      {
-        pattern: limitsPath("{name}"),
-        occupies: () => ({ fileType: "file", followsLinks: true, whole: {} }),
-      },
-    ],
+    paths: [limitsPath("{name}")],
     lock: file.lock,
     reach: "paths",
     claims: ({ settings }) => [

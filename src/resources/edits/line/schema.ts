@@ -8,7 +8,6 @@ import {
   bool,
   checkRegexp,
   editWriteSettings,
-  occupiesFilePart,
   onRemove,
   partPresence,
   secretForm,
@@ -24,7 +23,7 @@ const checkSingleLine = (line: string): string | undefined =>
 export type LineSettings = typeof lineSettings;
 
 export const lineSettings = {
-  path: absolutePath(occupiesFilePart, { amends: "content" }),
+  path: absolutePath({ isFile: true, amends: "content" }),
   line: string({
     optional: true,
     observed: true,

@@ -2,27 +2,14 @@
  * @module Settings of `conn3x_replace`.
  */
 
-import {
-  absolutePath,
-  checkRegexp,
-  editWriteSettings,
-  number,
-  type Occupies,
-  string,
-} from "../../framework/index.ts";
+import { absolutePath, checkRegexp, editWriteSettings, number, string } from "../../framework/index.ts";
 
 export const editSettings = ["regexp", "replacement", "after", "before"] as const;
-
-const describeOccupiedFile: Occupies<"follow"> = (known) => ({
-  fileType: "file",
-  followsLinks: known("follow") === true,
-  amends: "content",
-});
 
 export type ReplaceSettings = typeof replaceSettings;
 
 export const replaceSettings = {
-  path: absolutePath(describeOccupiedFile, { amends: "content" }),
+  path: absolutePath({ isFile: true, amends: "content" }),
   regexp: string({
     required: true,
     inheritsHostValue: true,

@@ -26,7 +26,6 @@ import {
   filePartHooks,
   type MaybeUnknown,
   number,
-  occupiesFilePart,
   onRemove,
   type Plain,
   partPresence,
@@ -59,7 +58,7 @@ const parseKey = (text: string): readonly string[] =>
   (text.match(/(?:\\.|[^.])+/g) ?? []).map((name) => name.replace(/\\(.)/g, "$1"));
 
 const valueSettings = {
-  path: absolutePath(occupiesFilePart, { amends: "content" }),
+  path: absolutePath({ isFile: true, amends: "content" }),
   key: stringList({
     required: true,
     identity: true,

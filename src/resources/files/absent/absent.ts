@@ -38,7 +38,7 @@ type AbsentSettings = typeof absentSettings;
 
 const absentSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "absent", followsLinks: false })),
+    ...absolutePath(),
     inheritsHostValue: true,
   } as const,
   recurse: bool({

@@ -29,13 +29,7 @@ const followSetting = follow(
 export type DirectorySettings = typeof directorySettings;
 
 export const directorySettings = {
-  path: absolutePath<"follow">(
-    (known) => ({
-      fileType: "directory",
-      followsLinks: known("follow") === true,
-    }),
-    { overrides: { with: ["mode", "owner", "group"], without: ["purge"] } },
-  ),
+  path: absolutePath({ overrides: { with: ["mode", "owner", "group"], without: ["purge"] } }),
   follow: followSetting,
   mode: fileMode("0755"),
   owner,

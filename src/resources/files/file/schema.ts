@@ -9,13 +9,10 @@ import {
   fileMode,
   follow,
   group,
-  isPlainObject,
   laterEdits,
-  type Occupant,
   oneOf,
   onRemove,
   owner,
-  type SettingReader,
   string,
   unsafeWrite,
   validate,
@@ -24,41 +21,10 @@ import {
 /** The settings that provide the content of a file. Exactly one of them is required. */
 export const contentSettings = ["content", "content_base64", "source", "secret_content"] as const;
 
-type ContentSettingName = (typeof contentSettings)[number];
-
-/**
- * Returns the content that this step enforces, which is used to detect conflicts with other steps that edit the file.
- * Returns undefined if content drift may be ignored or the content is unknown until apply.
- */
-function getEnforcedContent(known: SettingReader<ContentSettingName | "drift">): Occupant["whole"] {
-  const [drift, content, base64] = [known("drift"), known("content"), known("content_base64")];
-  const { mode, ignore } = isPlainObject(drift) ? drift : { mode: null, ignore: null };
-  const mayBeIgnored =
-    drift === undefined ||
-    mode === "disabled" ||
-    mode === "warn" ||
-    (Array.isArray(ignore) && contentSettings.some((name) => ignore.includes(name)));
-  if (mayBeIgnored || content === undefined || base64 === undefined || known("source") === undefined)
-    return undefined;
-  if (typeof content === "string") return { text: Buffer.from(content, "utf8") };
-  return typeof base64 === "string" ? { text: Buffer.from(base64, "base64") } : {};
-}
-
 export type FileSettings = typeof fileSettings;
 
 export const fileSettings = {
-  path: absolutePath<ContentSettingName | "drift" | "follow">(
-    (known) => {
-      const whole = getEnforcedContent(known);
-      return {
-        fileType: "file",
-        followsLinks: known("follow") === true,
-        delivers: contentSettings,
-        ...(whole && { whole }),
-      };
-    },
-    { delivers: contentSettings },
-  ),
+  path: absolutePath({ isFile: true, delivers: contentSettings }),
   content: string({
     optional: true,
     anyCharacter: true,

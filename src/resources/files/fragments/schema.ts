@@ -22,15 +22,7 @@ export const renderedFrom = ["parts", "header", "separator"] as const;
 export type FragmentsSettings = typeof fragmentsSettings;
 
 export const fragmentsSettings = {
-  path: absolutePath<"follow">(
-    (known) => ({
-      fileType: "file",
-      followsLinks: known("follow") === true,
-      whole: {},
-      delivers: [...renderedFrom, "directory"],
-    }),
-    { delivers: [...renderedFrom, "directory"] },
-  ),
+  path: absolutePath({ isFile: true, delivers: [...renderedFrom, "directory"] }),
   parts: stringMap({
     optional: true,
     description:
@@ -42,7 +34,7 @@ export const fragmentsSettings = {
     inheritsHostValue: true,
     description:
       "The absolute path of a directory on the host that contains additional parts. Conn3x only reads these parts and never stores them. It skips subdirectories, hidden files, and backups left by editors and package managers, such as `*~`, `*.bak`, `*.dpkg-*` and `*.rpmnew`. The step fails if an untrusted user can modify this directory or a part. The trusted users are root, the effective user, and the owners of the assembled file and its directory.",
-    check: absolutePath(() => undefined).check!,
+    check: absolutePath().check!,
   }),
   pattern: string({
     optional: true,

@@ -6,12 +6,9 @@ import { absolutePath, bool, checkUnexpandedHome, oneOf, onRemove, string } from
 export type LinkSettings = typeof linkSettings;
 
 export const linkSettings = {
-  path: absolutePath<"kind" | "target">((known) => {
-    const kind = known("kind");
-    if (kind === undefined) return undefined;
-    if (kind === "hard") return { fileType: "file", followsLinks: false };
-    const target = known("target");
-    return { fileType: "link", followsLinks: false, ...(typeof target === "string" && { leadsTo: target }) };
+  path: absolutePath({
+    getTarget: (literal) =>
+      literal("kind") === undefined || literal("kind") === "hard" ? undefined : literal("target"),
   }),
   target: string({
     affectsOtherSteps: true,

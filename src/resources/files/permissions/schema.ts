@@ -33,15 +33,7 @@ export type PermissionsSettings = typeof permissionsSettings;
  * enforce those old values, and revert changes that other steps make in the same run.
  */
 export const permissionsSettings = {
-  path: absolutePath<"ignore_missing">(
-    (known) => ({
-      fileType: "nothing",
-      mustExist: known("ignore_missing") === null || known("ignore_missing") === false,
-      followsLinks: true,
-      amends: "permissions",
-    }),
-    { amends: "permissions" },
-  ),
+  path: absolutePath({ amends: "permissions" }),
   mode: string({
     optional: true,
     observed: true,

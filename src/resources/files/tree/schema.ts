@@ -27,16 +27,7 @@ const manifestSettingOptions = { optional: true, hostEffect: false } as const;
 export type TreeSettings = typeof treeSettings;
 
 export const treeSettings = {
-  path: absolutePath<"follow">(
-    (known) => ({
-      fileType: "directory",
-      followsLinks: known("follow") === true,
-      fills: true,
-      configuresModes: true,
-      delivers: ["source"],
-    }),
-    { fills: true, delivers: ["source"] },
-  ),
+  path: absolutePath({ fills: true, delivers: ["source"] }),
   source: string({
     required: true,
     localDirectory: { exclude: "exclude" },

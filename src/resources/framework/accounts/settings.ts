@@ -3,7 +3,7 @@
 import type { Claim } from "../../../model/claim.ts";
 import { propertyKey } from "../../../model/key.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
-import type { Occupant, Occupies, Show } from "../../../values/schema/schema.ts";
+import type { Show } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import { knownStrings } from "../known-setting-values.ts";
 
@@ -23,17 +23,6 @@ export const mayBeDesiredAbsent = ({ state }: PresentOrAbsentSettings): boolean 
 export const asAbsent = <T extends PresentOrAbsentSettings>(
   settings: T,
 ): Omit<T, "state"> & { readonly state: "absent" } => ({ ...settings, state: "absent" });
-
-/**
- * Returns a callback that is used to detect conflicts between steps on the same path. It declares that the path must be
- * a regular file, or must not exist if `state` is `absent`.
- */
-export const fileUnlessAbsent =
-  (content: Pick<Occupant, "whole"> = {}): Occupies<"state"> =>
-  (setting) =>
-    setting("state") === "absent"
-      ? { fileType: "nothing", followsLinks: true }
-      : { fileType: "file", followsLinks: true, ...content };
 
 /**
  * Validates a user or group name. It accepts the names that useradd(8) accepts, plus `@` for names from a directory

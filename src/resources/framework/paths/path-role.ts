@@ -8,6 +8,13 @@ import type { AttributeSchema, ResourceSchema } from "../../../values/schema/sch
 
 /** The argument of `absolutePath`. */
 export interface PathRole {
+  /** Whether the path must be a file, so that it cannot end with a slash. */
+  readonly isFile?: boolean;
+  /**
+   * Returns the target of a symbolic link, which a purge keeps.
+   * @param literal returns the value of a setting: null if it is unset, and undefined unless it is a literal string
+   */
+  readonly getTarget?: (literal: (name: string) => string | null | undefined) => string | null | undefined;
   /** Whether the step puts files into this directory. The purge of a parent directory keeps them. */
   readonly fills?: boolean;
   /** Set if later steps may override the files of this step. Lists the settings that provide their content. */

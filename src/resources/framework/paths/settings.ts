@@ -8,7 +8,7 @@ import { raw, type Script, script } from "../../../host/shell/script.ts";
 import type { Claim } from "../../../model/claim.ts";
 import { propertyKey } from "../../../model/key.ts";
 import { isAmbiguousMode, isOctalMode, setIdBits } from "../../../values/file-mode.ts";
-import { type Occupies, type Show, string } from "../../../values/schema/schema.ts";
+import { type Show, string } from "../../../values/schema/schema.ts";
 import { needAccount } from "../accounts/settings.ts";
 import type { ScriptOperation } from "../operation.ts";
 import { definiteValue } from "../typed-settings.ts";
@@ -19,24 +19,20 @@ import type { PathRole } from "./path-role.ts";
 
 /**
  * Declares the `path` setting of a resource type that is identified by an absolute path.
- *
- * @param occupies describes the file type that the step needs at the path, so that conflicting steps can be detected
- * @template N the names of the other settings that `occupies` reads, such as `"follow"`
  */
-export const absolutePath = <N extends string = never>(occupies: Occupies<N>, role: PathRole = {}) => ({
+export const absolutePath = (role: PathRole = {}) => ({
   role,
   ...string({
     required: true,
     identity: true,
-    occupies,
+    hostPath: true,
     equivalent: (a: string, b: string) => normalizeSlashes(a) === normalizeSlashes(b),
     description: "The absolute path on the host.",
     check: (path, show) => {
       const problem = canonicalPath(path, show);
       if (problem !== undefined) return problem;
       // A path with a trailing slash can only refer to a directory.
-      const { fileType } = occupies(() => undefined) ?? {};
-      if (path.length > 1 && path.endsWith("/") && fileType === "file")
+      if (path.length > 1 && path.endsWith("/") && role.isFile)
         return `must not end with "/", because a trailing slash denotes a directory${show(` (got "${path}")`)}`;
       return path === "/" ? 'must not be the root directory "/"' : undefined;
     },

@@ -1,5 +1,3 @@
-/** @module Helpers for system configuration files in which a step manages either one line or the whole content. */
-import type { Occupies } from "../../../values/schema/schema.ts";
 import { insertLine, joinLines, replaceLine, splitLines } from "../text/lines.ts";
 import { moveOutsideBlocks } from "../text/marked-blocks.ts";
 import { getFileText, type TextFile } from "../text/text-file.ts";
@@ -9,14 +7,6 @@ import type { FileWriteOptions } from "../text/write.ts";
  * Returns the options for writing a system file: follow trusted symbolic links and create missing parent directories.
  */
 export const systemFile = (path: string): FileWriteOptions => ({ path, follow: true, parents: true });
-
-/**
- * Declares that a step manages the entire content of a file. Use it in `occupies.paths`, which detects conflicts
- * between steps.
- */
-export const wholeFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true, whole: {} });
-/** Declares that a step manages only part of a file, so other steps may also edit it. Use it in `occupies.paths`. */
-export const sharedFile: Occupies<never> = () => ({ fileType: "file", followsLinks: true });
 
 type ConfigLineMatcher = (line: string) => boolean;
 

@@ -10,7 +10,6 @@ import { pathKey } from "../../../model/key.ts";
 import { isOnObject } from "../../../model/transition.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
-import type { Occupies } from "../../../values/schema/schema.ts";
 import { Unknown } from "../../../values/value.ts";
 import type { ClaimKey } from "../claim.ts";
 import { hasUnknown } from "../known-setting-values.ts";
@@ -414,13 +413,6 @@ function deletePart<L, V>(
   const createdFile = isCreated(ownership, pathKey(target.path));
   return writeRemainder(facts, createdFile && part.isEmpty?.(rest) ? empty : rest, target, createdFile);
 }
-
-/** Declares that a step edits part of the file in its `path` setting. */
-export const occupiesFilePart: Occupies<"state" | "follow"> = (known) => ({
-  fileType: known("state") === "absent" ? "nothing" : "file",
-  followsLinks: known("follow") === true,
-  amends: "content",
-});
 
 /**
  * Returns an error if `state` is `present` and none of the named settings is set. A secret form counts as its regular

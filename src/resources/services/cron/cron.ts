@@ -34,12 +34,10 @@ import {
   reportReadFailure,
   requireAccounts,
   script,
-  sharedFile,
   slowScript,
   systemFile,
   type ValidateRequest,
   warningAt,
-  wholeFile,
   withEntry,
   writeRemainder,
 } from "../../framework/index.ts";
@@ -79,13 +77,7 @@ export const cronKind = defineStep({
       format: ({ settings: { name, crontab, marker } }) =>
         `${crontab ? `${name}:${crontab}` : name}${marker ? ` ${marker}` : ""}`,
     },
-    paths: [
-      {
-        pattern: "/etc/cron.d/{name}",
-        unless: "crontab",
-        occupies: (known) => (known("marker") === null ? wholeFile : sharedFile)(known),
-      },
-    ],
+    paths: ["/etc/cron.d/{name}"],
     lock: getTableName,
     claims({ settings, isSet, facts }) {
       const path = settings.crontab === null ? `/etc/cron.d/${settings.name}` : null;

@@ -32,7 +32,6 @@ import {
   suggestName,
   type ValidateRequest,
   warningAt,
-  wholeFile,
 } from "../../framework/index.ts";
 import { errorDetails } from "../service/error-details.ts";
 import { observeService } from "../service/facts.ts";
@@ -84,10 +83,7 @@ handler "restart" {
   validate: validateUnit,
   occupies: {
     id: { from: ["name", "drop_in"], format: ({ settings }) => fileName(settings) },
-    paths: [
-      { pattern: `${unitDirectory}/{name}`, unless: "drop_in", occupies: wholeFile },
-      { pattern: `${unitDirectory}/{name}.d/{drop_in}.conf`, occupies: wholeFile },
-    ],
+    paths: [`${unitDirectory}/{name}.d/{drop_in}.conf`, `${unitDirectory}/{name}`],
     lock: ({ settings }) => `${unitDirectory}/${fileName(settings)}`,
     claims: ({ settings }) => [
       ...claimUnitState(settings.name, settings),

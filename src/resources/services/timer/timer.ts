@@ -33,7 +33,6 @@ import {
   type Stored,
   script,
   slowScript,
-  wholeFile,
 } from "../../framework/index.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
@@ -77,10 +76,7 @@ export const timerKind = defineStep({
       : [],
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: ["timer", "service"].map((type) => ({
-      pattern: `${unitDirectory}/{name}.${type}`,
-      occupies: wholeFile,
-    })),
+    paths: ["timer", "service"].map((type) => `${unitDirectory}/{name}.${type}`),
     claims: ({ settings }) => [
       ...claimUnitState(
         unitNames(settings)[0],

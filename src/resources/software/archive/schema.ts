@@ -47,15 +47,7 @@ const checkOwnerName = matching(/^[^:\n]+$/, "a name or a numeric ID");
 
 export const archiveSettings = {
   path: {
-    ...absolutePath(
-      () => ({
-        fileType: "directory",
-        followsLinks: true,
-        fills: true,
-        delivers: sourceSettings,
-      }),
-      { fills: true, delivers: sourceSettings },
-    ),
+    ...absolutePath({ fills: true, delivers: sourceSettings }),
     description:
       "The absolute path of the directory to extract into. It is created if it does not exist. Existing directories keep their owner and mode.",
   },

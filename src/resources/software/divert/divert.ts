@@ -49,11 +49,11 @@ import divertLibrary from "./divert.sh";
 type DivertSettings = typeof divertSettings;
 
 const divertSettings = {
-  path: absolutePath(() => undefined),
+  path: absolutePath(),
   to: string({
     optional: true,
     observed: true,
-    occupies: () => ({ fileType: "nothing", followsLinks: false }),
+    hostPath: true,
     inheritsHostValue: true,
     description:
       "The path at which packages install their version of the file instead. Defaults to `PATH.distrib`.",
@@ -134,13 +134,7 @@ export const divertKind = defineStep({
       : [],
   occupies: {
     id: pathId,
-    paths: [
-      {
-        pattern: "{path}.distrib",
-        unless: "to",
-        occupies: () => ({ fileType: "nothing", followsLinks: false }),
-      },
-    ],
+    paths: ["{path}.distrib"],
     lock: () => "packages",
     reach: reachConfiguration,
     claims({ settings: { path, to, rename }, isNew }) {

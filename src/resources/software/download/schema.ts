@@ -14,15 +14,7 @@ import {
 import { checkUrl, fetchSettings } from "./fetch.ts";
 
 export const downloadSettings = {
-  path: absolutePath(
-    () => ({
-      fileType: "file",
-      followsLinks: false,
-      whole: {},
-      delivers: ["url", "checksum"],
-    }),
-    { delivers: ["url", "checksum"] },
-  ),
+  path: absolutePath({ isFile: true, delivers: ["url", "checksum"] }),
   url: string({
     required: true,
     inheritsHostValue: true,

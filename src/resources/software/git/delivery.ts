@@ -2,7 +2,7 @@
 import {
   type DeliveryHooks,
   type EditStatus,
-  getDeliveredName,
+  getNameBelow,
   raw,
   type Script,
   script,
@@ -45,7 +45,7 @@ c3x_restore ${listEditedFiles(checkout, "outdated")} && c3x_restore_changing "$c
 
 /** Checks whether a file is the named one or is below it. Both are relative to the `path` of the step. */
 const isAtOrBelow = (name: string, file: string): boolean =>
-  name === "" || getDeliveredName(name, file) !== undefined;
+  name === "" || getNameBelow(name, file) !== undefined;
 
 /** Returns the status of the later edits of a file, or undefined if they do not explain its changes. */
 function getEditStatus(statuses: EditStatuses | undefined, file: string): EditStatus | undefined {

@@ -52,15 +52,7 @@ const checkoutFlags = { computed: true, observed: true, follows: ["path"] } as c
 
 export const gitSettings = {
   path: {
-    ...absolutePath(
-      () => ({
-        fileType: "directory",
-        followsLinks: true,
-        fills: true,
-        delivers: ["path"],
-      }),
-      { fills: true, delivers: ["path"] },
-    ),
+    ...absolutePath({ fills: true, delivers: ["path"] }),
     inheritsHostValue: true,
   } as const,
   url: string({

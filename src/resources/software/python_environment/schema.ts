@@ -39,7 +39,7 @@ export const installSettings = [...requirementSettings, "python", "system_site_p
 
 export const environmentSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "directory", followsLinks: true, fills: true }), { fills: true }),
+    ...absolutePath({ fills: true }),
     inheritsHostValue: true,
   } as const,
   packages: stringList({

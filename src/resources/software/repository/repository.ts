@@ -35,10 +35,8 @@ import {
   planRenderedText,
   reachConfiguration,
   reportReadFailure,
-  type SettingReader,
   type Stored,
   type ValidateRequest,
-  wholeFile,
 } from "../../framework/index.ts";
 import { type RepositoryFacts, repositoryFacts } from "./facts.ts";
 import { formats, hasKey, isFlatSuite } from "./formats.ts";
@@ -51,14 +49,6 @@ const placeholders = { name: "{name}", key_name: "{key_name}" };
 const pathPatterns = new Set(
   [...formats.values()].flatMap((format) => [format.path(placeholders), format.keyPath(placeholders)]),
 );
-
-const keyPatterns = new Set([...formats.values()].map((format) => format.keyPath(placeholders)));
-
-/** Describes the path of the signing key. A repository without a key leaves that path to other steps. */
-const occupiesKeyFile = (known: SettingReader<"key" | "key_url">) =>
-  (known("key") ?? known("key_url") ?? null) === null
-    ? ({ fileType: "nothing", followsLinks: true } as const)
-    : wholeFile(known);
 
 export const repositoryKind = defineStep({
   name: "repository",
@@ -78,10 +68,7 @@ export const repositoryKind = defineStep({
     id: { from: ["name"], format: ({ settings }) => settings.name },
     // Reserve the repository's file paths for every package manager, because the host's package manager is not known
     // yet.
-    paths: [...pathPatterns].map((pattern) => ({
-      pattern,
-      occupies: keyPatterns.has(pattern) ? occupiesKeyFile : wholeFile,
-    })),
+    paths: [...pathPatterns],
     lock: () => "packages",
     // Disabling a repository withdraws its packages.
     reach: ({ settings, prior }) => ({

@@ -5,7 +5,7 @@
  */
 import {
   type EditStatus,
-  getDeliveredName,
+  getNameBelow,
   type Plain,
   parseLaterEdits,
   removeExtraSlashes,
@@ -23,8 +23,6 @@ export function listEditedNames(settings: {
   readonly later_edits: Plain | undefined;
 }): readonly string[] {
   const root = removeExtraSlashes(settings.path);
-  const names = parseLaterEdits(settings.later_edits).flatMap(
-    ({ path }) => getDeliveredName(root, path) ?? [],
-  );
+  const names = parseLaterEdits(settings.later_edits).flatMap(({ path }) => getNameBelow(root, path) ?? []);
   return [...new Set(names)].filter((name) => !name.includes("\n"));
 }

@@ -76,7 +76,7 @@ const versionPattern = /^\w[\w.+~@-]{0,199}$/;
 
 /** Declares the `path` setting. */
 export const applicationPath = {
-  ...absolutePath(() => undefined),
+  ...absolutePath(),
   description:
     "The absolute path of the application's directory, which contains `releases`, `shared` and `current`. Only root and the effective user may be able to modify it, its parents and `releases`.",
 } as const;

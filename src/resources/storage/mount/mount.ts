@@ -30,7 +30,6 @@ import {
   type Settings,
   type SettingsDiff,
   type Stored,
-  sharedFile,
   suggestName,
   type ValidateRequest,
   warningAt,
@@ -72,7 +71,7 @@ export const mountKind = defineStorageStep(
     validate: validateMount,
     occupies: {
       id: realPathId,
-      paths: [{ pattern: fstabPath, occupies: sharedFile }],
+      paths: [fstabPath],
       lock: () => fstabPath,
       claims: ({ settings, facts }) => [
         // Unmounting erases a tmpfs, so another spelling of the path must not cause it.

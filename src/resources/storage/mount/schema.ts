@@ -18,7 +18,7 @@ import {
 import { identityError } from "../shared/identity-check.ts";
 import { areSameOptions } from "./options.ts";
 
-const path = absolutePath(() => ({ fileType: "anything", followsLinks: true }));
+const path = absolutePath();
 
 function checkOption(option: string): string | undefined {
   if (!/^.+$/.test(option) || splitOptions(option)[0] !== option)

@@ -10,7 +10,7 @@ export type SwapSettings = typeof swapSettings;
 
 export const swapSettings = {
   path: {
-    ...absolutePath(() => ({ fileType: "anything", followsLinks: true, whole: {} })),
+    ...absolutePath(),
     description: "The path of the swap file or block device.",
   },
   size: string({

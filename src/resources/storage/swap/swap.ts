@@ -28,7 +28,6 @@ import {
   propertyKey,
   type ReadRequest,
   reportReadFailure,
-  sharedFile,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { claimFstabEntry } from "../mount/fstab.ts";
@@ -54,7 +53,7 @@ export const swapKind = defineStorageStep(
     validate: rejectSizeOnDevice,
     occupies: {
       id: { ...pathId, alias: uuidAlias },
-      paths: [{ pattern: fstabPath, occupies: sharedFile }],
+      paths: [fstabPath],
       lock: () => fstabPath,
       claims: ({ settings, facts }) => [
         claimDeviceContent(settings.path, "swap", "path"),

@@ -35,13 +35,10 @@ import {
   redactPrivateText,
   removeText,
   reportReadFailure,
-  type SettingReader,
   type Stored,
   script,
-  sharedFile,
   slowScript,
   systemFile,
-  wholeFile,
   writeText,
 } from "../../framework/index.ts";
 import { type ApparmorFacts, apparmorFacts, linkDirectories, policyDirectory, securityfs } from "./facts.ts";
@@ -71,13 +68,7 @@ export const apparmorProfileKind = defineStep({
   settings: profileSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
-    paths: [
-      {
-        pattern: `${policyDirectory}/{name}`,
-        occupies: (known: SettingReader<"content">) =>
-          (typeof known("content") === "string" ? wholeFile : sharedFile)(known),
-      },
-    ],
+    paths: [`${policyDirectory}/{name}`],
     lock: ({ settings }) => policyPath(settings),
     claims: ({ settings }) => [
       ...Object.values(linkDirectories).map((name) =>

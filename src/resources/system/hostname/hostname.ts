@@ -26,7 +26,6 @@ import {
   string,
   systemFile,
   type TextFile,
-  wholeFile,
   withEntry,
   writeText,
 } from "../../framework/index.ts";
@@ -86,7 +85,7 @@ export const hostnameKind = defineStep({
   settings: hostnameSettings,
   occupies: {
     id: { from: [], format: () => "hostname" },
-    paths: [{ pattern: path, occupies: wholeFile }],
+    paths: [path],
     lock: () => path,
     reach: reachConfiguration,
     claims: ({ settings }) => [

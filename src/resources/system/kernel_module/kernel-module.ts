@@ -37,7 +37,6 @@ import {
   slowScript,
   systemFile,
   warningAt,
-  wholeFile,
   writeText,
 } from "../../framework/index.ts";
 import {
@@ -66,7 +65,7 @@ export const kernelModuleKind = defineStep({
   settings: moduleSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => kernelName(settings.name) },
-    paths: [loadFile, optionsFile].map((file) => ({ pattern: file("{name}"), occupies: wholeFile })),
+    paths: [loadFile, optionsFile].map((file) => file("{name}")),
     lock: ({ settings }) => optionsFile(settings.name),
     claims: ({ settings }) =>
       [loadFile, optionsFile].flatMap((file) =>

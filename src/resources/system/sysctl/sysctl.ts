@@ -42,7 +42,6 @@ import {
   type Settings,
   type Stored,
   script,
-  sharedFile,
   suggestName,
   systemFile,
   Unknown,
@@ -73,10 +72,7 @@ export const sysctlKind = defineStep({
   settings: sysctlSettings,
   occupies: {
     id: { from: ["name"], format: ({ settings }) => dottedName(settings.name) },
-    paths: [
-      { pattern: "/etc/sysctl.d/{file}", unless: "path", occupies: sharedFile },
-      { pattern: "{path}", occupies: sharedFile },
-    ],
+    paths: ["/etc/sysctl.d/{file}", "{path}"],
     lock: ({ settings }) => configPath(settings),
     reach: reachConfiguration,
     claims: ({ settings, facts }) => [

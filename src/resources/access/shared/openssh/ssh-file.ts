@@ -15,7 +15,6 @@ import {
   definiteValue,
   enterParentDirectory,
   type FactQuery,
-  fileUnlessAbsent,
   insertLine,
   isCreated,
   joinLines,
@@ -94,7 +93,7 @@ export const locationSettings = (name: string, system: string) => ({
     oneOf: "file",
     description: "The absolute path of the file to edit instead of the default file.",
     check: printablePath,
-    occupies: fileUnlessAbsent(),
+    hostPath: true,
   }),
 });
 
