@@ -1,4 +1,5 @@
 /** @module Determines which keys Conn3x will have created for a step, from the facts that were read before its apply. */
+
 import type { Claim } from "../../model/claim.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
 import {
@@ -22,6 +23,7 @@ import { buildApplyOperations } from "../../resources/framework/step-lifecycle.t
 import type { StepApplyContext } from "../apply/converge.ts";
 import { continuesOwnObject, isCreate } from "../apply/converge.ts";
 import type { InitialHostState } from "../apply/initial-host-state.ts";
+import { setsPermissions } from "../later-edits/edit-step.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { createdObject, decodePrivate, lastApplied } from "../stored/private-data.ts";
@@ -75,7 +77,10 @@ function inheritsObject(work: StepApplyContext, claims: readonly Claim[]): boole
       .map(({ key }) => getKeyPath(key)!)
       .some((root) => root === file || created.directories.has(root));
   return parseLaterEdits(work.desired.later_edits).some(
-    ({ path }) => created.has(claimIfMissing(pathKey(path), true, "later_edits")) && isCreatedRoot(path),
+    (edit) =>
+      !setsPermissions(edit) &&
+      created.has(claimIfMissing(pathKey(edit.path), true, "later_edits")) &&
+      isCreatedRoot(edit.path),
   );
 }
 
