@@ -23,7 +23,6 @@ import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
-import { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import { EngineWalk } from "./login/engine-walk.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
@@ -116,7 +115,6 @@ export function createProvider({
     hashes: createSlowHasher(),
     plannedChanges,
     peers: new Map(),
-    deliveries: new DeliveryRegistry(),
     guardedPaths: new Map(),
     writes,
     restarts: createRestartTracker(),

@@ -16,7 +16,6 @@ import type { CachedResults } from "./caching/cached-results.ts";
 import type { KeyedMutex } from "./concurrency.ts";
 import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
-import type { DeliveryRegistry } from "./later-edits/delivery-registry.ts";
 import type { EngineWalk } from "./login/engine-walk.ts";
 import type { ProviderSettings } from "./login/provider-settings.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
@@ -42,7 +41,6 @@ export interface ProviderContext {
   readonly plannedChanges: PlannedChanges;
   /** See `src/core/objects/object-peers.ts`. */
   readonly peers: Map<string, ObjectPeer>;
-  readonly deliveries: DeliveryRegistry;
   /** The locations of the guarded objects on each host. They are discarded whenever a step may have moved them. */
   readonly guardedPaths: Map<string, Map<Session, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGate;

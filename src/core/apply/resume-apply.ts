@@ -22,7 +22,11 @@ import { getSshBlock } from "./apply-response.ts";
 /** Implements `Provider.saveApplyMemory`. */
 export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   restarts: context.restarts.hosts,
-  deliveries: context.deliveries.hosts,
+  deliveries: new Map(
+    [...context.plannedChanges.hosts].flatMap(([host, { deliveries }]) =>
+      deliveries ? [[host, deliveries]] : [],
+    ),
+  ),
   hostsWithNewKeys: context.machines.hostsWithNewKeys,
 });
 
@@ -62,7 +66,7 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
   }
   for (const [host, { pending, restoring, restored, original }] of memory.deliveries) {
     const copy = { pending: new Set(pending), restoring: new Set(restoring), restored: new Set(restored) };
-    context.deliveries.hosts.set(host, { ...copy, original: new Map(original) });
+    context.plannedChanges.on(host).deliveries = { ...copy, original: new Map(original) };
   }
   for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
 }

@@ -21,6 +21,7 @@ import type { FactReader } from "../read/fact-reader.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
 import { findFile, getEditHistory, hasLaterEdits } from "./conceal-edits.ts";
 import { setsPermissions, toEditStep } from "./edit-step.ts";
+import { getDeliveries, getEditKey } from "./get-deliveries.ts";
 
 /**
  * Applies the later edits of the files that a step delivers, and adds their records to the result of the step.
@@ -38,7 +39,7 @@ export async function applyLaterEdits(
   const history = getEditHistory(context, kind, request.prior, request.planned, request.plannedPrivate);
   const { before, after, records: old } = history;
   for (const path of findOutdatedFiles(before, after))
-    if (old?.has(path)) context.deliveries.on(session).restored.add(path);
+    if (old?.has(path)) getDeliveries(context, session).restored.add(path);
   const changes = context.restarts.changeCount(getHostIdentity(session));
   const outcomes: { path: string; delivered: string; isComplete: boolean }[] = [];
   for (const [path, edits] of groupBy(parseLaterEdits(after), (edit) => edit.path)) {
@@ -124,9 +125,10 @@ async function applyEdit(work: StepApplyContext, edit: LaterEdit, ifMissing?: "s
   if (work.request.decision?.onboarding?.outcome === "required")
     throw new InstanceFailure(outdatedOnboardingError(kind, object));
   // The edit's own step will find nothing to do, but `-adopt` must not count that step as unchanged.
-  if (work.request.decision?.onboarding !== undefined) context.deliveries.on(session).restored.add(edit.path);
+  if (work.request.decision?.onboarding !== undefined)
+    getDeliveries(context, session).restored.add(edit.path);
   // The delivering step only restores content. A step that sets metadata must remove it, so it must not adopt it.
-  if (amends !== "content") context.deliveries.recordOriginal({ session, kind, desired: object }, found);
+  if (amends !== "content") getDeliveries(context, session).original.set(getEditKey(kind, object), found);
   beginWriting(context, session);
   await context.restarts.track(getHostIdentity(session), undefined, () =>
     performGuarded({ ...work, kind }, object, operations, progress),

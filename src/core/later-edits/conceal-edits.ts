@@ -35,6 +35,7 @@ import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { toEditStep } from "./edit-step.ts";
+import { getDeliveries } from "./get-deliveries.ts";
 import { loadDeliveredContent, predictEditedHash } from "./predict-edits.ts";
 
 /** Returns the `later_edits` of a resource, or null if the resource is null or has no such setting. */
@@ -243,7 +244,7 @@ export async function refreshRecords(
   for (const [path, record] of records) {
     const actual = findFile(kind, object, found, path)?.actual;
     if (record.edited !== undefined) {
-      if (actual !== record.edited) context.deliveries.on(session).pending.add(path);
+      if (actual !== record.edited) getDeliveries(context, session).pending.add(path);
       continue;
     }
     const edits = parseLaterEdits(object.later_edits).filter((edit) => edit.path === path);

@@ -1,5 +1,6 @@
 /** @module Accounts for later edits in the plans of the delivering step and of the editing steps. */
 
+import { getHostIdentity } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import {
   findOutdatedFiles,
@@ -18,6 +19,7 @@ import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getLaterEdits } from "./conceal-edits.ts";
 import { setsPermissions, toEditStep } from "./edit-step.ts";
+import { getDeliveries } from "./get-deliveries.ts";
 
 /**
  * Returns the schema with which to decide the action of a step. A change of `later_edits` normally only changes the
@@ -78,7 +80,7 @@ export function recordPlannedRestores(
   if (session === undefined) return;
   const undone = listEndedOverrides(prior, planned).filter((edit) => !toEditStep(edit)!.kind.delete);
   for (const path of [...listFilesToRestore(prior, planned, data), ...undone.map((edit) => edit.path)])
-    context.deliveries.on(session).restoring.add(path);
+    getDeliveries(context, session).restoring.add(path);
 }
 
 /** Returns the normalised path that a step delivers or edits, or undefined if the object is null or its path is unknown. */
@@ -96,9 +98,8 @@ export function editsDeliveredFile(
   object: Value,
   phase: "pending" | "restoring" | "restored",
 ): boolean {
-  if (context.deliveries.isEmpty || !getPathRole(kind.schema).amends) return false;
-  const path = getStepPath(object);
-  if (path === undefined) return false;
+  if (!getPathRole(kind.schema).amends || isNull(object)) return false;
   const session = findSession(context, getSshBlock(object));
-  return session !== undefined && context.deliveries.on(session)[phase].has(path);
+  const paths = session && context.plannedChanges.on(getHostIdentity(session)).deliveries?.[phase];
+  return paths?.has(getStepPath(object) ?? "") === true;
 }

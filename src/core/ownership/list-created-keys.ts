@@ -24,6 +24,7 @@ import type { StepApplyContext } from "../apply/converge.ts";
 import { continuesOwnObject, isCreate } from "../apply/converge.ts";
 import type { InitialHostState } from "../apply/initial-host-state.ts";
 import { setsPermissions } from "../later-edits/edit-step.ts";
+import { getEditKey } from "../later-edits/get-deliveries.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { createdObject, decodePrivate, lastApplied } from "../stored/private-data.ts";
@@ -38,8 +39,8 @@ import { getHostRecord, getOwners, listClaimsOnHost } from "./step-scope.ts";
  * step still claims among its own and other steps' lists. It lacks the directories that the operations will report.
  */
 export function listCreatedKeys(work: StepApplyContext, before: InitialHostState): readonly Key[] {
-  const { context, kind, request, desired } = work;
-  const found = context.deliveries.findOriginal(work) ?? before.found;
+  const { kind, request, desired } = work;
+  const found = getHostRecord(work).deliveries?.original.get(getEditKey(kind, desired)) ?? before.found;
   const [facts, exists] = [getFacts(found), countsAsExisting(kind, found, desired)];
   const listWithFacts = (wasCreated: boolean) =>
     listClaimsOnHost(work, request.planned, { facts, wasCreated });

@@ -1,6 +1,7 @@
 /** @module Records the instances that a run has seen on one host. */
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
 import { HostOwners, type RecordedInstance } from "../ownership/host-owners.ts";
 import { EarlierChanges } from "./earlier-changes.ts";
 
@@ -11,6 +12,7 @@ export class HostRecord {
   readonly instances: RecordedInstance[] = [];
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
+  deliveries: HostDeliveries | undefined;
   #owners: HostOwners | undefined;
 
   /** Returns the model of the recorded instances, which is only built on demand. */

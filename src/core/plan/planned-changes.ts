@@ -7,6 +7,7 @@ import { HostRecord } from "./host-record.ts";
 
 /** The changes that one run plans to make on each host. */
 export interface PlannedChanges {
+  readonly hosts: ReadonlyMap<string, HostRecord>;
   /** Returns the record of a host. */
   on(host: string): HostRecord;
   /**
@@ -21,6 +22,7 @@ export function createPlannedChanges(): PlannedChanges {
   const predictions = new Map<string, PlainObject>();
   const hosts = new Map<string, HostRecord>();
   return {
+    hosts,
     on(host) {
       if (!hosts.has(host)) hosts.set(host, new HostRecord());
       return hosts.get(host)!;
