@@ -19,7 +19,6 @@ import { describeRetentions } from "../../plan/objects/retained-object-warnings.
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { mergeErrorsAcrossHosts } from "./located-errors.ts";
 
 type Resources = Pick<LoadedConfiguration, "resources">;
 
@@ -57,7 +56,7 @@ export async function reviewEnginePlan(
       withInstanceLocation(plan.changes[i]!, loaded.resources.get(change.resource)?.resource, error),
     );
   });
-  return { plan: applyReview(plan, changes, review), errors: mergeErrorsAcrossHosts(errors) };
+  return { plan: applyReview(plan, changes, review), errors };
 }
 
 /** Marks the changes of a saved plan that do nothing on their host. */

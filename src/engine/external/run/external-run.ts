@@ -200,7 +200,7 @@ async function checkAndNarrowPlan(
     loaded,
     excluded,
   );
-  if (errors.length > 0) return { refusals: errors };
+  if (errors.length > 0) return { refusals: mergeErrorsAcrossHosts(errors) };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   return {
     plan: {
