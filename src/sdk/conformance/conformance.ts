@@ -60,7 +60,7 @@ async function defineTests({ program, cases, silence }: ConformanceOptions): Pro
   const stage = file.ssh === undefined ? useDemoHost() : useRemoteHost(file.ssh);
   defineContractTests(stage, rows);
   describe("faults", () => {
-    const provider = toContractProvider(createProvider({ sessions: createSessionPool() }));
+    const provider = toContractProvider(createProvider({ sessions: createSessionPool(), engine: "standalone" }));
     afterAll(provider.close);
     defineMessageTests(subject);
     defineKillTests(

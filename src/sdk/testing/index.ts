@@ -40,6 +40,6 @@ export function defineLifecycleTests(
 ): void {
   for (const kind of customKinds) addKind(kind);
   suite(getHost, cases, {
-    open: () => toContractProvider(createProvider({ sessions: createSessionPool() })),
+    open: () => toContractProvider(createProvider({ sessions: createSessionPool(), engine: "standalone" })),
   });
 }

@@ -18,7 +18,7 @@ import {
 } from "./protocol-tests.ts";
 
 function openInProcess(): ProviderUnderTest {
-  const provider = createProvider({ sessions: createSessionPool() });
+  const provider = createProvider({ sessions: createSessionPool(), engine: "standalone" });
   const settings = fromPlain({}, schemaType(provider.schema.provider));
   return { ...toContractProvider(provider), startRun: () => void provider.configure(settings) };
 }
