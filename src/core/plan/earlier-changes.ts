@@ -5,10 +5,7 @@
 
 import type { Claim } from "../../model/claim.ts";
 import { splitSegment, startsWithPath } from "../../model/key.ts";
-import type { StepKind } from "../../resources/framework/kind.ts";
 import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
-import type { Value } from "../../values/value-representation.ts";
-import { listClaims } from "../claims/list-claims.ts";
 import type { PlacedChange } from "../forecast/instance-transition.ts";
 import type { EngineWalk } from "../login/engine-walk.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -41,9 +38,9 @@ export class EarlierChanges {
     return this.#instances.size > (this.#instances.has(instance) ? 1 : 0);
   }
 
-  /** Records the object that a change leaves on the host. */
-  addClaims(kind: StepKind, object: Value): void {
-    this.#unindexed.push(() => listClaims(kind, object));
+  /** Records the claims that a change establishes on the host. */
+  addClaims(list: () => readonly Claim[]): void {
+    this.#unindexed.push(list);
   }
 
   /** See `PlanContext.plannedClaims`. */

@@ -23,6 +23,7 @@ import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
+import { listClaims } from "../claims/list-claims.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { isSkippedByRunCondition } from "../onboarding/is-skipped-by-run-condition.ts";
@@ -65,7 +66,7 @@ export async function checkPlan(
     return checkAction(context, session, look, changes.hasOthers(instance));
   }
   if (object.id instanceof Unknown) return checkPrivilegeEscalation(context, session);
-  changes.addClaims(kind, planned);
+  changes.addClaims(() => listClaims(kind, planned));
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
   const needs = listRequirements(kind, object, local);
   try {

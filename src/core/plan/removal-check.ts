@@ -6,7 +6,7 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { listDirectories } from "../../model/created-keys.ts";
-import { mergeValues, withDefaults } from "../../resources/framework/hook-requests.ts";
+import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { Ownership } from "../../resources/framework/ownership.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
@@ -17,8 +17,6 @@ import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { fromPlain } from "../../values/plain-data.ts";
-import { schemaType } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
@@ -157,7 +155,11 @@ async function checkAbsentState(
     kind.removal.asSettings({ prior: withDefaults(kind, stored), ownership }),
   );
   const host = getHostIdentity(session);
-  context.plannedChanges.on(host).changes.addClaims(kind, fromPlain(gone, schemaType(kind.schema)));
+  context.plannedChanges
+    .on(host)
+    .changes.addClaims(
+      () => kind.occupies.claims?.({ ...toObjectRequest(kind, gone), realNames: undefined }) ?? [],
+    );
   if (!hasPlanCheck(kind)) return emptyCheckResult;
   const found = await context.facts.read(session, kind, gone, "plan_check");
   const removals = getPlannedRemovals(context, host, kind);
