@@ -61,7 +61,7 @@ export const nameListSettings = ({ attributes }: ResourceSchema): readonly strin
  * Replaces the name in a resource ID with its canonical form, such as `/run/x` for `/var/run/x`. The name is either the
  * whole ID or the part before a colon.
  */
-export function canonicalId(id: string, realNames: RealNames | undefined): string {
+function canonicalId(id: string, realNames: RealNames | undefined): string {
   if (realNames === undefined) return id;
   const whole = realNames[id];
   if (whole !== undefined) return whole;
