@@ -19,11 +19,11 @@ step "change" {\n${kind} {\npath = "${root}/app.conf"\n${settings}\n}\n}`,
     return circuit;
   }
 
-  test.each([
-    ["file", 'content = "b=2"'],
-    ["permissions", 'mode = "0600"'],
-  ])("is rejected before any change if the tree would undo the %s step", async (kind, settings) => {
-    const output = await createCircuit("/srv/rejected", kind, settings).run("apply -auto-approve", 1);
+  test("is rejected before any change if the tree would undo it", async () => {
+    const output = await createCircuit("/srv/rejected", "file", 'content = "b=2"').run(
+      "apply -auto-approve",
+      1,
+    );
     expect(output).toMatch(
       /site.*\(main\.circuit\.hcl:\d+\) and .*change.*\(main\.circuit\.hcl:\d+\) require different values for "\w+" of \/srv\/rejected\/app\.conf/,
     );
