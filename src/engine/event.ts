@@ -65,6 +65,8 @@ export type Event =
       readonly unchanged?: boolean;
       /** Set if the `when` condition of a step was unknown in the plan and has turned out to be false. */
       readonly skipped?: true;
+      /** The unmet need because of which a handler did not run. See `HandlerSkip.reason`. */
+      readonly skipReason?: string;
       /**
        * Whether a handler ran its action, such as restarting a service. If this field is omitted, the handler ran only
        * if `action` is "create". It is also false for a command step that was skipped by one of its conditions.

@@ -2,7 +2,9 @@
 
 import { mayPrecede, mustPrecede } from "./changes.ts";
 import type { Claim } from "./claim.ts";
+import type { Step } from "./host-model.ts";
 import { precedes } from "./host-model.ts";
+import type { Key } from "./key.ts";
 import { isSameKey } from "./key.ts";
 import type { Transition } from "./transition.ts";
 import {
@@ -42,8 +44,7 @@ export function findBreakingTransition<T extends Transition>(
 
 /** Checks whether a claim has a value that a need rejects, or uses an object that must be unused. */
 export function violates(claim: Claim, need: Claim): boolean {
-  if (![claim.key, claim.configuredKey].some((key) => key !== undefined && isSameKey(key, need.key)))
-    return false;
+  if (!hasKey(claim, need.key)) return false;
   if (need.scope === "exclusive") return claim.role === "needs" || claim.role === "creates-if-missing";
   return claim.except === undefined && !acceptsValue(need, claim);
 }
@@ -63,3 +64,38 @@ export const mayRecreate = (
       (deletion.isRemoval || !precedes(one, deletion)) &&
       (!step.isChanging || mayPrecede(one, step)),
   );
+
+/** Checks whether a step is certain to have set another value when a handler runs, and no step may set the needed one. */
+export function isContradicted(steps: readonly Step[], handler: Step, need: Claim): boolean {
+  const setters = steps.flatMap((step) =>
+    step.claims
+      .filter((claim) => claim.role === "sets" && hasKey(claim, need.key))
+      .map((claim) => ({ step, claim })),
+  );
+  return (
+    setters.every(({ claim }) => violates(claim, need)) &&
+    setters.some(
+      ({ step, claim }) =>
+        step.isCertain && !claim.isInitialOnly && (!step.isChanging || precedes(step, handler)),
+    )
+  );
+}
+
+/**
+ * Checks whether only disabled or removed steps claim an object. It may still exist, because it can have another source.
+ *
+ * @param needs the claims on the keys under which steps can supply the object
+ */
+export function isWithdrawn(
+  steps: readonly Step[],
+  withdrawn: readonly Claim[],
+  needs: readonly Claim[],
+): boolean {
+  const isRelated = (claim: Claim) => claim.role !== "forbids" && needs.some(({ key }) => hasKey(claim, key));
+  return (
+    withdrawn.some(isRelated) && !steps.some(({ isCertain, claims }) => isCertain && claims.some(isRelated))
+  );
+}
+
+const hasKey = ({ key, configuredKey = key }: Claim, wanted: Key): boolean =>
+  isSameKey(key, wanted) || isSameKey(configuredKey, wanted);

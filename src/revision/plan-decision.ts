@@ -134,6 +134,14 @@ export interface ContentChange {
   readonly after: string;
 }
 
+/** The unmet need of a handler. */
+export interface HandlerSkip {
+  /** A clause that can follow "because" or "if". */
+  readonly reason: string;
+  /** If it is false, the apply reads the host, and runs the handler unless the reason holds. */
+  readonly isCertain: boolean;
+}
+
 /** The planned action for one instance, with its reasons and the details that the plan displays. */
 export interface Decision {
   readonly action: InstancePlanAction;
@@ -172,6 +180,8 @@ export interface Decision {
   readonly besides?: readonly string[];
   /** The reach of the create or update, if the kind has computed it from the facts. See `OccupancyHooks.reach`. */
   readonly reach?: Reach;
+  /** Set if a handler counts as done without running (rule C20). Only the review of a whole plan sets it. */
+  readonly skip?: HandlerSkip | undefined;
   /** Set if the change may have nothing to do. Read it with the functions in `forecast.ts`. */
   readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */

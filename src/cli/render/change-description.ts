@@ -33,12 +33,14 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
   const has = (kind: Reason["kind"]): boolean => reasons.some((reason) => reason.kind === kind);
   if (change.role === "handler" && isIdle(change.decision))
     return "will not run because the steps that notify it do not change the host";
+  if (change.decision.skip?.isCertain) return `will be skipped because ${change.decision.skip.reason}`;
   const recording = describeRecording(change, "will be", names.name);
   if (recording !== undefined) return recording;
   const obstacle = classifyEffect(change) === "runs" ? describeOnboardingObstacle(change, names.name) : "";
   const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
   if (skipping !== undefined) return skipping;
-  if (change.role === "handler") return describeHandler(change, names) + obstacle;
+  if (change.role === "handler")
+    return describeHandler(change, names) + obstacle + describePossibleSkip(change);
   if (action === "update" && has("drift") && !hasNonDriftReason(reasons))
     return "changed outside Conn3x and will be reverted";
   if (action !== "delete" && has("gone"))
@@ -64,6 +66,10 @@ export const describeEarlierRun = ({ type, decision }: PlannedChange): string =>
   runsOnce(type) && decision.reasons.some(({ kind }) => kind === "last_apply_failed")
     ? "; it may already have run"
     : "";
+
+/** Returns the clause for a handler that the apply may skip, or an empty string. */
+export const describePossibleSkip = ({ decision: { skip } }: PlannedChange): string =>
+  skip ? `; it is skipped if ${skip.reason}` : "";
 
 export const whenFalseReason = 'its "when" condition is false';
 

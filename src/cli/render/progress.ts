@@ -166,6 +166,7 @@ function describeCompletion(
   if (event.skipped && effect !== "updated" && effect !== "replaced") return skippedLabel;
   if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
   if (isHandlerRun(event)) return "Ran";
+  if (event.skipReason !== undefined) return `Skipped (${event.skipReason})`;
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 
@@ -180,6 +181,7 @@ function isHidden(
   const { subject, action, runs } = event;
   if (!isAction(subject)) return false;
   if (action === "delete") return runs !== true;
+  if ("skipReason" in event) return false;
   return action === "create" && runs === false && effects?.get(subject.address) === "runs";
 }
 

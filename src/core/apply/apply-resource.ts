@@ -4,7 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { getHostIdentity } from "../../host/login/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
-import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { hasOnlyOnboardedRevisions } from "../../revision/onboarded-revision.ts";
@@ -91,7 +91,9 @@ async function applyAction(
     const isRecorded =
       request.decision?.onboarding?.outcome === "recorded" &&
       hasOnlyOnboardedRevisions(getFields(planned)!.get("triggers")!);
-    if (hasToRun && !isRecorded && !isBeforeAction(planned))
+    const isPending = hasToRun && !isRecorded && !isBeforeAction(planned);
+    const idle = isPending && (await hasUnmetNeed(context, kind, request));
+    if (isPending && !idle)
       await runAction(
         context,
         kind,
@@ -104,10 +106,27 @@ async function applyAction(
       state: assignRevision(object, () => createRevision(request, isRecorded || !hasToRun)),
       private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
       diagnostics: warnings,
+      ...(idle && { idle }),
     };
   } catch (error) {
     return prependDiagnostics(warnings, failureResponse(request, toDiagnostic(error)));
   }
+}
+
+/** Checks whether the reason holds for which the plan expects to skip a handler (rule C20). */
+async function hasUnmetNeed(
+  context: ProviderContext,
+  kind: ActionKind,
+  { decision, planned }: ApplyRequest,
+): Promise<boolean> {
+  const skip = decision?.skip;
+  if (skip === undefined) return false;
+  const check = kind
+    .needs?.(toConfigRequest(kind, plainObject(planned)))
+    .find(({ reason }) => reason === skip.reason)?.check;
+  if (check === undefined) return skip.isCertain;
+  const session = getSession(context, getSshBlock(planned));
+  return check.evaluate(await context.facts.read(session, check.kind, check.object, "verify")).length > 0;
 }
 
 /** Deletes the instance of an action. Only a `before` action runs at this point, with its stored settings (rule C16). */

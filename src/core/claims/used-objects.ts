@@ -6,7 +6,7 @@ import { startsWithPath } from "../../model/key.ts";
 import { isOnObject } from "../../model/transition.ts";
 import { kinds } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import type { Value } from "../../values/value-representation.ts";
+import type { Value } from "../../values/value.ts";
 import { findHost, getExtent } from "../forecast/instance-transition.ts";
 
 /**

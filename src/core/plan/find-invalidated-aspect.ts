@@ -14,7 +14,7 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isKeptByLiveCondition } from "../../revision/skipped-instances.ts";
-import type { Value } from "../../values/value-representation.ts";
+import type { Value } from "../../values/value.ts";
 import { appliesObject, isEnabledObject, toApply } from "../forecast/instance-transition.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { affectsOtherSteps, listCompletedChanges, toEarlierTransitions } from "./completed-changes.ts";

@@ -102,7 +102,10 @@ async function checkAction(
 ): Promise<PlanCheckResult> {
   context.machines.skipBecomeCheck(session);
   try {
-    return { diagnostics: selectPlanDiagnostics(await checkRelatedObject(context, session, look), others) };
+    const diagnostics = selectPlanDiagnostics(await checkRelatedObject(context, session, look), others);
+    // Only the review of the whole plan can tell whether the handler is skipped.
+    if (context.engine === "standalone" || !hasErrors(diagnostics)) return { diagnostics };
+    return { diagnostics: [], deferredErrors: diagnostics.map((error) => ({ error, dependsOn: [[]] })) };
   } catch (error) {
     return handleHostError(context, session, error);
   }

@@ -5,6 +5,7 @@ import { findConflicts } from "../conflicts/find-conflicts.ts";
 import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { type Change, isCompared } from "./change.ts";
+import { findSkippedHandlers } from "./find-skipped-handlers.ts";
 import { findUnmetNeeds } from "./find-unmet-needs.ts";
 import { PartialView } from "./partial-view.ts";
 import { retainShared } from "./retain-shared.ts";
@@ -70,6 +71,9 @@ function addForecasts(
   for (const [change, error] of findUnmetNeeds(sequence, changes))
     revise(change, () => ({ errors: [error] }));
   for (const [{ change }, errors] of failing) revise(change, () => ({ errors }));
+  // The plan checks of a handler do not apply if it is skipped.
+  for (const [{ change }, skip] of findSkippedHandlers(sequence, changes))
+    revise(change, ({ decision }) => ({ decision: { ...decision, skip }, errors: undefined }));
   for (const [{ change }, fileDiffs] of diffEditsInSequence(sequence))
     revise(change, ({ decision }) => ({ decision: { ...decision, fileDiffs } }));
   return verdicts;

@@ -14,5 +14,5 @@ export interface Verdict {
   /** See `ApplyRequest.kept`. */
   readonly kept?: readonly Key[];
   /** The errors with which the apply would fail. They have no location yet, and may quote sensitive values. */
-  readonly errors?: readonly Diagnostic[];
+  readonly errors?: readonly Diagnostic[] | undefined;
 }

@@ -246,6 +246,9 @@ export function emitApplyStart(
         kept,
         ...(unchanged ? { unchanged } : getRunsField(instance, as, object)),
         ...(details.idle && { runs: false }),
+        ...(details.idle &&
+          details.as === undefined &&
+          decision.skip && { skipReason: decision.skip.reason }),
         ...(subject.role !== "handler" &&
           object !== undefined &&
           wasSkipped(getFields(object)) &&
@@ -269,6 +272,7 @@ function getRunsField(instance: PlannedInstance, action: ApplyEventAction, objec
     return { runs: typeof revision === "string" && !isOnboardedRevision(revision) };
   }
   if (subject.role !== "handler") return {};
+  if (action !== "delete" && decision.skip?.isCertain) return { runs: false };
   if (action === "update") return decision.runs ? { runs: true } : {};
   return action === "create" &&
     !decision.runs &&

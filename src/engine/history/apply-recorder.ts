@@ -115,7 +115,7 @@ export function* listAppliedChanges(
     const action = isRecordedWithoutRunning(change.decision)
       ? actions[effect === "runs" ? effect : "adopted"]
       : (actions[classifyEffect(change)] ?? (change.condition && actions[effect]));
-    if (action === undefined) continue;
+    if (action === undefined || (change.decision.skip && effect === "recorded")) continue;
     const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
     // A `before` action runs when its instance is deleted, even if a failure then prevents the new instance.
     const hasRun = runsBeforeAction(change) && events.statusSoFar(change) === "done";

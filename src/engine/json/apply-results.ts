@@ -34,6 +34,7 @@ interface Completion {
   readonly unchanged: boolean | undefined;
   readonly runs: boolean | undefined;
   readonly skipped: true | undefined;
+  readonly skipReason: string | undefined;
 }
 
 /**
@@ -50,9 +51,10 @@ export class ApplyEventRecorder {
   event(event: Event): void {
     if (event.kind === "apply_errored") this.#errored.add(event.subject.address);
     if (event.kind !== "apply_complete" || event.deposed !== undefined) return;
-    const { action, kept, unchanged, runs, skipped } = event;
-    const key = `${action} ${kept} ${unchanged} ${runs} ${skipped}`;
-    if (!this.#distinct.has(key)) this.#distinct.set(key, { action, kept, unchanged, runs, skipped });
+    const { action, kept, unchanged, runs, skipped, skipReason } = event;
+    const key = `${action} ${kept} ${unchanged} ${runs} ${skipped} ${skipReason}`;
+    if (!this.#distinct.has(key))
+      this.#distinct.set(key, { action, kept, unchanged, runs, skipped, skipReason });
     this.#completions.set(event.subject.address, this.#distinct.get(key)!);
   }
 
@@ -99,6 +101,7 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
   // A false condition removes an object that was applied before, so only the other steps are merely skipped.
   if (change.condition === undefined && last?.skipped && effect !== "updated" && effect !== "replaced")
     return { change, status: "done", effect: "left_out" };
+  if (last?.skipReason !== undefined) return { change, status: "done", effect: "recorded" };
   if (isRecordedWithoutRunning(change.decision) && last?.runs === true)
     return { change, status: "done", effect: "runs" };
   if (change.condition === undefined && wasUnneeded(change, effect, last))

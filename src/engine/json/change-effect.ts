@@ -55,6 +55,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.
   if (action === "delete") return isSkipped(before) ? "forgotten" : classifyRemoval(change);
   if (isIdle(decision) && role === "handler") return "left_out";
+  if (decision.skip?.isCertain) return "recorded";
   if (decision.runs) return "runs";
   if (isRecordedWithoutRunning(decision)) return "recorded";
   if (isSkipped(after))
@@ -105,7 +106,8 @@ const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.da
 export function changesHost(change: PlannedChange): boolean {
   if (isLiveRead(kinds.get(change.type))) return false;
   const { decision } = change;
-  if (leavesHostAlone(decision) || isRecordedWithoutRunning(decision)) return false;
+  if (leavesHostAlone(decision) || isRecordedWithoutRunning(decision) || decision.skip?.isCertain)
+    return false;
   return decision.action === "update" ? changesRevision(change) : decision.action !== "none";
 }
 

@@ -1,3 +1,4 @@
+import type { Claim } from "../../model/claim.ts";
 import type { HostCheck } from "./host-check.ts";
 import type { IsSetAccessor } from "./object-request.ts";
 import type { Operation } from "./operation.ts";
@@ -62,5 +63,19 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
    * if the handler has no other effect.
    */
   readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => ServiceRestart;
+  /** Returns the conditions without which the handler is skipped and counts as done (rule C20). */
+  readonly needs?: (request: ValidateRequest<NoInfer<S>>) => readonly HandlerNeed[];
   readonly display?: DisplayHooks<NoInfer<S>>;
+}
+
+/** A condition for running a handler. It is unmet if a step sets another value than one of the claims needs. */
+export interface HandlerNeed {
+  readonly claims: readonly Claim[];
+  /** Describes the unmet need in a clause that can follow "because" or "if". It must not quote a setting's value. */
+  readonly reason: string;
+  /**
+   * Set it if the handler needs an object to exist. If only disabled or removed steps claim the keys, the apply runs this
+   * check, and skips the handler if it reports a problem.
+   */
+  readonly check?: HostCheck;
 }

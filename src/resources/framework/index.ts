@@ -278,3 +278,5 @@ export {
 export type { Reach } from "../../model/transition.ts";
 export { listClaimedNames, type PlannedClaims } from "./plan-context.ts";
 export { dependingOn } from "./setting-diagnostics.ts";
+
+export type { HandlerNeed } from "./action-definition.ts";

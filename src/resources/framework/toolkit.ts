@@ -329,3 +329,5 @@ export { allAccounts, availablePackages, reachAccount, reachConfiguration, reach
 export { needTrustedPath } from "./paths/need-trusted-path.ts";
 export { needUserAndHome } from "./accounts/settings.ts";
 export type { OperationNeeds } from "./operation.ts";
+
+export { needRunningUnit } from "./system/unit-claims.ts";

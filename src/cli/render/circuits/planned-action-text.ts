@@ -16,6 +16,7 @@ import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import {
   describeEarlierRun,
+  describePossibleSkip,
   describeReason,
   keepReasonTexts,
   whenFalseReason,
@@ -119,11 +120,16 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         ? withReason(`${be} removed from the state`, why)
         : withReason(`${be} skipped`, describeSkipReason(change));
     case "recorded":
+      if (decision.skip) return `${be} skipped because ${decision.skip.reason}`;
       return describeRecording(change, be, context.name) ?? describeStateUpdate(change, why, context);
     case "left_out":
       return withReason(`${be} skipped`, describeSkipReason(change));
     case "runs":
-      return describeRun(change, why, context) + describeOnboardingObstacle(change, context.name);
+      return (
+        describeRun(change, why, context) +
+        describeOnboardingObstacle(change, context.name) +
+        (context.tense === "past" ? "" : describePossibleSkip(change))
+      );
     case "none":
       return "";
   }

@@ -40,6 +40,10 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
     trackRunning(event);
     if (event.kind === "apply_complete" && event.action !== "delete") {
       const step = changes.get(event.subject.address);
+      if (step?.decision.skip !== undefined && log.approved.wasIdle(step)) {
+        events({ ...event, runs: false, skipReason: step.decision.skip.reason });
+        return;
+      }
       if (step !== undefined && step.role !== "handler" && log.approved.hasTurnedFalse(step)) {
         events({ ...event, skipped: true });
         return;
@@ -77,8 +81,9 @@ function resolveRunsField(
     );
   if (change.role !== "handler") {
     const isApplied = event.kind === "apply_complete" && event.action !== "delete";
-    return isApplied && log.wasIdle(change.type, unmarkDeep(change.after).value) ? false : undefined;
+    return isApplied && log.approved.wasIdle(change) ? false : undefined;
   }
+  if (event.action !== "delete" && change.decision.skip?.isCertain) return false;
   if (event.action === "update") return change.decision.runs;
   const runs = getMaintenanceRunsField(change, event.action);
   if (runs !== undefined) return runs;

@@ -46,7 +46,8 @@ export async function reviewEnginePlan(
   );
   const review = reviewPlan([...changes, ...unselected], "complete");
   if (hasErrors(review.conflicts)) return { plan, errors: review.conflicts };
-  for (const [{ type, before }, { retention, kept, decision }] of review.verdicts) {
+  for (const [{ type, before, subject }, { retention, kept, decision }] of review.verdicts) {
+    if (decision.skip !== undefined) log.approved.skips.set(subject.address, decision.skip);
     if (retention !== undefined) log.keep(type, before, decision.keeps!);
     if (kept !== undefined) log.keepParts(type, before, kept);
   }
@@ -56,13 +57,13 @@ export async function reviewEnginePlan(
       withInstanceLocation(plan.changes[i]!, loaded.resources.get(change.resource)?.resource, error),
     );
   });
-  return { plan: applyReview(plan, changes, review), errors };
+  return { plan: applyReview(plan, changes, review, log), errors };
 }
 
 /** Marks the changes of a saved plan that do nothing on their host. */
 export function reviewSavedPlan(plan: Plan, log: ProviderSideChannel, loaded: Resources): Plan {
   const changes = plan.changes.map((one) => toChange(one, log, loaded));
-  return applyReview(plan, changes, reviewPlan(changes, "final"));
+  return applyReview(plan, changes, reviewPlan(changes, "final"), log);
 }
 
 /** Drops the engine's warnings that blame the object of a stored instance of its plan. */
@@ -74,10 +75,17 @@ export const withoutClaimedWarnings = (
     changes.map(({ address, type, before }) => ({ address, type, object: unmarkDeep(before).value })),
   );
 
-const applyReview = (plan: Plan, changes: readonly Change[], review: PlanReview): Plan => ({
+const applyReview = (
+  plan: Plan,
+  changes: readonly Change[],
+  review: PlanReview,
+  { approved }: ProviderSideChannel,
+): Plan => ({
   ...plan,
   changes: plan.changes.map((change, i) => {
     const verdict = review.verdicts.get(changes[i]!);
+    const skip = approved.skips.get(change.address);
+    if (skip !== undefined) return { ...change, decision: { ...change.decision, skip } };
     return verdict === undefined ? change : { ...change, decision: verdict.decision };
   }),
   diagnostics: [...plan.diagnostics, ...describeRetentions(review)],

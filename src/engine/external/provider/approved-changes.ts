@@ -14,7 +14,7 @@ import {
 } from "../../../core/index.ts";
 import { isOnboardedRevision } from "../../../revision/onboarded-revision.ts";
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
-import type { Decision } from "../../../revision/plan-decision.ts";
+import type { Decision, HandlerSkip } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -33,6 +33,16 @@ export class ApprovedChanges {
   /** The changes that a request has been named after, so that identical steps get their names in plan order. */
   readonly #named = new WeakSet<PlannedChange>();
   readonly #results = new Map<string, { readonly isOnboarded: boolean; readonly isSkipped: boolean }>();
+
+  readonly #idle = new Set<string>();
+
+  /** @param skips the skipped handlers by address. Neither a saved plan nor that of a host batch has the data to find them again. */
+  constructor(readonly skips = new Map<string, HandlerSkip>()) {}
+
+  /** Checks whether a command or handler turned out to have nothing to do. */
+  wasIdle({ address }: PlannedChange): boolean {
+    return this.#idle.has(address);
+  }
 
   /** Sets the changes that the engine is about to apply. */
   register(changes: readonly PlannedChange[]): void {
@@ -58,11 +68,15 @@ export class ApprovedChanges {
     const instance = matches.find((change) => !this.#named.has(change)) ?? matches[0];
     if (instance === undefined) return provider.applyResource(request);
     if (isNull(prior)) this.#named.add(instance);
+    const skips = matches.map(({ address }) => this.skips.get(address));
     const schema = provider.schema.resources.get(type)!;
     const response = await provider.applyResource({
       ...request,
       instance,
-      decision: this.#mergeDecisions(matches, isNull(prior)),
+      decision: {
+        ...this.#mergeDecisions(matches, isNull(prior)),
+        skip: skips.includes(undefined) ? undefined : skips[0],
+      },
       sensitivePaths: matches
         .flatMap(({ before, after }) => [...unmarkDeep(before).paths, ...unmarkDeep(after).paths])
         .map(({ path }) => path)
@@ -71,6 +85,7 @@ export class ApprovedChanges {
     });
     if (isNull(planned)) return response;
     for (const { address, role } of matches) {
+      if (response.idle) this.#idle.add(address);
       // A result holds for indistinguishable steps only if it holds for all of them.
       const earlier = role === "handler" ? undefined : this.#results.get(address);
       this.#results.set(address, {

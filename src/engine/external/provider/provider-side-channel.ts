@@ -17,7 +17,7 @@ import {
   type RealNames,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
+import type { Decision, HandlerSkip, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
@@ -68,11 +68,6 @@ export interface ProviderSideChannel {
   isHostDiagnostic(diagnostic: Diagnostic): boolean;
   /** Checks whether a destroyed resource was only removed from the state, leaving the real object on the host. */
   wasKept(type: string, prior: Value): boolean;
-  /**
-   * Checks whether a step such as `command` turned out to have nothing to do during the apply. Always returns false if
-   * its inputs were unknown at plan time.
-   */
-  wasIdle(type: string, planned: Value): boolean;
   /** Records that an object must stay on its host even if the engine requests its deletion. */
   keep(type: string, prior: Value, because: KeepOnHostReason): void;
   /** Records the parts of an object that its update or deletion must keep for other instances. */
@@ -134,6 +129,7 @@ export interface SavedSideChannelData {
   readonly unread: readonly string[];
   readonly read: readonly string[];
   readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
+  readonly skips?: readonly (readonly [address: string, skip: HandlerSkip])[];
   readonly keptParts?: readonly (readonly [object: string, shared: readonly Key[]])[];
   readonly differences?: readonly (readonly [object: string, differences: DriftDescriptionsByAttribute])[];
 }
@@ -161,10 +157,9 @@ export function createProviderLog(
   const unreachable = new Set<string>();
   const failedReads = new Map<string, () => Promise<ReadResponse>>();
   const kept = new Set<string>();
-  const idle = new Set<string>();
   const toKeep = new Map(saved.keeps);
   const keptParts = new Map(saved.keptParts);
-  const approved = new ApprovedChanges();
+  const approved = new ApprovedChanges(new Map(saved.skips));
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
   const wants = new Map<string, DesiredObjectSettings>();
@@ -273,7 +268,6 @@ export function createProviderLog(
           kept: toKeep.has(key) ? [ownObject, ...(keptParts.get(key) ?? [])] : keptParts.get(key),
         });
         if (response.kept === true) kept.add(key);
-        if (response.idle) idle.add(objectKey(request.type, request.planned));
         return response;
       },
     }),
@@ -291,7 +285,6 @@ export function createProviderLog(
     wasRead: (type, stored) => read.has(objectKey(type, stored)),
     isHostDiagnostic: (diagnostic) => hostDiagnostics.has(diagnosticKey(diagnostic)),
     wasKept: (type, prior) => kept.has(objectKey(type, prior)),
-    wasIdle: (type, planned) => idle.size > 0 && idle.has(objectKey(type, planned)),
     keep: (type, prior, because) => void toKeep.set(objectKey(type, prior), because),
     keepParts: (type, prior, shared) => void keptParts.set(objectKey(type, prior), shared),
     keepReason: (type, prior) => toKeep.get(objectKey(type, prior)),
@@ -311,6 +304,7 @@ export function createProviderLog(
       unread: [...unread],
       read: [...read],
       keeps: [...toKeep],
+      skips: [...approved.skips],
       ...(keptParts.size > 0 && { keptParts: [...keptParts] }),
       ...(differences.size > 0 && { differences: [...differences] }),
     }),

@@ -6,7 +6,7 @@
  * - A service is restarted although it was just started (blueboxgroup/ursula#595).
  */
 
-import type { PlannedClaims } from "../../framework/index.ts";
+import type { HandlerNeed, PlannedClaims } from "../../framework/index.ts";
 import {
   actionTriggers,
   at,
@@ -14,11 +14,13 @@ import {
   defineAction,
   defineHostCheck,
   errorAt,
+  getUnitKey,
   type HostCheck,
   listClaimedNames,
   markPersistentIfMisspelled,
   type Operation,
   oneOf,
+  pathKey,
   type ReadResult,
   runAgainOnTriggers,
   runningServiceKey,
@@ -30,12 +32,14 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { needRunningUnit } from "../../framework/toolkit.ts";
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";
 import { withSshdConfigCheck } from "../service/lockout.ts";
 import { serviceName } from "../service/name-setting.ts";
 import { describeMissingService } from "../service/operations.ts";
+import { unitDirectory } from "../systemd_unit/facts.ts";
 
 type ServiceActionSettings = typeof actionSettings;
 
@@ -45,10 +49,12 @@ const actionSettings = {
     required: true,
     hostEffect: false,
     description:
-      "The action to perform: `restart` or `reload`. The handler fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
+      "The action to perform: `restart` or `reload`. The handler is skipped if the configuration stops or removes the service, and otherwise fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
   }),
   triggers: actionTriggers,
 };
+
+const serviceReader = { type: "conn3x_service", read: { query: serviceFacts } };
 
 type ResolvedServiceActionSettings = Settings<ServiceActionSettings>;
 
@@ -73,6 +79,7 @@ handler "reload" {
   settings: actionSettings,
   id: { from: ["name"], format: ({ settings }) => settings.name },
   plan: { modify: runAgainOnTriggers, check: checkReload },
+  needs: listNeeds,
   run: ({ settings, started }) => runAction(settings, started),
   runInParts: ({ settings, started }) => runInParts(settings, started),
   restarts: ({ settings: { name, action } }) => ({
@@ -103,20 +110,30 @@ function checkReload({
       const mayBeInstalled = ["package", "unit"].some(
         (type) => listClaimedNames(plannedClaims, type).size > 0,
       );
-      const error = errorAt(
-        "name",
-        "service-not-found",
-        "Service not found",
-        describeMissingService(name, found.facts),
-      );
+      const error = missingServiceError(name, found.facts);
       return [markPersistentIfMisspelled(similar !== undefined && !mayBeInstalled, error)];
     }
     return running && canReload === false ? [reloadUnsupportedWarning(name)] : [];
   };
-  return defineHostCheck(
-    { type: "conn3x_service", read: { query: serviceFacts } },
-    { object: { name }, evaluate },
-  );
+  return defineHostCheck(serviceReader, { object: { name }, evaluate });
+}
+
+const missingServiceError = (name: string, facts: ServiceFacts): Diagnostic =>
+  errorAt("name", "service-not-found", "Service not found", describeMissingService(name, facts));
+
+function listNeeds({ config: { name } }: ValidateRequest<ServiceActionSettings>): readonly HandlerNeed[] {
+  if (typeof name !== "string") return [];
+  const files = [name, `${name}.service`].map((file) => pathKey(`${unitDirectory}/${file}`));
+  const evaluate = (found: ReadResult<ServiceFacts>) =>
+    found.state === "present" && !found.facts.exists ? [missingServiceError(name, found.facts)] : [];
+  return [
+    { claims: [needRunningUnit(name)], reason: "the configuration stops the service" },
+    {
+      claims: [[getUnitKey(name)], ...files].map((key) => ({ key, role: "needs", setting: "name" })),
+      reason: "the service does not exist",
+      check: defineHostCheck(serviceReader, { object: { name }, evaluate }),
+    },
+  ];
 }
 
 const reloadUnsupportedWarning = (name: string): Diagnostic =>

@@ -1,0 +1,129 @@
+/** @module Finds the handlers whose needs the configuration does not meet, such as the restart of a stopped unit (rule 5). */
+
+import type { Claim } from "../../model/claim.ts";
+import type { Step } from "../../model/host-model.ts";
+import { isContradicted, isWithdrawn } from "../../model/needs.ts";
+import type { HandlerNeed } from "../../resources/framework/action-definition.ts";
+import {
+  mergeValues,
+  toConfigRequest,
+  toObjectRequest,
+  withDefaults,
+} from "../../resources/framework/hook-requests.ts";
+import { kinds } from "../../resources/index.ts";
+import type { HandlerSkip } from "../../revision/plan-decision.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { hasLiveCondition } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { isNull } from "../../values/value.ts";
+import { listClaims } from "../claims/list-claims.ts";
+import { toModelStep } from "../claims/model-step.ts";
+import {
+  appliesObject,
+  deletesObject,
+  findHost,
+  isEnabledObject,
+  toApply,
+  toRemoval,
+} from "../forecast/instance-transition.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import type { Change } from "./change.ts";
+
+/**
+ * Returns the reason for skipping each such handler.
+ *
+ * @param changes the instances that change, with shared objects already marked as kept
+ * @param all every instance of the plan
+ */
+export function findSkippedHandlers<C extends Change>(
+  changes: readonly C[],
+  all: readonly Change[],
+): ReadonlyMap<C, HandlerSkip> {
+  const skipped = new Map<C, HandlerSkip>();
+  const handlers = groupBy(
+    changes.filter((change) => listNeeds(change).length > 0),
+    ({ type, after }) => findHost(type, after),
+  );
+  if (handlers.size === 0) return skipped;
+  const declared = groupBy(
+    all.filter(({ after }) => !isNull(after)),
+    ({ type, after }) => findHost(type, after),
+  );
+  const removed = groupBy(changes.filter(deletesObject), ({ type, before }) => findHost(type, before));
+  for (const [host, local] of handlers) {
+    if (host === undefined) continue;
+    const { steps, withdrawn } = describeHost(declared.get(host) ?? [], removed.get(host) ?? []);
+    for (const handler of local) {
+      const need = listNeeds(handler).find(({ claims, check }) =>
+        check
+          ? isWithdrawn(steps, withdrawn, claims)
+          : claims.some((claim) => isContradicted(steps, toApply(handler), claim)),
+      );
+      if (need !== undefined)
+        skipped.set(handler, { reason: need.reason, isCertain: need.check === undefined });
+    }
+  }
+  return skipped;
+}
+
+/** Returns the needs of a handler that is about to run. A run that `-replace` or a maintenance requires is never skipped. */
+function listNeeds(change: Change): readonly HandlerNeed[] {
+  const { type, decision, after, mayContradict } = change;
+  const kind = kinds.get(type);
+  if (kind?.role !== "action" || kind.needs === undefined || mayContradict || isNull(after)) return [];
+  const isRunning = decision.runs || (decision.action !== "update" && appliesObject(change));
+  const isRequired =
+    !isNull(getFields(after)!.get("maintenance")!) ||
+    decision.reasons.some(({ kind }) => kind === "requested");
+  return isRunning && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
+}
+
+/** Returns the steps that are in effect on a host, and the claims of those that are disabled or removed. */
+function describeHost(declared: readonly Change[], removed: readonly Change[]) {
+  const withdrawn = [
+    ...removed.flatMap((change) => toRemoval(change).stored),
+    ...declared.flatMap(listDisabledClaims),
+  ];
+  const steps = declared.flatMap((change): readonly Step[] => {
+    const kind = kinds.get(change.type);
+    // Most steps only manage paths, and can then only matter as the successor of a withdrawn one.
+    if (kind?.role !== "step" || (kind.occupies.reach === "paths" && withdrawn.length === 0)) return [];
+    const step = toModelStep(change);
+    // Without `wanted`, a value may only have been read from the host. A live condition may only hold during this run.
+    const isDoubtful = change.wanted === undefined || hasLiveCondition(getFields(change.after)!);
+    return [isDoubtful ? { ...step, isCertain: false } : step];
+  });
+  return { steps: [...steps, ...removed.flatMap(describeRemains)], withdrawn };
+}
+
+/** Returns the state that a removal leaves, such as a stopped unit, as a step. */
+function describeRemains(change: Change): readonly Step[] {
+  const kind = kinds.get(change.type);
+  if (kind?.role !== "step" || kind.removal?.asSettings === undefined || change.decision.action === "replace")
+    return [];
+  const stored = plainObject(change.before);
+  const gone = mergeValues(
+    kind,
+    stored,
+    kind.removal.asSettings({ prior: withDefaults(kind, stored), ownership: { created: [], kept: [] } }),
+  );
+  const removal = toRemoval(change);
+  return [
+    {
+      ...removal,
+      claims: kind.occupies.claims?.({ ...toObjectRequest(kind, gone), realNames: undefined }) ?? [],
+      isChanging: !removal.runsFirst,
+    },
+  ];
+}
+
+function listDisabledClaims({ type, after }: Change): readonly Claim[] {
+  const kind = kinds.get(type);
+  if (kind?.role !== "step" || isEnabledObject(after)) return [];
+  try {
+    return listClaims(kind, after);
+  } catch {
+    // The settings of a disabled step are not validated, and even a required one can be null (rule L4).
+    return [];
+  }
+}
