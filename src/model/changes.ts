@@ -5,9 +5,9 @@ import { memoize } from "../values/memoize.ts";
 import type { Claim } from "./claim.ts";
 import { precedes } from "./host-model.ts";
 import type { Key } from "./key.ts";
-import { getFileKey, getKeyPath, getProperty, propertyKey } from "./key.ts";
+import { getFileKey, getKeyPath, getObjectKey, getProperty, isSameKey, propertyKey } from "./key.ts";
 import type { Containment, Transition } from "./transition.ts";
-import { hasFileType, isWrite, listObjects, mayChangeKey, mustChangeKey } from "./transition.ts";
+import { creationKey, hasFileType, isWrite, listObjects, mayChangeKey, mustChangeKey } from "./transition.ts";
 
 /** Callers resolve `maybe` in different ways. It withholds an error or a result, but does not repeat a step. */
 export type Answer = "no" | "maybe" | "yes";
@@ -39,16 +39,18 @@ export class HostChanges<T extends Transition = Transition> {
   }
 
   /**
-   * Returns whether the run changes a key, or anything below it, before it reaches a step.
+   * Returns whether the run changes a key, or anything below it, before it reaches a step. Claims can only prove a
+   * new value of a property and a deletion, so the answer for any other key is never `yes`.
    *
    * @param contains compares keys. By default, paths with a similar name may be the same.
    */
   changesBefore(step: Transition, key: Key, contains?: Containment): Answer {
+    const isProvable = getProperty(key) !== undefined && !isSameKey(key, creationKey(getObjectKey(key)));
     let answer: Answer = "no";
     for (const other of this.transitions) {
       if (!mayChangeKey(other, key, contains) && !this.#isRedirected(other)) continue;
       if (!mayPrecede(other, step)) continue;
-      if (key.length === 0) return "maybe";
+      if (!isProvable) return "maybe";
       if (mustPrecede(other, step) && mustChangeKey(other, key)) return "yes";
       answer = "maybe";
     }
