@@ -75,7 +75,7 @@ export { hasUndeclaredSecrets, isUndeclaredSecret } from "./hosts/undeclared-sec
 export { plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-identity.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
-export { hasIdentityError } from "./objects/data-loss-warning.ts";
+export { hasIdentityError } from "./guards/kind-safeguards.ts";
 export {
   isKeptOnRemoval,
   keepObject,

@@ -4,7 +4,9 @@
  * commands of other steps.
  */
 import type { Session } from "../../host/ssh/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import type { Value } from "../../values/value-representation.ts";
 import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** @param names the names of kinds, separated by spaces */
@@ -100,3 +102,7 @@ export const findRemoteServerSetting = ({ login_host: host }: PlainObject): stri
   typeof host === "string" && !/^(?:localhost|127\.0\.0\.1|::1|\/[^,]*)$/.test(host)
     ? "login_host"
     : undefined;
+
+/** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
+export const hasIdentityError = (stored: Value): boolean =>
+  typeof getFields(stored)?.get("identity_error")?.data === "string";

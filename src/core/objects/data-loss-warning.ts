@@ -4,10 +4,10 @@
  */
 
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { isPresenceUnknown } from "../../resources/framework/settings.ts";
 import { kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { unmarkDeep } from "../../values/marks.ts";
-import { isUnknown, type Value } from "../../values/value.ts";
+import { isNull, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { type PlannedObjectChange, removesObject } from "./object-removal.ts";
 
@@ -41,15 +41,12 @@ export function describeDataLoss(change: PlannedObjectChange): string | undefine
   const isRemoved = removes !== "no" && removalDeletesData(type, before);
   if (isRemoved && removes === "yes") return loss;
   if (decision.deletesData) {
-    const state = getFields(after)?.get("state");
-    return state !== undefined && isUnknown(state) ? `${loss} if state turns out to be "absent"` : loss;
+    return !isNull(after) && isPresenceUnknown(plainObject(unmarkDeep(after).value))
+      ? `${loss} if state turns out to be "absent"`
+      : loss;
   }
   return isRemoved ? `${loss} if when turns out to be false` : undefined;
 }
-
-/** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
-export const hasIdentityError = (stored: Value): boolean =>
-  typeof getFields(stored)?.get("identity_error")?.data === "string";
 
 /** Checks whether a change deletes data, either in an update or by removing an object that holds data. */
 export const changeDeletesData = (change: PlannedObjectChange): boolean =>

@@ -12,6 +12,7 @@ import {
   string,
   stringList,
 } from "../../values/schema/schema.ts";
+import { Unknown } from "../../values/value-representation.ts";
 
 /** The schema of the `drift` block. It is added to every resource type that reads settings back from the host. */
 export const driftBlock: BlockSchema = {
@@ -156,3 +157,7 @@ export const nameImport = { parse: ({ id }: { readonly id: string }) => ({ name:
 
 /** Checks whether a step's {@link presence} setting requires its object not to exist. */
 export const isDeclaredAbsent = ({ state }: { readonly state?: unknown }): boolean => state === "absent";
+
+/** Checks whether a step's {@link presence} setting is only known after apply. */
+export const isPresenceUnknown = ({ state }: { readonly state?: unknown }): boolean =>
+  state instanceof Unknown;
