@@ -103,9 +103,9 @@ function toDeclaredStep(change: Change): DeclaredStep {
 }
 
 /** The name of the host also counts, so that an object still matches if its jump host changes in the same run. */
-const isOnSameHost = (stored: Change, planned: Change): boolean =>
-  getHostIdentity(getSshBlock(stored.before)) === getHostIdentity(getSshBlock(planned.after)) ||
-  (stored.subject.host !== undefined && stored.subject.host === planned.subject.host);
+const isOnSameHost = (stored: Change, other: Change): boolean =>
+  getHostIdentity(getSshBlock(stored.before)) === getHostIdentity(getSshBlock(other.after)) ||
+  (stored.subject.host !== undefined && stored.subject.host === other.subject.host);
 
 /**
  * Checks whether two objects with the same ID are different. They differ in an identifying setting that the ID omits,

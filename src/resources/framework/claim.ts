@@ -13,9 +13,6 @@ import { hasUnknown } from "./known-setting-values.ts";
  */
 export type ClaimKey = readonly string[];
 
-/** Returns the form of a key that is used for lookups and is stored in the state. */
-export const serializeClaimKey = (key: ClaimKey): string => JSON.stringify(key);
-
 /** Returns the key of the object at a path, such as `virtual environment:/opt/shop`, with symbolic links resolved. */
 export const getPathKey = (type: string, path: string, realNames: RealNames | undefined): ClaimKey => [
   `${type}:${removeExtraSlashes(realNames?.[path] ?? path)}`,

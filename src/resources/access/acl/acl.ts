@@ -30,6 +30,7 @@ import {
   isCreated,
   lines,
   missingProgramError,
+  normalizeSlashes,
   type Operation,
   type PartialValues,
   type Planned,
@@ -49,7 +50,6 @@ import {
   squattingCheckFunctions,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { normalizeSlashes } from "../../framework/toolkit.ts";
 import { claimAclEntry } from "./claims.ts";
 import editLibrary from "./edit.sh";
 import { formatEntry, matchesPermissions, normalisePermissions, parseEntry } from "./entry.ts";

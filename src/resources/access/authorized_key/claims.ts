@@ -1,6 +1,5 @@
 /** @module Declares the claims of `authorized_key`, so that steps with overlapping lists of keys are compared. */
 
-import { expandHome } from "../../../platform/files/expand-home.ts";
 import {
   type Claim,
   type ClaimsRequest,
@@ -10,7 +9,7 @@ import {
   pathKey,
 } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint } from "../shared/openssh/public-key.ts";
-import { claimSshFileEntries, type SshFileEntry } from "../shared/openssh/ssh-file.ts";
+import { claimSshFileEntries, expandHome, type SshFileEntry } from "../shared/openssh/ssh-file.ts";
 import { listPerUserFiles } from "./additional-key-files.ts";
 import { editKeys, parseDeclaredKeys } from "./edit.ts";
 import type { UserAuthorizedKeysFiles } from "./facts.ts";

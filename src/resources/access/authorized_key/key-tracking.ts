@@ -4,8 +4,7 @@
  */
 
 import type { Key, Ownership, Stored } from "../../framework/index.ts";
-import { listPartNames, pathKey } from "../../framework/index.ts";
-import { includesKey } from "../../framework/toolkit.ts";
+import { includesKey, listPartNames, pathKey } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
 import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";

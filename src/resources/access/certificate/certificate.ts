@@ -27,6 +27,7 @@ import {
   errorAt,
   getPrivateFileRequirement,
   hasAnyChange,
+  includesKey,
   isCreated,
   knownStrings,
   listOldValues,
@@ -34,6 +35,7 @@ import {
   type ModifyRequest,
   missingProgramError,
   needTrustedPath,
+  normalizeSlashes,
   type Operation,
   type PartialValues,
   type PreconditionRequest,
@@ -52,7 +54,6 @@ import {
   Unknown,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { includesKey, normalizeSlashes } from "../../framework/toolkit.ts";
 import { claimCertificate, listPrivateKeyNames } from "./claims.ts";
 import { getValidDays } from "./desired-fields.ts";
 import { type CertificateFacts, certificateFacts, publicKeyFollowUp } from "./facts.ts";

@@ -20,6 +20,7 @@ import {
   defineStep,
   driftedValues,
   errorAt,
+  fileExists,
   findDifferingSettings,
   isCreated,
   knownEntries,
@@ -41,7 +42,6 @@ import {
   withEntry,
   writeRemainder,
 } from "../../framework/index.ts";
-import { fileExists } from "../../framework/toolkit.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import { formatCronFile, formatCrontabLine, matchesJob, withMarkedJob } from "./job.ts";

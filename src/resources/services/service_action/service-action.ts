@@ -18,6 +18,7 @@ import {
   type HostCheck,
   listClaimedNames,
   markPersistentIfMisspelled,
+  needRunningUnit,
   type Operation,
   oneOf,
   pathKey,
@@ -32,7 +33,6 @@ import {
   type ValidateRequest,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { needRunningUnit } from "../../framework/toolkit.ts";
 import { serviceFacts } from "../service/facts.ts";
 import type { InitSystem, ServiceFacts } from "../service/init-system.ts";
 import { initSystems, withInitSystem } from "../service/init-systems.ts";

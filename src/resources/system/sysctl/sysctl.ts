@@ -22,6 +22,7 @@ import {
   describeLostKernelParameters,
   driftedValues,
   errorAt,
+  fileExists,
   ignored,
   isCreated,
   type ModifyRequest,
@@ -50,7 +51,6 @@ import {
   writeRemainder,
   writeText,
 } from "../../framework/index.ts";
-import { fileExists } from "../../framework/toolkit.ts";
 import { type SysctlFacts, sysctlFacts } from "./facts.ts";
 import { configPath, type SysctlSettings, sysctlSettings } from "./schema.ts";
 import { dottedName, normalizeValue, parseAssignment, procPath } from "./syntax.ts";

@@ -15,6 +15,7 @@ import {
   definiteValue,
   enterParentDirectory,
   type FactQuery,
+  fileExists,
   insertLine,
   isCreated,
   joinLines,
@@ -42,7 +43,6 @@ import {
   writeRemainder,
   writeText,
 } from "../../../framework/index.ts";
-import { fileExists } from "../../../framework/toolkit.ts";
 import homeFileLibrary from "./home-file.sh";
 
 export interface OpensshFileFacts extends TextFile {
