@@ -61,6 +61,7 @@ export const testsByFolder = {
   "src/lang": ["differential", "integration/lang", "engines/differential/expressions"],
   "src/lang/jinja": ["differential/jinja", "engines/jinja-templates"],
   "src/migrate": ["integration/migrate", "engines/migrate", "e2e/migrate"],
+  "src/model": ["contract/conflicts", "contract/shared-objects", "contract/foreseeable-errors", "e2e/claims"],
   "src/platform": ["integration/isolated", "integration/cli/write-boundary", "integration/cli/untrusted"],
   "src/plugins": ["integration/plugins", "engines/plugin-package", "e2e/plugins"],
   "src/resources": ["contract", "integration/shell", "e2e/contract"],

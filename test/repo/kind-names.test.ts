@@ -15,9 +15,6 @@ const generalLayers = /^(src\/(core|model|engine|values)|provider)\//;
 /** A plug-in must not be able to change these lists, so they cannot be properties of the kinds. */
 const safeguardLists = "src/core/guards/kind-safeguards.ts";
 
-/** The files and folders that the host model has yet to replace. Do not add to this list. */
-const awaitingHostModel: readonly string[] = ["src/core/claims/", "src/core/objects/"];
-
 /** This code reads the settings of backends, logins, hosts and secrets, some of which have the names of a kind's settings. */
 const readsOtherSettings = /^src\/(engine\/(state|encryption|history|evaluate)\/|core\/ephemeral\/)/;
 
@@ -79,7 +76,7 @@ test("the general layers name no particular kind or setting", () => {
       ),
     )
     .filter((file) => generalLayers.test(file) && /^[^.]+\.ts$/.test(file) && !file.includes("/testing/"))
-    .filter((file) => file !== safeguardLists && !awaitingHostModel.some((path) => file.startsWith(path)))
+    .filter((file) => file !== safeguardLists)
     .flatMap((file) => {
       const text = readFileSync(join(root, file), "utf8");
       const names = readsOtherSettings.test(file) ? findNames(text, kindPatterns) : findNames(text);

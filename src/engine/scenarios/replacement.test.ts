@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
+import { registerFakeKind } from "../testing/fake-kind.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -38,6 +39,8 @@ const listStoredObjects = (engine: TestEngine): readonly string[] =>
     );
 
 describe("create_before_destroy", () => {
+  beforeEach(registerFakeKind);
+
   test("U2: creates, updates dependents and then deletes, and propagates to dependencies", async () => {
     await engine.apply(chain("1"));
     const plan = await engine.plan(chain("2"));

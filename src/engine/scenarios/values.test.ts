@@ -1,13 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import type { Kind } from "../../resources/framework/kind.ts";
-import { addKind, removeKind } from "../../resources/index.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isMarked, isUnknown, type Value } from "../../values/value.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
-import { fakeProvider } from "../testing/fake-provider.ts";
+import { registerFakeKind } from "../testing/fake-kind.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -246,24 +244,7 @@ describe("meta-arguments", () => {
 });
 
 describe("an object that another resource also manages", () => {
-  // Only a registered kind has claims.
-  beforeEach(() => {
-    const type = "test_file";
-    const schema = fakeProvider(engine.hosts).schema.resources.get(type)!;
-    const occupies = {
-      id: { from: ["path"], format: ({ settings }: { settings: { path: string } }) => settings.path },
-    };
-    addKind({
-      role: "step",
-      name: type,
-      type,
-      schema,
-      settings: schema.attributes,
-      occupies,
-      read: {},
-    } as unknown as Kind);
-    return () => removeKind(type);
-  });
+  beforeEach(registerFakeKind);
   const text = (name: string, path = "/a") =>
     file(name, `path = "${path}"\ncontent = "x"\nssh {\n address = "h1"\n}`);
 

@@ -5,7 +5,7 @@
  * when its `triggers` change, and has no object on the host.
  */
 
-import { hasUndeclaredSecrets } from "../../core/index.ts";
+import { hasUndeclaredSecrets } from "../../core/hosts/undeclared-secrets.ts";
 import type {
   ApplyRequest,
   ApplyResponse,
@@ -68,7 +68,7 @@ const action: ResourceSchema = {
   blocks: { ssh },
 };
 
-const resources = new Map([
+export const fakeSchemas = new Map([
   ["test_file", file],
   ["test_action", action],
 ]);
@@ -122,7 +122,11 @@ const emptyPrivate = new Uint8Array();
 export function fakeProvider(hosts: FakeHosts): Provider {
   const nextRevision = (): Value => stringValue(`r${++hosts.revisionCount}`);
   return {
-    schema: { provider: { description: "", attributes: {}, blocks: {} }, resources, dataSources: new Map() },
+    schema: {
+      provider: { description: "", attributes: {}, blocks: {} },
+      resources: fakeSchemas,
+      dataSources: new Map(),
+    },
     validateDataConfig: () => [],
     readData: async ({ config }) => ({ state: config, diagnostics: [] }),
     maskInMessages: () => {},
@@ -130,7 +134,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
     configure: () => [],
     validateResourceConfig: (_type, config) => validatePath(config),
     upgradeState(type, _version, json) {
-      const read = fromJson(parseJson(json), schemaType(resources.get(type)!));
+      const read = fromJson(parseJson(json), schemaType(fakeSchemas.get(type)!));
       return "value" in read
         ? { value: objectValue(fields(read.value)), diagnostics: [] }
         : { diagnostics: [errorDiagnostic("invalid-stored-object", "Bad object", read.error)] };
@@ -169,7 +173,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
     async applyResource(request) {
       const object = isNull(request.planned) ? request.prior : request.planned;
       const target = `${getHostAddress(object)}:${text(object, request.type === "test_file" ? "path" : "name")}`;
-      if (hasUndeclaredSecrets(resources.get(request.type)!, request)) hosts.sensitiveApplies.add(target);
+      if (hasUndeclaredSecrets(fakeSchemas.get(request.type)!, request)) hosts.sensitiveApplies.add(target);
       await hosts.beforeApply(target);
       return request.type === "test_file"
         ? applyFile(hosts, request, target, nextRevision)

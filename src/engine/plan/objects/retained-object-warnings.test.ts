@@ -7,9 +7,9 @@ function warningTexts(
   ...staying: readonly { address: string; retainedBy: string; keeps?: string; action?: string }[]
 ) {
   const verdicts = new Map(
-    staying.map(({ address, action, ...retention }) => [
+    staying.map(({ address, action, retainedBy, keeps = "shared" }) => [
       { subject: { address }, decision: { action } },
-      { retention },
+      { retention: keeps, retainedBy },
     ]),
   );
   return describeRetentions({ verdicts } as unknown as PlanReview).map(
