@@ -1,20 +1,21 @@
 /** @module Keeps the externally managed settings of an object that already exists on the host (rules D2 and D3). */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
-import { type AnyStepImplementation, isOnHost } from "../read/step-facts.ts";
+import { isOnHost } from "../read/step-facts.ts";
 
 /**
  * Returns the settings that a new instance must leave unchanged because it adopts an existing object. The result is empty
  * if the object is missing or must be absent, or if the kind has no object of its own.
  */
 export function findIgnoredOnAdoption(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   planned: Value,
   desired: PlainObject,
   found: ReadResult<unknown>,
@@ -32,7 +33,7 @@ export function findIgnoredOnAdoption(
 
 /** Returns the desired settings, adjusted so that the ignored ones keep their current values on the host. */
 export function preserveIgnoredSettings(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   desired: PlainObject,
   facts: unknown,
   ignored: ReadonlySet<string>,
@@ -53,7 +54,7 @@ export function preserveIgnoredSettings(
 
 /** Returns the desired settings of a new instance as the apply would use them for the object that was found. */
 export const getSettingsForCreate = (
-  kind: AnyStepImplementation,
+  kind: StepKind,
   planned: Value,
   desired: PlainObject,
   found: ReadResult<unknown>,
@@ -75,7 +76,7 @@ export const withoutUnknowns = (object: PlainObject): PlainObject =>
 
 /** Returns a planned object in which the ignored settings have the host's values, as they do in the plan of an update. */
 export function withHostValues(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
   found: ReadResult<unknown>,
   ignored: ReadonlySet<string>,

@@ -6,19 +6,19 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /**
  * Runs `work` while holding the step's lock on the host, so that two steps never edit the same file concurrently, for
- * example. The lock key comes from {@link AnyStepImplementation.exclusive}.
+ * example. The lock key comes from {@link StepKind.exclusive}.
  */
 export function withApplyLock<T>(
   context: ProviderContext,
   session: Session,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
   work: () => Promise<T>,
 ): Promise<T> {
@@ -32,7 +32,7 @@ export function withApplyLock<T>(
 export function lockKey(
   context: ProviderContext,
   session: Session,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
 ): string | undefined {
   const key = kind.occupies.lock?.(toObjectRequest(kind, object));

@@ -1,12 +1,12 @@
 /** @module Handles the apply of a resource instance that is skipped because its `when` condition is false. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, Unknown } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { validateSettings } from "../validate/validate.ts";
 import { assignRevision, createRevision, resolveId } from "./apply-response.ts";
@@ -18,7 +18,7 @@ import { removeStep } from "./remove-step.ts";
  */
 export async function applySkipped(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned, prior } = request;

@@ -8,6 +8,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { hidesValidationOutput } from "../../resources/framework/text/file-content.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
@@ -27,7 +28,6 @@ import { recordPeer } from "../objects/object-peers.ts";
 import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { encodePrivate } from "../stored/private-data.ts";
 import {
@@ -65,7 +65,7 @@ import { isUnchangedUpdate } from "./unchanged-update.ts";
  */
 export async function applyStep(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   try {
@@ -92,7 +92,7 @@ export async function applyStep(
  */
 export function createStepApply(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ApplyRequest,
 ): StepApplyContext {
   const warnings: Diagnostic[] = [];
@@ -250,7 +250,7 @@ export async function buildStepResponse(
  * Returns the desired settings of a step, which are its planned values with unknown values replaced by null. Write-only
  * settings and flags that only permit an operation are taken from the configuration instead.
  */
-function desiredSettings(kind: AnyStepImplementation, { planned, config }: ApplyRequest): PlainObject {
+function desiredSettings(kind: StepKind, { planned, config }: ApplyRequest): PlainObject {
   const known = { ...plainObject(planned) };
   getFields(planned)!.forEach((value, name) => {
     if (!isWhollyKnown(value)) known[name] = null;
@@ -259,11 +259,7 @@ function desiredSettings(kind: AnyStepImplementation, { planned, config }: Apply
 }
 
 /** Returns the planned resource state with its unknown values replaced by the values observed after the apply. */
-function fillUnknownValues(
-  kind: AnyStepImplementation,
-  planned: Value,
-  { observed, outcome }: ConvergeResult,
-): Value {
+function fillUnknownValues(kind: StepKind, planned: Value, { observed, outcome }: ConvergeResult): Value {
   return rebuild(planned, (value, step) => {
     if (!isUnknown(value) || !("attribute" in step) || step.attribute === "revision") return value;
     const name = step.attribute;

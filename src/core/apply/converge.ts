@@ -9,6 +9,7 @@ import type { FileWrites, ReadResult } from "../../resources/framework/fact-quer
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
 import { buildApplyOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
@@ -27,7 +28,7 @@ import { getUpdateOwnership, leavesPriorObject } from "../ownership/get-ownershi
 import { getHostRecord, getOwners, listClaimsOnHost } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
+import { belongsToInstance, exactNames } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { createdObject, decodePrivate } from "../stored/private-data.ts";
@@ -50,10 +51,8 @@ export const isCreate = ({ prior }: ApplyRequest): boolean => isNull(prior) || w
 /**
  * Returns the names of the settings that an update must leave unchanged on the host, such as those in `drift.ignore`.
  */
-export const getIgnoredSettings = (
-  kind: AnyStepImplementation,
-  { planned, prior }: ApplyRequest,
-): ReadonlySet<string> => findExternallyManagedSettings(kind.schema, getFields(planned)!, getFields(prior)!);
+export const getIgnoredSettings = (kind: StepKind, { planned, prior }: ApplyRequest): ReadonlySet<string> =>
+  findExternallyManagedSettings(kind.schema, getFields(planned)!, getFields(prior)!);
 
 /** The inputs and progress of applying one step to one host. */
 export interface StepApplyContext extends GuardedStep {
@@ -86,10 +85,7 @@ export interface ConvergeResult {
  * Returns a resource's settings from the prior state, in the form that is passed to the resource type's hooks. Returns
  * undefined for a create.
  */
-export const getStoredSettings = (
-  kind: AnyStepImplementation,
-  request: ApplyRequest,
-): PlainObject | undefined =>
+export const getStoredSettings = (kind: StepKind, request: ApplyRequest): PlainObject | undefined =>
   isCreate(request)
     ? undefined
     : withExplicitSettingsOnly(
@@ -123,7 +119,7 @@ export async function converge(work: StepApplyContext, before: ReadResult<unknow
 }
 
 /** Returns the error for a step that `-adopt` required to be up to date, but that needs an operation. */
-export const outdatedOnboardingError = (kind: AnyStepImplementation, desired: PlainObject): Diagnostic =>
+export const outdatedOnboardingError = (kind: StepKind, desired: PlainObject): Diagnostic =>
   errorDiagnostic(
     "host-changed-since-plan",
     "Host has changed since the plan",
@@ -377,7 +373,7 @@ const isNewParent = (work: StepApplyContext): boolean =>
 
 /** Checks whether a create finds an object that Conn3x created, in an interrupted apply or for the replaced instance. */
 export function continuesOwnObject(
-  { schema }: AnyStepImplementation,
+  { schema }: StepKind,
   { plannedPrivate, kept = [] }: ApplyRequest,
 ): boolean {
   const { begun = false, replaced } = decodePlanned(plannedPrivate);

@@ -3,10 +3,11 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { nullValue } from "../../values/value.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { belongsToInstance } from "../read/step-facts.ts";
 import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -14,11 +15,7 @@ import { getSshBlock } from "./apply-response.ts";
 import { isCreate, type StepApplyContext } from "./converge.ts";
 
 /** Checks whether an existing instance may be on a machine that the refresh did not read. */
-export function hasMoved(
-  context: ProviderContext,
-  kind: AnyStepImplementation,
-  request: ApplyRequest,
-): boolean {
+export function hasMoved(context: ProviderContext, kind: StepKind, request: ApplyRequest): boolean {
   const { readAt } = decodePrivate(kind.schema, request.plannedPrivate);
   if (isCreate(request)) return false;
   return (

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { ServiceFacts } from "../../resources/services/service/init-system.ts";
 import { changeService } from "../../resources/services/service/operations.ts";
 import { serviceKind } from "../../resources/services/service/service.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { scriptedSession } from "../testing/session.ts";
 import { hasTouchedHost } from "./partial-failure.ts";
 import { performOperations } from "./perform-operations.ts";
@@ -32,6 +32,6 @@ test.each([
     const progress = { done: 0 };
     const error = await performOperations(session, operations, progress).catch((error: unknown) => error);
     expect(error).toMatchObject({ diagnostic: { detail: expect.stringContaining("start the service web") } });
-    expect(hasTouchedHost(serviceKind as unknown as AnyStepImplementation, error, progress)).toBe(is);
+    expect(hasTouchedHost(serviceKind as unknown as StepKind, error, progress)).toBe(is);
   },
 );

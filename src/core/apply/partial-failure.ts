@@ -6,9 +6,9 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { ThirdPartyCodeError } from "../../diagnostics/internal-error.ts";
 import { HostError } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** The progress of a step's operations. */
 export interface OperationProgress {
@@ -26,7 +26,7 @@ export interface OperationProgress {
  * Checks whether a failed step that cannot be read back, such as a command or a wait, has started to run. It must then
  * run again even if its settings return to their old values (rule C13).
  */
-export const hasUnfinishedRun = ({ schema }: AnyStepImplementation, progress: OperationProgress): boolean =>
+export const hasUnfinishedRun = ({ schema }: StepKind, progress: OperationProgress): boolean =>
   !isObservable(schema) && (progress.beganCommand === true || progress.beganWait === true);
 
 /**
@@ -34,7 +34,7 @@ export const hasUnfinishedRun = ({ schema }: AnyStepImplementation, progress: Op
  * command has started, because it may have failed halfway through.
  */
 export const hasTouchedHost = (
-  { program }: AnyStepImplementation,
+  { program }: StepKind,
   error: unknown,
   { done, beganCommand = false, beganCompoundScript = false }: OperationProgress,
 ): boolean =>
@@ -51,11 +51,7 @@ export const mayStillBeRunning = (error: unknown): boolean =>
  * Converts the error of a failed step into a diagnostic. For a plug-in, the detail also states whether the host may
  * have changed.
  */
-export function applyDiagnostic(
-  kind: AnyStepImplementation,
-  error: unknown,
-  progress: OperationProgress,
-): Diagnostic {
+export function applyDiagnostic(kind: StepKind, error: unknown, progress: OperationProgress): Diagnostic {
   const diagnostic = toDiagnostic(error);
   const withSentence = (host: string) => ({ ...diagnostic, detail: `${diagnostic.detail}\n\n${host}` });
   const isFault = error instanceof ThirdPartyCodeError;

@@ -9,6 +9,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
@@ -16,7 +17,6 @@ import { isNull } from "../../values/value.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { getSshBlock } from "./apply-response.ts";
 
@@ -27,7 +27,7 @@ import { getSshBlock } from "./apply-response.ts";
  */
 export async function assertUnchangedSincePlan(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   session: Session,
   request: ApplyRequest,
 ): Promise<void> {

@@ -8,6 +8,7 @@ import { listDirectories, ownObject } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { keptResponse, type Operation, type ScriptOperation } from "../../resources/framework/operation.ts";
 import { getPathRole } from "../../resources/framework/paths/path-role.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
@@ -28,7 +29,6 @@ import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-owners
 import { recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
@@ -52,7 +52,7 @@ import { verifyRemoval } from "./verify-object.ts";
  */
 export async function removeStep(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
@@ -67,7 +67,7 @@ export async function removeStep(
 
 async function removeObject(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ApplyRequest,
   data: PrivateData,
 ): Promise<ApplyResponse> {
@@ -129,7 +129,7 @@ async function removeObject(
 }
 
 interface ObjectRemovalRequest {
-  readonly kind: AnyStepImplementation;
+  readonly kind: StepKind;
   readonly prior: PlainObject;
   readonly data: PrivateData;
   readonly request: ApplyRequest;
@@ -224,18 +224,14 @@ ${cleanup.script}`;
   return operations.with(-1, { ...last, script: both });
 }
 
-const writtenByAnotherWarning = (
-  { login }: Session,
-  kind: AnyStepImplementation,
-  prior: PlainObject,
-): Diagnostic =>
+const writtenByAnotherWarning = ({ login }: Session, kind: StepKind, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "object-not-deleted",
     "Object was not deleted",
     `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
   );
 
-const incompleteRemovalWarning = (kind: AnyStepImplementation, prior: PlainObject): Diagnostic =>
+const incompleteRemovalWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "incomplete-removal",
     "Object was not completely removed",

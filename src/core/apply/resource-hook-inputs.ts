@@ -1,13 +1,12 @@
 /** @module Prepares the settings and the list of planned removals that are passed to a resource type's hooks. */
 
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
-import type { PlannedRemovals } from "../../resources/framework/kind.ts";
-import { listClaimedNames } from "../../resources/framework/plan-context.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import { listClaimedNames, type PlannedRemovals } from "../../resources/framework/plan-context.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { PlannedPrivateData } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { withConfiguredValues } from "../terraform-value-conversion.ts";
@@ -17,7 +16,7 @@ import { withConfiguredValues } from "../terraform-value-conversion.ts";
  * read from the host from being treated as managed.
  */
 export function withExplicitSettingsOnly(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   prior: PlainObject,
   { claimed = [] }: PrivateData,
 ): PlainObject {
@@ -31,7 +30,7 @@ export function withExplicitSettingsOnly(
  * @param after the object after the apply
  */
 export const listExplicitSettings = (
-  kind: AnyStepImplementation,
+  kind: StepKind,
   config: Value,
   prior: PlainObject | undefined,
   after: PlainObject,
@@ -46,11 +45,7 @@ export const listExplicitSettings = (
  * Adds the settings that only permit an operation (`permissionOnly`) to a step's desired settings. Their
  * values are taken from the configuration.
  */
-export function withAdvisorySettings(
-  kind: AnyStepImplementation,
-  object: PlainObject,
-  config: Value,
-): PlainObject {
+export function withAdvisorySettings(kind: StepKind, object: PlainObject, config: Value): PlainObject {
   const fields = getFields(config);
   const advice = listFlaggedSettings(kind, "permissionOnly");
   if (advice.length === 0 || fields === undefined) return object;
@@ -64,7 +59,7 @@ export function withAdvisorySettings(
 export const getPlannedRemovals = (
   { plannedChanges }: ProviderContext,
   host: string,
-  { name }: AnyStepImplementation,
+  { name }: StepKind,
   { shown }: PlannedPrivateData = {},
 ): PlannedRemovals => ({
   // Few kinds read this, and it builds the claims of all changes on the host.

@@ -2,7 +2,7 @@
  * @module Tracks service starts and restarts so that redundant handlers can be skipped. For example, there is no need
  * to reload nginx if it was just restarted and nothing on the host has changed since.
  */
-import type { ServiceRestart, ServiceStart } from "../../resources/framework/kind.ts";
+import type { ServiceRestart, ServiceStart } from "../../resources/framework/service-restart.ts";
 
 /** The record of service starts, restarts and other changes on each host. */
 export interface RestartTracker {

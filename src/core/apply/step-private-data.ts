@@ -1,6 +1,7 @@
 import { selectParts } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -8,7 +9,6 @@ import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
 import { listClaimsOnHost, recordInstance } from "../ownership/step-scope.ts";
 import type { ApplyRequest, SaveConfirmation } from "../provider.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
 import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -108,7 +108,7 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): S
  * Returns the private state to store after an apply. Drift under `mode = "warn"` is not reverted, so it must stay
  * recorded. Otherwise the next plan would mistake it for a configuration change.
  */
-function privateDataAfterApply(kind: AnyStepImplementation, request: ApplyRequest): PrivateData {
+function privateDataAfterApply(kind: StepKind, request: ApplyRequest): PrivateData {
   const {
     unsettled: _unsettled,
     imported: _imported,

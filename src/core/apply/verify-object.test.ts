@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { hideValues, showValues } from "../../values/schema/schema.ts";
 import { toDiagnostic } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { verifyObject } from "./verify-object.ts";
 
-const service = kinds.get("conn3x_service") as AnyStepImplementation;
+const service = kinds.get("conn3x_service") as StepKind;
 const unset = Object.fromEntries(Object.keys(service.schema.attributes).map((name) => [name, null]));
 const stopped = {
   init: "systemd",

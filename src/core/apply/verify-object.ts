@@ -10,24 +10,20 @@ import { type Difference, displayName } from "../../resources/framework/drift-de
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { attributeEntries, hideValues, type ResourceSchema, type Show } from "../../values/schema/schema.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
+import { belongsToInstance, exactNames } from "../read/step-facts.ts";
 
 /**
  * Compares the facts that were read after an apply with the desired settings.
  * @returns the facts, the observed settings and their exact names on the host
  * @throws InstanceFailure if the object is unreadable, missing or not in the desired state
  */
-export function verifyObject(
-  kind: AnyStepImplementation,
-  desired: PlainObject,
-  after: ReadResult<unknown>,
-  show: Show,
-) {
+export function verifyObject(kind: StepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) {
   const mismatch = mismatchFailureFactory(kind, desired, after, show);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
   if (after.state === "absent" || !belongsToInstance(kind, after.facts, desired))
@@ -86,11 +82,7 @@ const formatValue = (value: Plain | undefined): string =>
  * Verifies that a removed object no longer exists.
  * @throws InstanceFailure if the object still exists or cannot be read
  */
-export function verifyRemoval(
-  kind: AnyStepImplementation,
-  prior: PlainObject,
-  after: ReadResult<unknown>,
-): void {
+export function verifyRemoval(kind: StepKind, prior: PlainObject, after: ReadResult<unknown>): void {
   const mismatch = mismatchFailureFactory(kind, prior, after, hideValues);
   if (after.state === "unreadable") throw mismatch(`the object ${after.why}`);
   if (after.state === "present" && belongsToInstance(kind, after.facts, prior))
@@ -98,7 +90,7 @@ export function verifyRemoval(
 }
 
 const mismatchFailureFactory =
-  (kind: AnyStepImplementation, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
+  (kind: StepKind, desired: PlainObject, after: ReadResult<unknown>, show: Show) =>
   (problem: string, withoutValues = problem, setting?: string): InstanceFailure => {
     // If the read failed, its error already explains the problem, so omit the generic advice.
     const fallback =

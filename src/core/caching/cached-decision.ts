@@ -1,6 +1,7 @@
 /** @module Decides on the action once for each distinct combination of configuration and prior state. */
 
-import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import type { InstancePlanInput, PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";

@@ -1,12 +1,13 @@
 /** @module Compares a stored object with its host once for each distinct combination of settings and facts. */
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { RecentResults } from "../../values/caching/recent-results.ts";
 import { isSameData } from "../../values/caching/same-data.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import { type AnyStepImplementation, belongsToInstance, exactNames } from "../read/step-facts.ts";
+import { belongsToInstance, exactNames } from "../read/step-facts.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { cachesResults, getSettingsGroup, haveSameSettings } from "./same-settings.ts";
 
@@ -17,11 +18,11 @@ type ExactNames = ReadonlyMap<string, string>;
 export class CachedRead {
   /** The settings as a plain object. Its `ssh` block and `revision` may be those of another instance. */
   readonly object: PlainObject;
-  readonly #kind: AnyStepImplementation;
+  readonly #kind: StepKind;
   readonly #applied: Value;
   #match: { readonly facts: unknown; readonly wasCreated: boolean; readonly exact: ExactNames } | undefined;
 
-  constructor(kind: AnyStepImplementation, applied: Value) {
+  constructor(kind: StepKind, applied: Value) {
     this.object = plainObject(applied);
     this.#kind = kind;
     this.#applied = applied;
@@ -53,7 +54,7 @@ export type ReadCache = RecentResults<Value, CachedRead>;
 export const createReadCache = (): ReadCache => new RecentResults(haveSameSettings);
 
 /** Returns the cached read of all instances with the same last applied settings. */
-export const findCachedRead = (cache: ReadCache, kind: AnyStepImplementation, applied: Value): CachedRead =>
+export const findCachedRead = (cache: ReadCache, kind: StepKind, applied: Value): CachedRead =>
   cachesResults(kind)
     ? cache.get(getSettingsGroup(kind, applied), applied, () => new CachedRead(kind, applied))
     : new CachedRead(kind, applied);

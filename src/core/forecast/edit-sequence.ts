@@ -5,6 +5,7 @@
 
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { getFileAfter } from "../../resources/framework/text/file-diffs.ts";
@@ -24,7 +25,6 @@ import { getSettingsForCreate } from "../adoption/ignored-settings.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { isKeptOnRemoval, removesObject } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { Change } from "../review/change.ts";
 import type { Verdict } from "../review/verdict.ts";
 import { decodePrivate, lastApplied } from "../stored/private-data.ts";
@@ -39,7 +39,7 @@ const leavesPrior = ({ retainedBy, retention }: Verdict): boolean =>
 interface Edit<C> {
   readonly change: C;
   readonly isRemoval: boolean;
-  readonly kind: AnyStepImplementation;
+  readonly kind: StepKind;
   readonly object: PlainObject;
   /** A key that identifies the file by its resolved path and its host. */
   readonly file: string;

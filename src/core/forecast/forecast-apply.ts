@@ -13,6 +13,7 @@ import type { Reach } from "../../model/transition.ts";
 import { creationKey, isOnObject, listObjects } from "../../model/transition.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { PlannedClaims } from "../../resources/framework/plan-context.ts";
 import type { Requirement } from "../../resources/framework/requirements/check-requirement.ts";
@@ -32,7 +33,6 @@ import { createStepApply } from "../apply/apply-step.ts";
 import { decideOperations } from "../apply/converge.ts";
 import type { DeferredError } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** A planned create, update or replacement. */
 interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decision"> {
@@ -49,7 +49,7 @@ interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decisi
  */
 export async function forecastOperations(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   { planned, decision, config, prior, priorPrivate, kept }: ForecastInput,
   found: ReadResult<unknown>,
 ): Promise<readonly Operation[] | undefined> {

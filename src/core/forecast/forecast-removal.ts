@@ -2,13 +2,13 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { asDiagnostic } from "../../resources/framework/setting-diagnostics.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import type { Value } from "../../values/value.ts";
 import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
@@ -26,7 +26,7 @@ interface RemovalForecast {
  */
 export async function forecastRemoval(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   session: Session,
   prior: Value,
   data: PrivateData,

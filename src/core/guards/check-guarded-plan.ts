@@ -4,9 +4,10 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { Kind, SideEffects } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import type { SideEffects } from "../../resources/framework/plan-context.ts";
 import { downgradePersistentErrors, markPersistent } from "../../resources/framework/setting-diagnostics.ts";
 import { buildApplyOperations, buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { needsSshdRestart } from "../../resources/index.ts";
@@ -25,7 +26,6 @@ import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -120,7 +120,7 @@ type ProposalInRun = Proposal & { readonly isQuiet: boolean; readonly mayFollow:
 
 async function checkProposal(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   ssh: Value | undefined,
   proposal: ProposalInRun,
 ): Promise<GuardPlanResult> {

@@ -2,6 +2,7 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { RunLogin } from "../../resources/framework/plan-context.ts";
 import { allGuards, type Guard } from "../../resources/index.ts";
@@ -12,7 +13,6 @@ import { attributeEntries, type ResourceSchema } from "../../values/schema/schem
 import { Unknown } from "../../values/value.ts";
 import { getRunContext } from "../plan/plan-check-result.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { getGuardedPaths, mayBeGuarded, normalizePath } from "./guarded-paths.ts";
 import { hasOwnPrediction, isMount } from "./kind-safeguards.ts";
 
@@ -20,7 +20,7 @@ import { hasOwnPrediction, isMount } from "./kind-safeguards.ts";
 export interface GuardedStep {
   readonly context: ProviderContext;
   readonly session: Session;
-  readonly kind: AnyStepImplementation;
+  readonly kind: StepKind;
   /** Whether the step already runs inside an unconfirmed change. Defaults to false. */
   readonly isProtected?: boolean;
 }

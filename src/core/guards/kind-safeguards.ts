@@ -4,13 +4,13 @@
  * commands of other steps.
  */
 import type { Session } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value-representation.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** @param names the names of kinds, separated by spaces */
-function isOneOf(names: string): (kind: AnyStepImplementation) => boolean {
+function isOneOf(names: string): (kind: StepKind) => boolean {
   const set = new Set(names.split(" "));
   return ({ name, program }) => program === undefined && set.has(name);
 }
@@ -31,7 +31,7 @@ const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall
  * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
  * new login. `authorized_key` predicts by user name, which does not identify the users of a file that `path` selects.
  */
-export const hasOwnPrediction = (kind: AnyStepImplementation, object: PlainObject): boolean =>
+export const hasOwnPrediction = (kind: StepKind, object: PlainObject): boolean =>
   isAuthorizedKey(kind) ? typeof object.path !== "string" : predictsLockouts(kind);
 
 /** Checks whether the host rolls back the kind's changes unless a new login confirms them. */
@@ -55,11 +55,7 @@ export const changesOnlyFiles = isOneOf(
 export const writesUnitFile = isOneOf("systemd_unit");
 
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
-export function mayChangeOwnLogin(
-  kind: AnyStepImplementation,
-  object: PlainObject,
-  { access }: Session,
-): boolean {
+export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access }: Session): boolean {
   if (isSudoers(kind)) return true;
   // Whether the login is a member of a group can only be determined on the host.
   const isAbsent = object.state === "absent";

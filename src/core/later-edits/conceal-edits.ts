@@ -10,7 +10,7 @@ import { pathKey, propertyKey } from "../../model/key.ts";
 import { isOverridden } from "../../model/overrides.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import {
   type EditStatus,
   type FileHashes,
@@ -31,7 +31,6 @@ import type { Value } from "../../values/value.ts";
 import { findPeer } from "../objects/object-peers.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { toEditStep } from "./edit-step.ts";
@@ -50,7 +49,7 @@ export const hasLaterEdits = (...objects: readonly Value[]): boolean =>
 
 /** Returns the hashes of a file and its name within a delivering step, or undefined if the step cannot have that file. */
 export function findFile(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
   found: ReadResult<unknown>,
   path: string,
@@ -130,7 +129,7 @@ async function areInPlace(
 
 /** Returns facts that hide the overridden properties, and the edits of each file that is exactly as they left it. */
 export function concealInFacts<F>(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   settings: PlainObject,
   found: ReadResult<F>,
   { before, after, records }: EditHistory,
@@ -160,7 +159,7 @@ export function concealInFacts<F>(
 
 /** Adds a record for each file that has none, but is exactly as the delivery and the planned edits would leave it. */
 async function withPredictedRecords(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   settings: PlainObject,
   found: ReadResult<unknown>,
   { after, records }: EditHistory,
@@ -184,7 +183,7 @@ const withheldHash = "0".repeat(64);
  * The rest of the file is known, so the secret could be guessed from an unsalted hash.
  */
 export function withholdSecretEdits<F>(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   settings: PlainObject,
   found: ReadResult<F>,
 ): ReadResult<F> {
@@ -236,7 +235,7 @@ export async function refreshRecords(
     session,
     kind,
     object,
-  }: { readonly session: Session; readonly kind: AnyStepImplementation; readonly object: PlainObject },
+  }: { readonly session: Session; readonly kind: StepKind; readonly object: PlainObject },
   found: ReadResult<unknown>,
   records: EditedFileRecords,
 ): Promise<EditedFileRecords> {

@@ -5,13 +5,13 @@
 import { createHash } from "node:crypto";
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
 import type { LaterEdit } from "../../resources/framework/later-edits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { applyEdit } from "../../resources/framework/text/file-edit.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { toEditStep } from "./edit-step.ts";
 
 const hash = (content: Buffer): string => createHash("sha256").update(content).digest("hex");
@@ -26,7 +26,7 @@ const maxSourceBytes = 16 * 1024 * 1024;
  * @param sha256 the hash of the content that the step delivers
  */
 export async function loadDeliveredContent(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   settings: PlainObject,
   found: ReadResult<unknown>,
   { path, sha256 }: { readonly path: string; readonly sha256: string },

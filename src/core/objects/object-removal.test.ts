@@ -1,14 +1,14 @@
 import { expect, test } from "vitest";
 import { ownObject } from "../../model/created-keys.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { noPrivateData } from "../stored/private-data.ts";
 import { getKeepReason } from "./object-removal.ts";
 
-const steps = [...kinds.values()].filter((kind): kind is AnyStepImplementation => kind.role === "step");
+const steps = [...kinds.values()].filter((kind): kind is StepKind => kind.role === "step");
 
 /** Returns the reason to keep an object that Conn3x created and that has only default settings. */
-const defaultKeepReason = (kind: AnyStepImplementation) => {
+const defaultKeepReason = (kind: StepKind) => {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
   return getKeepReason(kind, unset, { ...noPrivateData, created: [ownObject] });
 };

@@ -6,13 +6,13 @@
 import { ownObject, selectParts } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import type { Change } from "../review/change.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -60,7 +60,7 @@ export function keepObject(
  * @param next the configuration or the planned object, if the removal may be caused by a false `when`
  */
 export function getKeepReason(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   prior: PlainObject,
   { created, abandoned }: PrivateData,
   next?: Value,

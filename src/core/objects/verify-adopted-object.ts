@@ -5,10 +5,11 @@
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { type AnyStepImplementation, isOnHost } from "../read/step-facts.ts";
+import { isOnHost } from "../read/step-facts.ts";
 
 /**
  * Checks whether the plan adopts an object that already exists on the host. Replacements never count, because the
@@ -22,11 +23,7 @@ export const plansAdoption = (decision: Decision | undefined): boolean =>
  * `on_remove`, such as `command`, are skipped because they have nothing to adopt.
  * @throws InstanceFailure if the object is missing
  */
-export function assertAdoptable(
-  kind: AnyStepImplementation,
-  desired: PlainObject,
-  found: ReadResult<unknown>,
-): void {
+export function assertAdoptable(kind: StepKind, desired: PlainObject, found: ReadResult<unknown>): void {
   // Read failures are reported by the resource implementation, so they are ignored here.
   if (!("on_remove" in kind.schema.attributes) || found.state === "unreadable") return;
   if (isOnHost(kind, found, desired)) return;

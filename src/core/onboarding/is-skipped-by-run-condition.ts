@@ -1,9 +1,10 @@
 /** @module Evaluates the run conditions of a new command during a plan with `-adopt`. Other plans leave that to the apply. */
 import type { Session } from "../../host/ssh/index.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getRecordedResults, listRunConditions } from "../../values/schema/attribute-flags.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import { type AnyStepImplementation, belongsToInstance } from "../read/step-facts.ts";
+import { belongsToInstance } from "../read/step-facts.ts";
 
 /**
  * Checks whether a run condition, such as `creates`, would skip a new step on the host as it is now.
@@ -13,7 +14,7 @@ import { type AnyStepImplementation, belongsToInstance } from "../read/step-fact
 export async function isSkippedByRunCondition(
   { facts }: ProviderContext,
   session: Session,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
 ): Promise<boolean> {
   if (listRunConditions(kind.schema).every((name) => object[name] === null)) return false;

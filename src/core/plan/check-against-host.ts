@@ -12,7 +12,8 @@ import type { Reach } from "../../model/transition.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
-import type { LocalFiles } from "../../resources/framework/kind.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { allAccounts } from "../../resources/framework/reach.ts";
 import type { Requirement } from "../../resources/framework/requirements/check-requirement.ts";
@@ -56,7 +57,6 @@ import { listReleasedParts } from "../ownership/declared-objects.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { listOwnerClaims } from "../ownership/owner-claims.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePlanned, privateDataForCreate } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
@@ -80,7 +80,7 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
 /** A step whose object is read for the plan checks. */
 interface CheckedStep extends PlanCheckInput {
   readonly context: ProviderContext;
-  readonly kind: AnyStepImplementation;
+  readonly kind: StepKind;
   readonly session: Session;
   /** The planned settings, including the write-only and advisory ones. */
   readonly object: PlainObject;

@@ -3,7 +3,8 @@
 import { compareHostIds, hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
 import { listFlaggedSettings, withDefaults } from "../../resources/framework/hook-requests.ts";
 import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
-import type { Kind, LocalFiles } from "../../resources/framework/kind.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import {
   decide,

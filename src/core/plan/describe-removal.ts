@@ -1,12 +1,12 @@
 /** @module States in the plan which content a removal keeps on the host or loses (G3 and G4). */
 import type { Session } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { wholeTextAttributes } from "../../resources/framework/text/file-content.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -19,7 +19,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
  */
 export async function describeRemoval(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   session: Session,
   { prior, priorPrivate }: Pick<PlanRequest, "prior" | "priorPrivate">,
   data: PrivateData,
@@ -39,5 +39,5 @@ export async function describeRemoval(
 }
 
 /** Checks whether the refresh has found drift in the text of a file that the kind deletes without showing a diff. */
-const losesModifiedText = (kind: AnyStepImplementation, { applied }: PrivateData): boolean =>
+const losesModifiedText = (kind: StepKind, { applied }: PrivateData): boolean =>
   kind.plan?.editedFiles === undefined && wholeTextAttributes.some((name) => applied.has(name));

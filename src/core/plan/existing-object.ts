@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { buildApplyOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
@@ -13,7 +14,7 @@ import {
   preserveIgnoredSettings,
   withoutUnknowns,
 } from "../adoption/ignored-settings.ts";
-import { type AnyStepImplementation, getExistence } from "../read/step-facts.ts";
+import { getExistence } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
 const hashNames = (names: readonly string[]): string =>
@@ -26,7 +27,7 @@ const hashNames = (names: readonly string[]): string =>
  * @param isResumed whether an unfinished create has left the object, so that its ignored settings are still written
  */
 export function describeExistingObject(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   config: Value,
   object: PlainObject,
   found: ReadResult<unknown>,
@@ -59,7 +60,7 @@ export function describeExistingObject(
  * as sensitive too.
  */
 function existingObject(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   planned: Value,
   observed: PlainObject,
   ignored: ReadonlySet<string>,

@@ -8,13 +8,14 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { ReadResult, RealNames } from "../../resources/framework/fact-query.ts";
 import { toPlanRequest } from "../../resources/framework/hook-requests.ts";
-import type { HostCheck, PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/kind.ts";
+import type { HostCheck } from "../../resources/framework/host-check.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import type { PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/plan-context.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 import type { DeferredError } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /** The result of checking a planned change against the host at plan time. */
 export interface PlanCheckResult {
@@ -51,7 +52,7 @@ export const emptyCheckResult: PlanCheckResult = { diagnostics: [] };
 
 /** Returns the side effects of a planned change, such as dependent packages that would also be removed. */
 export function getSideEffects(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   found: ReadResult<unknown>,
   object: PlainObject,
   removals: PlannedRemovals,

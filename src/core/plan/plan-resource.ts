@@ -4,7 +4,8 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isLiveRead, type Kind, type LocalFiles } from "../../resources/framework/kind.ts";
+import { isLiveRead, type Kind } from "../../resources/framework/kind.ts";
+import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";

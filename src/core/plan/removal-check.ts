@@ -7,7 +7,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type Session } from "../../host/ssh/index.ts";
 import { listDirectories } from "../../model/created-keys.ts";
 import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { Ownership } from "../../resources/framework/ownership.ts";
 import { downgradePersistentErrors } from "../../resources/framework/setting-diagnostics.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
@@ -28,7 +28,6 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -104,7 +103,7 @@ export async function checkRemoval(
 /** Returns the lines that removing the object changes in the files that its step edits. */
 async function diffRemoval(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   session: Session,
   prior: Value,
   data: PrivateData,
@@ -144,7 +143,7 @@ interface StoredObjectRemoval {
 
 async function checkAbsentState(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   session: Session,
   { stored, ownership, data, mayFollow }: StoredObjectRemoval,
 ): Promise<PlanCheckResult> {

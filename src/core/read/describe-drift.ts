@@ -3,16 +3,16 @@
 import { isDeepStrictEqual } from "node:util";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { describeDifferences } from "../../resources/framework/describe-differences.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ReadResponse } from "../provider.ts";
-import type { AnyStepImplementation } from "./step-facts.ts";
 
 /**
  * Builds human-readable descriptions of drift during the refresh, while the raw data from the host is still available.
  * This is skipped with `-untrusted`, because the descriptions could quote text from the host.
  */
 export function describeDrift(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   expected: PlainObject,
   found: PlainObject,
   facts: unknown,

@@ -14,7 +14,7 @@ import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.t
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
-import { isLiveRead } from "../../resources/framework/kind.ts";
+import { isLiveRead, type StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -63,7 +63,7 @@ import {
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { describeDrift } from "./describe-drift.ts";
-import { type AnyStepImplementation, belongsToInstance, exactNames, getExistence } from "./step-facts.ts";
+import { belongsToInstance, exactNames, getExistence } from "./step-facts.ts";
 import { hasUnsavedChange } from "./unsaved-changes.ts";
 
 /**
@@ -91,7 +91,7 @@ export function readResource(
 
 async function readWithCredentials(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ReadRequest,
   why: "refresh" | "again",
   config: Value | undefined,
@@ -118,7 +118,7 @@ async function readWithCredentials(
  */
 async function readFromHost(
   context: ProviderContext,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   request: ReadRequest,
   why: "refresh" | "again",
 ): Promise<ReadResponse> {
@@ -132,12 +132,7 @@ async function readFromHost(
   }
 }
 
-function startRead(
-  context: ProviderContext,
-  kind: AnyStepImplementation,
-  request: ReadRequest,
-  why: "refresh" | "again",
-) {
+function startRead(context: ProviderContext, kind: StepKind, request: ReadRequest, why: "refresh" | "again") {
   const data = decodePrivate(kind.schema, request.private);
   // Look the object up by its last applied settings, because the stored settings may include drift from an earlier
   // refresh.
@@ -206,7 +201,7 @@ function getReadEndpoint({ login, current }: ReadRequest): string | undefined {
  */
 function buildUnchangedResponse(
   request: ReadRequest,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   cached: CachedRead,
   host: RefreshedFields,
   found: ReadResult<unknown>,
@@ -304,7 +299,7 @@ const unreadResponse = (request: ReadRequest, why: Diagnostic): ReadResponse => 
  * file system that is mounted but has no fstab entry, and an SSH key that has replaced the stored one.
  */
 function isPartlyCreated(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   applied: Value,
   { created, unsettled }: PrivateData,
   { creating }: PlannedPrivateData,
@@ -324,7 +319,7 @@ function isPartlyCreated(
 async function buildConfirmedResponse(
   context: ProviderContext,
   request: ReadRequest,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   known: { readonly applied: Value; readonly data: PrivateData; readonly session: Session },
   found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
@@ -339,7 +334,7 @@ async function buildConfirmedResponse(
 async function buildConcealedResponse(
   context: ProviderContext,
   request: ReadRequest,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   known: { readonly applied: Value; readonly data: PrivateData; readonly session: Session },
   found: ReadResult<unknown>,
 ): Promise<ReadResponse> {
@@ -365,7 +360,7 @@ async function buildConcealedResponse(
 async function buildReadResponse(
   { hashes }: ProviderContext,
   request: ReadRequest,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   {
     applied,
     data,

@@ -6,9 +6,6 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Existence } from "../../resources/framework/step-definition.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
-/** The implementation of any step type, such as `file` or `package`. */
-export type AnyStepImplementation = StepKind;
-
 /**
  * Returns whether the facts include the object that an instance manages.
  * @param wasCreated whether Conn3x is known to have created the object
@@ -37,7 +34,7 @@ export const isOnHost = (kind: StepKind, found: ReadResult<unknown>, object: Pla
 
 /** Returns the exact values that settings resolve to on the host, such as the full version of a package. */
 export const exactNames = (
-  kind: AnyStepImplementation,
+  kind: StepKind,
   facts: unknown,
   observed: PlainObject,
 ): ReadonlyMap<string, string> =>
@@ -53,7 +50,7 @@ export const exactNames = (
  * @param wasCreated whether Conn3x is known to have created the object
  */
 export const countsAsExisting = (
-  kind: AnyStepImplementation,
+  kind: StepKind,
   found: ReadResult<unknown>,
   desired: PlainObject,
   wasCreated = false,

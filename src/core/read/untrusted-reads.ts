@@ -7,7 +7,8 @@
 import { type Diagnostic, errorDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { ReadableResourceType, SideEffects } from "../../resources/framework/kind.ts";
+import type { ReadableResourceType } from "../../resources/framework/kind.ts";
+import type { SideEffects } from "../../resources/framework/plan-context.ts";
 import type { Plain } from "../../values/plain-data.ts";
 import {
   findRemoteServerSetting,

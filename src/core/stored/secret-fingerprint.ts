@@ -1,9 +1,9 @@
 /** @module Computes the SHA-256 digests of write-only values. A digest is only ever stored as a salted scrypt hash. */
 import { createHash } from "node:crypto";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 
 /**
  * Returns the lower-case hexadecimal SHA-256 hash of a UTF-8 string, or of the sorted entries of a map. The value of a
@@ -26,7 +26,7 @@ function formatWithType(value: Plain): string {
 
 /** Returns the fingerprint of the value that a write-only setting has on the host, or undefined if there is none. */
 export function readFingerprint(
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
   facts: unknown,
   name: string,

@@ -5,7 +5,7 @@
  */
 
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -17,7 +17,6 @@ import { hasWriteOnly, listSecretForms, writeOnlySettings } from "../../values/s
 import { ignoreSecretChangesName } from "../../values/schema/credential-settings.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
-import type { AnyStepImplementation } from "../read/step-facts.ts";
 import { withConfiguredValues } from "../terraform-value-conversion.ts";
 import type { PrivateData } from "./private-data.ts";
 import { computeFingerprint, readFingerprint } from "./secret-fingerprint.ts";
@@ -161,7 +160,7 @@ export function planIntactFlags(schema: ResourceSchema, diff: ResourceDiff): voi
  */
 export async function hashAppliedSecrets(
   hashes: SecretHasher,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   { desired, facts }: { readonly desired: PlainObject; readonly facts: unknown },
   { secrets }: PrivateData,
   ignored: ReadonlySet<string>,
@@ -199,7 +198,7 @@ export const flagSecretVariants = (
 /** Returns the hashes to store for the write-only values that an import found on the host. */
 export async function hashImportedSecrets(
   hashes: SecretHasher,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   observed: PlainObject,
   facts: unknown,
 ): Promise<SecretHashes> {
@@ -217,7 +216,7 @@ export async function hashImportedSecrets(
  */
 export async function withIntactFlags(
   hashes: SecretHasher,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
   facts: unknown,
   { secrets }: PrivateData,
@@ -244,7 +243,7 @@ const maxCandidates = 16;
  */
 export async function withRecoveredSecrets(
   hashes: SecretHasher,
-  kind: AnyStepImplementation,
+  kind: StepKind,
   object: PlainObject,
   facts: unknown,
   data: PrivateData,

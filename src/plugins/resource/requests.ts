@@ -1,8 +1,7 @@
 /** @module Builds the gRPC request messages for resource plug-ins. SSH credentials are never included (rule X12). */
 import { secretSettings } from "../../host/login/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { PlanContext } from "../../resources/framework/kind.ts";
-import { listClaimedNames } from "../../resources/framework/plan-context.ts";
+import { listClaimedNames, type PlanContext } from "../../resources/framework/plan-context.ts";
 import { kinds } from "../../resources/index.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";

@@ -29,18 +29,10 @@ export type { ActionDefinition, RunRequest } from "./action-definition.ts";
 export { defineAction } from "./define-action.ts";
 export { defineStep } from "./define-step.ts";
 export { reportReadFailure } from "./step-lifecycle.ts";
-export {
-  type ActionKind,
-  defineHostCheck,
-  type HostCheck,
-  type Kind,
-  type KindReference,
-  type LocalFile,
-  type LocalFiles,
-  type ServiceRestart,
-  type ServiceStart,
-  type StepKind,
-} from "./kind.ts";
+export { defineHostCheck, type HostCheck } from "./host-check.ts";
+export type { LocalFile, LocalFiles } from "./local-file.ts";
+export type { ServiceRestart, ServiceStart } from "./service-restart.ts";
+export type { ActionKind, Kind, KindReference, StepKind } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
 export { type PlanDetail, isPrivateFile, maxDiffBytes } from "./plan-display.ts";

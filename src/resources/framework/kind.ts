@@ -10,11 +10,6 @@ import type { Operation } from "./operation.ts";
 import type { ReadHooks, StepDefinition } from "./step-definition.ts";
 import type { SettingDeclarations } from "./typed-settings.ts";
 
-export { defineHostCheck, type HostCheck } from "./host-check.ts";
-export type { LocalFile, LocalFiles } from "./local-file.ts";
-export type { PlanContext, PlannedRemovals, SideEffects } from "./plan-context.ts";
-export type { ServiceRestart, ServiceStart } from "./service-restart.ts";
-
 /** The members that are derived from a definition. */
 export interface ResourceType {
   /** The resource type, such as `conn3x_file`. */

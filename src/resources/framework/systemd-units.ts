@@ -8,7 +8,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { script } from "../../host/shell/script.ts";
 import { violates } from "../../model/needs.ts";
 import type { FactQuery } from "./fact-query.ts";
-import { defineHostCheck, type HostCheck } from "./kind.ts";
+import { defineHostCheck, type HostCheck } from "./host-check.ts";
 import { needRunningUnit } from "./system/unit-claims.ts";
 
 /** The properties of a systemd unit, keyed by property name. */

@@ -22,7 +22,6 @@ import { readProviderSettings } from "../../../src/core/login/provider-settings.
 import type { ApplyRequest, ApplyResponse } from "../../../src/core/provider.ts";
 import { toDiagnostic } from "../../../src/core/provider-context.ts";
 import { createFactReader } from "../../../src/core/read/fact-reader.ts";
-import type { AnyStepImplementation } from "../../../src/core/read/step-facts.ts";
 import { scriptedSession } from "../../../src/core/testing/session.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { extractFailureCause } from "../../../src/diagnostics/failure-cause.ts";
@@ -31,6 +30,7 @@ import { walkFunctions } from "../../../src/host/shell/walk/safe-walk.ts";
 import { createPutJob, putError } from "../../../src/host/ssh/files/put-file.ts";
 import type { Session } from "../../../src/host/ssh/index.ts";
 import { enterDirectory } from "../../../src/resources/framework/directories/enter-directory.ts";
+import type { StepKind } from "../../../src/resources/framework/kind.ts";
 import type { Operation } from "../../../src/resources/framework/operation.ts";
 import { makeLink, removeLinkAt } from "../../../src/resources/framework/paths/make-link.ts";
 import { removeFileAt } from "../../../src/resources/framework/paths/remove-file.ts";
@@ -131,7 +131,7 @@ describe.each([
   const session = localSession(edit);
 
   async function read(name: string, settings: PlainObject) {
-    const kind = kinds.get(`conn3x_${name}`) as AnyStepImplementation;
+    const kind = kinds.get(`conn3x_${name}`) as StepKind;
     const object = testObject(kind, settings);
     return { kind, object, found: await createFactReader().read(session, kind, object, "plan_create") };
   }
@@ -230,7 +230,7 @@ describe.each([
   );
 
   test("an apply does not advise removing a file after its query has failed", async () => {
-    const kind = kinds.get("conn3x_file") as AnyStepImplementation;
+    const kind = kinds.get("conn3x_file") as StepKind;
     const object = testObject(kind, { path: `${root}/a`, content: "" });
     const found = await createFactReader().read(
       localSession(() => "echo broken >&2"),
@@ -244,7 +244,7 @@ describe.each([
   });
 
   test("a follow-up query passes on the cause of its script", async () => {
-    const kind = kinds.get("conn3x_git") as AnyStepImplementation;
+    const kind = kinds.get("conn3x_git") as StepKind;
     const object = testObject(kind, { path: `${root}/real/a`, url: "https://example.com/a.git" });
     const closer = {
       ...kind.read.followUp!,

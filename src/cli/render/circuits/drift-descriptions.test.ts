@@ -4,10 +4,10 @@
  */
 import { describe, expect, test } from "vitest";
 import { verifyObject } from "../../../core/apply/verify-object.ts";
-import type { AnyStepImplementation } from "../../../core/read/step-facts.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { describeDifferences } from "../../../resources/framework/describe-differences.ts";
 import { excerpt } from "../../../resources/framework/drift-descriptions.ts";
+import type { StepKind } from "../../../resources/framework/kind.ts";
 import { kinds } from "../../../resources/index.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withMark } from "../../../values/marks.ts";
@@ -131,7 +131,7 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
 
   test("is not printed if it still differs after an apply", () => {
     const hook = kind.read.differences?.[name];
-    const unchanged: AnyStepImplementation = {
+    const unchanged: StepKind = {
       ...kind,
       settings: {},
       schema: { ...kind.schema, attributes: { [name]: attribute, ...writeOnlySettings(kind) } },
@@ -154,7 +154,7 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
   });
 });
 
-const writeOnlySettings = ({ schema }: AnyStepImplementation) =>
+const writeOnlySettings = ({ schema }: StepKind) =>
   Object.fromEntries(
     Object.entries(schema.attributes).filter(([, { writeOnly }]) => writeOnly !== undefined),
   );
@@ -208,7 +208,7 @@ test("escapes and truncates text that comes from a host", () => {
   expect(excerpt("a\n\u001b[2Jb")).toBe('"a\\n\\u001b[2Jb"');
   expect(excerpt("x".repeat(10_000))).toHaveLength(203);
   const hooks = { list: () => Array.from({ length: 1000 }, () => ({ text: "x\n".repeat(1000) })) };
-  const file = kinds.get("conn3x_file") as AnyStepImplementation;
+  const file = kinds.get("conn3x_file") as StepKind;
   const limited = describeDifferences({ ...file, read: { ...file.read, differences: hooks } }, "list", {
     expected: {},
     found: {},

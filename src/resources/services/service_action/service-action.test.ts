@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { showValues } from "../../../values/schema/schema.ts";
 import { toObjectRequest } from "../../framework/hook-requests.ts";
-import type { ServiceStart } from "../../framework/kind.ts";
+import type { ServiceStart } from "../../framework/service-restart.ts";
 import { initSystems } from "../service/init-systems.ts";
 import { serviceActionKind } from "./service-action.ts";
 
