@@ -2,12 +2,12 @@
 
 import { withAncestors } from "../values/host-path.ts";
 import { memoize } from "../values/memoize.ts";
-import type { Claim } from "./claim.ts";
+import { type Claim, hasFileType } from "./claim.ts";
 import { precedes } from "./host-model.ts";
 import type { Key } from "./key.ts";
 import { getFileKey, getKeyPath, getObjectKey, getProperty, isSameKey, propertyKey } from "./key.ts";
 import type { Containment, Transition } from "./transition.ts";
-import { creationKey, hasFileType, isWrite, listObjects, mayChangeKey, mustChangeKey } from "./transition.ts";
+import { creationKey, isWrite, listObjects, mayChangeKey, mustChangeKey } from "./transition.ts";
 
 /** Callers resolve `maybe` in different ways. It withholds an error or a result, but does not repeat a step. */
 export type Answer = "no" | "maybe" | "yes";

@@ -1,5 +1,5 @@
 /** @module Defines claims, with which a step describes its relation to its host. */
-import { getProperty, type Key, pathKey } from "./key.ts";
+import { getProperty, isPathKey, type Key, pathKey, startsWithPath } from "./key.ts";
 
 /**
  * The relation between a step and a key.
@@ -35,7 +35,7 @@ export interface Claim {
    * it returns the whole content, or undefined if the step tolerates no edit.
    */
   readonly edit?: ((content: Buffer) => Buffer | undefined) | undefined;
-  /** Returns the content of the file after the step has been removed, or undefined if the removal would be refused. */
+  /** Returns the content of the file after the step's removal, or undefined if that would be refused. Conn3x sets it. */
   readonly undo?: ((content: Buffer) => Buffer | undefined) | undefined;
   /** Whether the key names the step's own object, as its ID does. The object is kept while another step claims it. */
   readonly identifies?: boolean | undefined;
@@ -77,12 +77,26 @@ export const expandEntries = ({ key, entries }: Claim, prefix = ""): readonly Cl
 /** Returns the key of a claim as its kind has spelled it. */
 export const getConfiguredKey = ({ key, configuredKey }: Claim): Key => configuredKey ?? key;
 
-/** Checks whether a claim adds a part to a file. */
-export const isEntry = ({ key, role, edit }: Claim): boolean =>
-  edit !== undefined && role !== "forbids" && getProperty(key) === undefined;
+/** Checks whether a claim is the one that a step's ID implies, as opposed to one that its kind declares. */
+export const isIdClaim = ({ setting }: Claim): boolean => setting === "id";
+
+/** Checks whether a claim is about a whole object, and neither about a property nor about a part of a file. */
+export const isOnObject = ({ key }: Claim): boolean =>
+  startsWithPath(key) ? isPathKey(key) : getProperty(key) === undefined;
+
+/** Checks whether a claim requires one of the given file types. */
+export const hasFileType = ({ key, value = "" }: Claim, ...types: readonly string[]): boolean =>
+  startsWithPath(key) && getProperty(key) === "type" && types.includes(value);
+
+/** Checks whether a claim is on a part of a file. Its key only names the part, so it is compared by its edit. */
+export const isFilePart = ({ key, edit }: Claim): boolean =>
+  edit !== undefined && getProperty(key) === undefined;
+
+/** Checks whether a claim adds a part to a file, rather than deleting one. */
+export const addsFilePart = (claim: Claim): boolean => isFilePart(claim) && claim.role !== "forbids";
 
 /** Returns the content that a claim writes to an empty file, or undefined if it writes nothing. */
-export function getEntryText({ edit }: Claim): Buffer | undefined {
+export function getFilePartText({ edit }: Claim): Buffer | undefined {
   const text = edit?.(Buffer.alloc(0));
   return text?.length ? text : undefined;
 }

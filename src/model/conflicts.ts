@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../values/group-by.ts";
-import { type Claim, expandEntries } from "./claim.ts";
+import { type Claim, expandEntries, isFilePart } from "./claim.ts";
 import { HostModel, precedes, type Step, type StepClaim } from "./host-model.ts";
 import { getFileKey, getKeyPath, getObjectKey, getProperty, isSameKey, type Key } from "./key.ts";
 
@@ -28,10 +28,6 @@ export interface ConflictContext<S extends Step> {
   /** Returns the content on which to try the edits of one file, or undefined if they cannot be compared yet. */
   readonly getContent: (edits: readonly StepClaim<S>[]) => Buffer | undefined;
 }
-
-/** Checks whether a claim is on a part of a file. Its key only names the part, so it is compared by its edit. */
-export const isFilePart = ({ key, edit }: Claim): boolean =>
-  edit !== undefined && getProperty(key) === undefined;
 
 const extendsBelow = ({ role, scope }: Claim): boolean => role === "forbids" || scope !== undefined;
 
@@ -59,6 +55,7 @@ function contradicts(
   return haveCommonValue(outer, inner) ? undefined : "values";
 }
 
+/** Unlike `acceptsValue`, this is symmetric: if only one claim has `accepts`, that test alone decides. */
 function haveCommonValue(a: Claim, b: Claim): boolean {
   if (a.value === b.value) return true;
   if (a.accepts === undefined && b.accepts === undefined)

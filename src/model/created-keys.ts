@@ -5,7 +5,7 @@
 
 import { removeExtraSlashes } from "../values/host-path.ts";
 import type { Claim } from "./claim.ts";
-import { getConfiguredKey, getEntryText, isEntry } from "./claim.ts";
+import { addsFilePart, getConfiguredKey, getFilePartText } from "./claim.ts";
 import type { Key } from "./key.ts";
 import {
   containsKey,
@@ -126,7 +126,7 @@ const nameEverythingBelow = (key: Key, value: string | undefined): string =>
 
 /** An entry is also named by its text, which is the same for steps of different kinds. That name is never stored. */
 function nameByText(claim: Claim): readonly string[] {
-  const text = isEntry(claim) ? getEntryText(claim) : undefined;
+  const text = addsFilePart(claim) ? getFilePartText(claim) : undefined;
   return text ? [`${serializeKey(getFileKey(claim.key))} ${text}`] : [];
 }
 
@@ -135,7 +135,7 @@ const listNames = (claim: Claim): readonly string[] => [serializeKey(claim.key),
 /** An entry names the whole object, unless it is one of several parts that each have their own origin. */
 function listObjectNames(claims: readonly Claim[]): readonly string[] {
   const isWhole = (claim: Claim) =>
-    isEntry(claim) && selectParts(claims, [getConfiguredKey(claim)]).length === 0;
+    addsFilePart(claim) && selectParts(claims, [getConfiguredKey(claim)]).length === 0;
   return claims
     .filter(({ role }) => role !== "forbids")
     .flatMap((claim) => (claim.identifies ? listNames(claim) : isWhole(claim) ? nameByText(claim) : []));

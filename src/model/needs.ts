@@ -1,7 +1,7 @@
 /** @module Checks a `needs` claim against the state that the other steps of a run leave (rule 5). */
 
 import { mayPrecede, mustPrecede } from "./changes.ts";
-import type { Claim } from "./claim.ts";
+import { type Claim, isOnObject } from "./claim.ts";
 import type { Step } from "./host-model.ts";
 import { precedes } from "./host-model.ts";
 import type { Key } from "./key.ts";
@@ -11,7 +11,6 @@ import {
   acceptsValue,
   creationKey,
   deletionKey,
-  isOnObject,
   listObjects,
   mayChangeKey,
   mustChangeKey,

@@ -3,7 +3,7 @@
  * claims it (G4). `created-keys.ts` decides whether Conn3x may delete the key at all.
  */
 import type { Claim } from "./claim.ts";
-import { getConfiguredKey, getEntryText, isEntry } from "./claim.ts";
+import { addsFilePart, getConfiguredKey, getFilePartText, isIdClaim } from "./claim.ts";
 import type { HostModel, Step, StepClaim } from "./host-model.ts";
 import type { Key } from "./key.ts";
 import { containsKey, getFileKey, getObjectKey, getProperty, isPathKey, isSameKey } from "./key.ts";
@@ -62,11 +62,13 @@ export function release<S extends Step>(
     .find(({ claim }) => !claim.isInitialOnly);
   // Running the edits is expensive, and their result does not matter if the whole object stays.
   const entries = own
-    .filter((claim) => sameObject === undefined && isEntry(claim) && getEntryText(claim) !== undefined)
+    .filter(
+      (claim) => sameObject === undefined && addsFilePart(claim) && getFilePartText(claim) !== undefined,
+    )
     .map((claim) => ({
       claim,
       others: within(getFileKey(claim.key)).filter(
-        (other) => isEntry(other.claim) && needsEntry(other, claim),
+        (other) => addsFilePart(other.claim) && needsEntry(other, claim),
       ),
     }));
   const parts = own
@@ -97,9 +99,9 @@ export function release<S extends Step>(
 }
 
 /** An object that an ID names is not kept by the steps that merely use it, as the owner of a file uses an account. */
-function needsObject(other: Claim, { key, setting, accepts }: Claim): boolean {
-  if (setting === "id") return other.identifies === true && isSameKey(other.key, key);
-  return other.value === undefined || (accepts?.(other.value, other) ?? true);
+function needsObject(other: Claim, own: Claim): boolean {
+  if (isIdClaim(own)) return other.identifies === true && isSameKey(other.key, own.key);
+  return other.value === undefined || (own.accepts?.(other.value, other) ?? true);
 }
 
 const includesRecursively = ({ key, role, scope, value }: Claim, inner: Claim): boolean =>
@@ -120,7 +122,7 @@ function needsEntry({ step, claim: other }: StepClaim, released: Claim): boolean
     !holds(affected, claim.undo ? (claim.undo(content) ?? content) : Buffer.alloc(0));
   // An entry is shared if the edit of one step is enough to satisfy both.
   return (released.undo ? [other, released] : [other]).some((writer) => {
-    const content = getEntryText(writer);
+    const content = getFilePartText(writer);
     if (content === undefined || !holds(released, content) || !holds(other, content)) return false;
     // A changing step writes its entry again, so a larger one around it can still be removed.
     return undoes(released, other, content) && (!step.isChanging || undoes(other, released, content));

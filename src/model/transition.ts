@@ -1,7 +1,7 @@
 /** @module Describes the change that one step makes to its host, and determines which keys it affects. */
 
 import { memoize } from "../values/memoize.ts";
-import type { Claim } from "./claim.ts";
+import { type Claim, hasFileType, isOnObject } from "./claim.ts";
 import type { Step } from "./host-model.ts";
 import type { Key } from "./key.ts";
 import {
@@ -71,14 +71,6 @@ export function listObjects(claims: readonly Claim[]): readonly Key[] {
   }
   return objects;
 }
-
-/** Checks whether a claim is about a whole object, and neither about a property nor about a part of a file. */
-export const isOnObject = ({ key }: Claim): boolean =>
-  startsWithPath(key) ? isPathKey(key) : getProperty(key) === undefined;
-
-/** Checks whether a claim requires one of the given file types. */
-export const hasFileType = ({ key, value = "" }: Claim, ...types: readonly string[]): boolean =>
-  startsWithPath(key) && getProperty(key) === "type" && types.includes(value);
 
 /** Checks whether a step may change the object of a claim. It needs a path in order to amend it, possibly with unknown values. */
 export const isWrite = (claim: Claim): boolean => claim.role !== "needs" || isPathKey(claim.key);

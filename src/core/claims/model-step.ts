@@ -1,5 +1,5 @@
 /** @module Converts an instance to a step of the host model. */
-import type { Claim } from "../../model/claim.ts";
+import { type Claim, isFilePart, isIdClaim } from "../../model/claim.ts";
 import type { Step } from "../../model/host-model.ts";
 import { getKeyPath, getProperty } from "../../model/key.ts";
 import { kinds } from "../../resources/index.ts";
@@ -82,11 +82,11 @@ function applyDriftPolicy(
   const { mode, ignore } = parseDriftPolicy(fields);
   const revertsDrift = mode === "enabled" && (!fields.has("drift") || isWhollyKnown(fields.get("drift")!));
   const ignoredGroups = [...ignore].flatMap((name) => schema.attributes[name]?.oneOf ?? []);
-  const isEnforced = ({ key, setting, edit }: Claim): boolean => {
+  const isEnforced = (claim: Claim): boolean => {
+    const { key, setting } = claim;
     const [{ identity, oneOf, computed } = {}, property] = [schema.attributes[setting], getProperty(key)];
     // The object as a whole, and its edit of a file, depend on all settings.
-    if (setting === "id" || (edit !== undefined && property === undefined))
-      return revertsDrift && ignore.size === 0;
+    if (isIdClaim(claim) || isFilePart(claim)) return revertsDrift && ignore.size === 0;
     // No drift policy lets a step work on a path of another file type.
     if (identity && getKeyPath(key) !== undefined && (property ?? "type") === "type") return true;
     if (computed) return revertsDrift && wanted.has(setting);

@@ -1,9 +1,9 @@
 /** @module Relates the instances whose objects use another object to the instances that manage that object. */
 
+import { isOnObject } from "../../model/claim.ts";
 import type { Step } from "../../model/host-model.ts";
 import { HostModel } from "../../model/host-model.ts";
 import { startsWithPath } from "../../model/key.ts";
-import { isOnObject } from "../../model/transition.ts";
 import { kinds } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { Value } from "../../values/value.ts";

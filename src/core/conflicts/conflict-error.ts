@@ -1,7 +1,8 @@
 /** @module Words the error for two steps that contradict each other. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
-import { type Conflict, isFilePart } from "../../model/conflicts.ts";
+import { isFilePart } from "../../model/claim.ts";
+import type { Conflict } from "../../model/conflicts.ts";
 import type { StepClaim } from "../../model/host-model.ts";
 import { getFileKey, getKeyPath, getObjectKey, getProperty, type Key } from "../../model/key.ts";
 import { kinds } from "../../resources/index.ts";

@@ -1,6 +1,6 @@
 /** @module Decides whether a step that delivers a file keeps the edit of another step. */
 
-import { isFilePart } from "../../model/conflicts.ts";
+import { isFilePart } from "../../model/claim.ts";
 import type { StepClaim } from "../../model/host-model.ts";
 import { getProperty } from "../../model/key.ts";
 import { hasUnknown } from "../../resources/framework/known-setting-values.ts";

@@ -6,9 +6,10 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Answer } from "../../model/changes.ts";
 import { listInputs } from "../../model/changes.ts";
+import { isOnObject } from "../../model/claim.ts";
 import { pathKey, startsWithPath } from "../../model/key.ts";
 import { findBreakingTransition } from "../../model/needs.ts";
-import { creationKey, deletionKey, encloses, isOnObject } from "../../model/transition.ts";
+import { creationKey, deletionKey, encloses } from "../../model/transition.ts";
 import { kinds } from "../../resources/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
 import type { Reason } from "../../revision/plan-decision.ts";

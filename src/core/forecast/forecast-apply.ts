@@ -6,11 +6,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { listInputs } from "../../model/changes.ts";
-import type { Claim } from "../../model/claim.ts";
+import { type Claim, isOnObject } from "../../model/claim.ts";
 import type { Key } from "../../model/key.ts";
 import { propertyKey, startsWithPath } from "../../model/key.ts";
 import type { Reach } from "../../model/transition.ts";
-import { creationKey, isOnObject, listObjects } from "../../model/transition.ts";
+import { creationKey, listObjects } from "../../model/transition.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";

@@ -1,9 +1,10 @@
 /** @module Converts the planned change of an instance to the transitions of the host model. */
 
 import { getHostIdentity } from "../../host/login/index.ts";
+import { hasFileType } from "../../model/claim.ts";
 import { startsWithPath } from "../../model/key.ts";
 import type { Reach, Transition } from "../../model/transition.ts";
-import { hasFileType, listObjects, unlimitedReach } from "../../model/transition.ts";
+import { listObjects, unlimitedReach } from "../../model/transition.ts";
 import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { reachPaths } from "../../resources/framework/reach.ts";

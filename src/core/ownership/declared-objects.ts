@@ -2,7 +2,7 @@
 
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
-import { getConfiguredKey } from "../../model/claim.ts";
+import { getConfiguredKey, isIdClaim } from "../../model/claim.ts";
 import { selectParts, selectUnclaimed } from "../../model/created-keys.ts";
 import type { Step } from "../../model/host-model.ts";
 import { HostModel } from "../../model/host-model.ts";
@@ -54,8 +54,7 @@ export function findReleasedObject(change: Change): ReleasedObject | undefined {
     // A list of packages that grows has another ID, but still names its previous objects.
     isWhole:
       removes !== "no" ||
-      (changesId(change) &&
-        !claims.some(({ setting, key }) => setting === "id" && includesKey(nextKeys, key))),
+      (changesId(change) && !claims.some((claim) => isIdClaim(claim) && includesKey(nextKeys, claim.key))),
     parts: listReleasedParts(claims, next),
   };
 }

@@ -3,7 +3,7 @@
  * know: the progress of the apply, and any run of OpenTofu or Terraform on their own.
  */
 
-import type { Claim } from "../../model/claim.ts";
+import { type Claim, isIdClaim } from "../../model/claim.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { includesKey, uniqueKeys } from "../../model/key.ts";
@@ -78,13 +78,13 @@ function listKeptParts(
 /** Returns the members of the host's model that have the ID of an object, including the object itself. */
 export function findTwins(scope: StepScope, claims: readonly Claim[]): ReadonlySet<Owner> {
   const { model } = getOwners(scope);
-  const found = claims.flatMap(({ key, setting }) => (setting === "id" ? model.at(key) : []));
+  const found = claims.filter(isIdClaim).flatMap(({ key }) => model.at(key));
   return new Set(found.flatMap(({ step, claim }) => (claim.identifies ? step : [])));
 }
 
 /** Checks whether another instance, or the replacement of this one, has applied a stored object during this run. */
 export function isWrittenByAnother(scope: StepScope, prior: Value): boolean {
-  const names = listClaimsOnHost(scope, prior).filter(({ setting }) => setting === "id");
+  const names = listClaimsOnHost(scope, prior).filter(isIdClaim);
   const counts = ({ status, revision }: Owner) =>
     status === "written" && revision !== getOwnerRevision(prior);
   return release(getOwners(scope).model, names, { counts }).successor !== undefined;

@@ -2,11 +2,10 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import type { Claim } from "../../model/claim.ts";
+import { type Claim, isOnObject } from "../../model/claim.ts";
 import { HostModel } from "../../model/host-model.ts";
 import { containsKey, getFileKey, getKeyPath, isPathKey } from "../../model/key.ts";
 import { findBreakingTransition, mayRecreate } from "../../model/needs.ts";
-import { isOnObject } from "../../model/transition.ts";
 import { kinds } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { at } from "../../values/path.ts";

@@ -5,9 +5,8 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Claim } from "../../../model/claim.ts";
+import { type Claim, isOnObject } from "../../../model/claim.ts";
 import { pathKey } from "../../../model/key.ts";
-import { isOnObject } from "../../../model/transition.ts";
 import { at } from "../../../values/path.ts";
 import type { MaybeUnknown, Plain } from "../../../values/plain-data.ts";
 import { Unknown } from "../../../values/value.ts";
