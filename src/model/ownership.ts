@@ -40,63 +40,72 @@ export function release<S extends Step>(
   { counts = () => true, deletesData = false }: ReleaseOptions<S> = {},
 ): Release<S> {
   const own = claims.filter(({ role }) => role !== "forbids");
-  const select = (found: readonly StepClaim<S>[]) =>
-    found.filter(({ step, claim }) => claim.role !== "forbids" && counts(step));
+  const canKeep = ({ step, claim }: StepClaim<S>) => claim.role !== "forbids" && counts(step);
   const within = (key: Key) =>
-    select([...model.at(key), ...model.below(key)].filter(({ claim }) => containsKey(key, claim.key)));
+    [...model.at(key), ...model.below(key)].filter((one) => containsKey(key, one.claim.key) && canKeep(one));
+  const findUsers = (claim: Claim, key: Key, uses: (other: StepClaim<S>) => boolean): Usage<S> => ({
+    claim,
+    users: within(key).filter(uses),
+  });
 
   const [sameObject] = own
     .filter(({ identifies }) => identifies)
     .flatMap((claim) => [
       ...within(claim.key).filter((other) => needsObject(other.claim, claim)),
-      ...select(model.above(claim.key)).filter((other) => includesRecursively(other.claim, claim)),
+      ...model.above(claim.key).filter((other) => canKeep(other) && includesRecursively(other.claim, claim)),
     ]);
   const data = own
     .filter(({ owns }) => owns === "data" && deletesData)
-    .map((claim) => ({
-      claim,
-      others: within(claim.key).filter(({ claim: { key } }) => isPathKey(key) || isSameKey(key, claim.key)),
-    }));
-  const contents = data
-    .flatMap(({ claim, others }) => (claim.role === "sets" ? others : []))
-    .find(({ claim }) => !claim.isInitialOnly);
-  // Running the edits is expensive, and their result does not matter if the whole object stays.
-  const entries = own
-    .filter(
-      (claim) => sameObject === undefined && addsFilePart(claim) && getFilePartText(claim) !== undefined,
-    )
-    .map((claim) => ({
-      claim,
-      others: within(getFileKey(claim.key)).filter(
-        (other) => addsFilePart(other.claim) && needsEntry(other, claim),
-      ),
-    }));
+    .map((claim) => findUsers(claim, claim.key, (other) => usesData(other.claim, claim)));
   const parts = own
     .filter(({ owns }) => owns === "parts")
-    .map((claim) => ({ claim, others: within(claim.key).filter((other) => isPart(other.claim, claim)) }));
+    .map((claim) => findUsers(claim, claim.key, (other) => isPart(other.claim, claim)));
+  // Running the edits is expensive, and their result does not matter if the whole object stays.
+  const entries = (sameObject ? [] : own)
+    .filter((claim) => addsFilePart(claim) && getFilePartText(claim) !== undefined)
+    .map((claim) => findUsers(claim, getFileKey(claim.key), (other) => needsEntry(other, claim)));
 
-  // A list is only taken over as a whole if none of its entries is left to delete.
-  const shared = entries.filter(({ others }) => others.length > 0);
-  const sameEntry = parts.length === 0 || shared.length === entries.length ? shared[0]?.others[0] : undefined;
-  const holder = sameObject ?? contents ?? sameEntry;
   return {
-    successor: holder && {
-      step: holder.step,
-      shares: sameObject ? "object" : contents ? "contents" : "entry",
-    },
-    kept: [
-      ...[...data, ...parts].flatMap(({ claim, others }) =>
-        others.map((other) => ({
-          key: [...getConfiguredKey(claim), ...getObjectKey(other.claim.key).slice(claim.key.length)],
-          step: other.step,
-        })),
-      ),
-      ...shared.flatMap(({ claim, others }) =>
-        others.map(({ step }) => ({ key: getConfiguredKey(claim), step })),
-      ),
-    ],
+    successor: sameObject
+      ? { step: sameObject.step, shares: "object" }
+      : (findContentsSuccessor(data) ?? findEntrySuccessor(entries, parts.length > 0)),
+    kept: [...[...data, ...parts].flatMap(keepUsedKeys), ...entries.flatMap(keepOwnKey)],
   };
 }
+
+/** A released claim, and the claims of other steps that depend on it. */
+interface Usage<S extends Step> {
+  readonly claim: Claim;
+  readonly users: readonly StepClaim<S>[];
+}
+
+function findContentsSuccessor<S extends Step>(data: readonly Usage<S>[]): Release<S>["successor"] {
+  const user = data
+    .flatMap(({ claim, users }) => (claim.role === "sets" ? users : []))
+    .find(({ claim }) => !claim.isInitialOnly);
+  return user && { step: user.step, shares: "contents" };
+}
+
+/** A list is only taken over as a whole if none of its entries is left to delete. */
+function findEntrySuccessor<S extends Step>(
+  entries: readonly Usage<S>[],
+  isList: boolean,
+): Release<S>["successor"] {
+  if (isList && entries.some(({ users }) => users.length === 0)) return undefined;
+  const [user] = entries.flatMap(({ users }) => users);
+  return user && { step: user.step, shares: "entry" };
+}
+
+const keepUsedKeys = <S extends Step>({ claim, users }: Usage<S>): readonly KeptKey<S>[] =>
+  users.map((user) => ({
+    key: [...getConfiguredKey(claim), ...getObjectKey(user.claim.key).slice(claim.key.length)],
+    step: user.step,
+  }));
+
+const keepOwnKey = <S extends Step>({ claim, users }: Usage<S>): readonly KeptKey<S>[] =>
+  users.map(({ step }) => ({ key: getConfiguredKey(claim), step }));
+
+const usesData = ({ key }: Claim, data: Claim): boolean => isPathKey(key) || isSameKey(key, data.key);
 
 /** An object that an ID names is not kept by the steps that merely use it, as the owner of a file uses an account. */
 function needsObject(other: Claim, own: Claim): boolean {
@@ -117,6 +126,7 @@ const isPart = ({ key, role, value }: Claim, whole: Claim): boolean =>
  * plan must reach the same decision and must not store that content.
  */
 function needsEntry({ step, claim: other }: StepClaim, released: Claim): boolean {
+  if (!addsFilePart(other)) return false;
   const holds = (claim: Claim, content: Buffer) => claim.edit!(content)?.equals(content) === true;
   const undoes = (claim: Claim, affected: Claim, content: Buffer) =>
     !holds(affected, claim.undo ? (claim.undo(content) ?? content) : Buffer.alloc(0));

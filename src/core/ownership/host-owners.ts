@@ -65,14 +65,7 @@ export class HostOwners {
 
   #add({ kind, prior, planned, data, stage }: RecordedInstance, realNames: RealNames): void {
     const getClaims = memoize((object: Value) => listOwnerClaims(kind, object, { realNames }));
-    const [before, after] = [this.#find(kind, prior), this.#find(kind, planned)];
     const revision = getOwnerRevision(prior);
-    for (const owners of [before, after])
-      for (const owner of owners)
-        if (stage === "deleted" || owner.revision === revision) {
-          owners.delete(owner);
-          this.model.remove(owner);
-        }
     const insert = (object: Value, status: Owner["status"], ownRevision = revision) => {
       const owner = {
         claims: getClaims(object),
@@ -84,28 +77,51 @@ export class HostOwners {
       this.#find(kind, object).add(owner);
       this.model.add(owner);
     };
-    const share = (object: Value) => {
+    const shareCreatedKeys = (object: Value) => {
       const settings = plainObject(object);
       // The user has released a kept object from Conn3x's ownership.
       if (settings.on_remove !== "keep")
         this.created.add(isDeclaredAbsent(settings) ? [] : getClaims(object), data.created);
     };
 
-    if (stage === "deleted") this.created.delete(getClaims(prior));
-    // The directories of a missing object must pass to the instance that creates it again.
-    else if (stage === "missing") this.created.add([], listDirectories(data.created).map(directoryKey));
-    else if (stage === "applied" || stage === "adopted") {
-      for (const owner of after) if (owner.status === "written") owner.status = "declared";
-      insert(planned, "written", getOwnerRevision(planned));
-      share(planned);
-    } else {
-      if (!isNull(planned)) insert(planned, "declared");
-      if (isNull(prior) || wasSkipped(getFields(prior))) return;
-      if (stage === "planned") share(lastApplied(prior, data));
-      if (prior === planned) return;
-      const keeps = stage === "forgotten" ? stage : getKeepReason(kind, plainObject(prior), data, planned);
-      if (keeps !== "no_object") insert(prior, keeps === undefined ? "leaving" : "abandoned");
+    // A record replaces the earlier ones of its instance. A deletion ends the object for every instance.
+    for (const object of [prior, planned])
+      this.#remove(kind, object, (owner) => stage === "deleted" || owner.revision === revision);
+
+    switch (stage) {
+      case "deleted":
+        this.created.delete(getClaims(prior));
+        return;
+      case "missing":
+        // The directories must pass to the instance that creates the object again.
+        this.created.add([], listDirectories(data.created).map(directoryKey));
+        return;
+      case "applied":
+      case "adopted":
+        for (const owner of this.#find(kind, planned))
+          if (owner.status === "written") owner.status = "declared";
+        insert(planned, "written", getOwnerRevision(planned));
+        shareCreatedKeys(planned);
+        return;
+      case "planned":
+      case "forgotten": {
+        if (!isNull(planned)) insert(planned, "declared");
+        if (isNull(prior) || wasSkipped(getFields(prior))) return;
+        if (stage === "planned") shareCreatedKeys(lastApplied(prior, data));
+        if (prior === planned) return;
+        const keeps = stage === "forgotten" ? stage : getKeepReason(kind, plainObject(prior), data, planned);
+        if (keeps !== "no_object") insert(prior, keeps === undefined ? "leaving" : "abandoned");
+      }
     }
+  }
+
+  #remove(kind: StepKind, object: Value, isOutdated: (owner: Owner) => boolean): void {
+    const owners = this.#find(kind, object);
+    for (const owner of owners)
+      if (isOutdated(owner)) {
+        owners.delete(owner);
+        this.model.remove(owner);
+      }
   }
 
   #find({ type }: StepKind, object: Value): Set<Owner> {
