@@ -1,4 +1,7 @@
-/** @module Converts an instance to a step of the host model. */
+/**
+ * @module Converts an instance to a step of the host model, with its drift policy applied. Ownership and forecasts do
+ * not depend on that policy, so they use `listOwnerClaims` and `getExtent` instead.
+ */
 import { type Claim, isFilePart, isIdClaim } from "../../model/claim.ts";
 import type { Step } from "../../model/host-model.ts";
 import { getKeyPath, getProperty } from "../../model/key.ts";

@@ -5,7 +5,12 @@ import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import type { DeclaredInstance } from "../claims/model-step.ts";
 
-/** Returns a new instance of the resource `conn3x_KIND.NAME` that is applied after the given resources. */
+/**
+ * Returns a new instance of the resource `conn3x_KIND.NAME` that is applied after the given resources.
+ *
+ * @param kind the name of a built-in kind, or of one that was passed to `addKind`
+ * @param settings must include `id` for the claims that the ID implies, because it is not computed here
+ */
 export function declareInstance(
   kind: string,
   name: string,

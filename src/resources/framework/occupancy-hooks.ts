@@ -64,7 +64,7 @@ export interface ClaimsContext {
 }
 
 /**
- * Declares which objects on a host a step manages, locks, creates or removes. Conn3x uses this to coordinate steps and
+ * Declares which objects on a host a step claims, locks or may otherwise change. Conn3x uses this to coordinate steps and
  * detect conflicts.
  */
 export interface OccupancyHooks<S, F> {
