@@ -13,7 +13,7 @@ import type { ProviderContext } from "../provider-context.ts";
 
 /**
  * Runs `work` while holding the step's lock on the host, so that two steps never edit the same file concurrently, for
- * example. The lock key comes from {@link StepKind.exclusive}.
+ * example. The lock key comes from `occupies.lock`.
  */
 export function withApplyLock<T>(
   context: ProviderContext,

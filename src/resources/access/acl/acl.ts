@@ -178,7 +178,7 @@ function refuseUnreadable({ settings, failure, phase }: ReadFailureRequest<AclSe
 }
 
 /**
- * Reports problems at plan time that would make the apply fail, such as a missing file. The `plan.needs` hook checks
+ * Reports problems at plan time that would make the apply fail, such as a missing file. The `needs` claims check
  * for missing users and groups separately.
  */
 function checkPlan({ planned, facts }: CheckRequest<AclSettings, AclFacts>): Problems {
