@@ -50,6 +50,10 @@ export const hasAnyField = (fields: PasswdFields): boolean =>
 const ignoresGroups = ({ drift }: Planned<UserSettings> & { readonly drift?: Plain }): boolean =>
   isPlainObject(drift) && Array.isArray(drift.ignore) && drift.ignore.includes("groups");
 
+/** With `mode = "warn"`, an update receives null for `groups` unless that setting was edited. */
+const mayHideGroups = ({ groups, drift }: Planned<UserSettings> & { readonly drift?: Plain }): boolean =>
+  groups === null && isPlainObject(drift) && drift.mode === "warn";
+
 /**
  * Returns the supplementary groups that the user must join and leave.
  *
@@ -71,9 +75,8 @@ export function diffUserGroups(
     return { joining: [], leaving: [] };
   const currentGroups = database.groupsOf(planned.name);
   const formerGroups = changes.flatMap(({ path, before }) => (getRootName(path) === "groups" ? before : []));
-  const managed = append
-    ? currentGroups.filter((group) => formerGroups.includes(group) || added.includes(group))
-    : currentGroups;
+  const revocable = [...formerGroups, ...(mayHideGroups(planned) ? [] : added)];
+  const managed = append ? currentGroups.filter((group) => revocable.includes(group)) : currentGroups;
   return {
     joining: subtractStrings(desiredGroups, currentGroups),
     leaving: subtractStrings(managed, desiredGroups),

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { Key } from "../../../model/key.ts";
 import type { PlainObject } from "../../../values/plain-data.ts";
 import { withDefaults } from "../../framework/hook-requests.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
@@ -13,16 +14,19 @@ const response = encodeResponse({
   shadow: "ann:!:",
 });
 
-function listCommands(settings: PlainObject): readonly string[] {
+function listCommands(settings: PlainObject, created: readonly Key[] = []): readonly string[] {
   const unset = Object.fromEntries(Object.keys(userKind.schema.attributes).map((name) => [name, null]));
   const desired = { ...unset, name: "ann", ...settings };
   const [found] = userKind.read.query.parse(response, [
     userKind.read.query.subject(withDefaults(userKind, desired)),
   ]);
-  return buildApplyOperations(userKind, { object: desired, found: found! }).flatMap((operation) => {
-    if (operation.do === "refuse") return [operation.summary];
-    return operation.do === "script" ? operation.script.text.split("\n").slice(2) : [];
-  });
+  const ownership = { created, kept: [] };
+  return buildApplyOperations(userKind, { object: desired, found: found!, ownership }).flatMap(
+    (operation) => {
+      if (operation.do === "refuse") return [operation.summary];
+      return operation.do === "script" ? operation.script.text.split("\n").slice(2) : [];
+    },
+  );
 }
 
 test.each<[PlainObject, string[]]>([
@@ -38,3 +42,12 @@ test.each<[PlainObject, string[]]>([
 test("fails on a truncated response instead of treating the user as deleted", () => {
   expect(() => userKind.read.query.parse(response.subarray(0, 120), [])).toThrow("incomplete");
 });
+
+test.each<[PlainObject, string[]]>([
+  [{}, ["gpasswd -d ann adm >/dev/null"]],
+  [{ drift: { mode: "warn" } }, []],
+  [{ drift: { ignore: ["groups"] } }, []],
+  [{ drift: { mode: "warn" }, groups: [], append: true }, ["gpasswd -d ann adm >/dev/null"]],
+])("revokes an added membership unless the drift policy hides the groups: %j", (settings, expected) =>
+  expect(listCommands(settings, [["user:ann", "group:adm"]])).toEqual(expected),
+);
