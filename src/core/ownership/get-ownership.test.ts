@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
+import { ownObject } from "../../model/created-keys.ts";
+import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
@@ -13,10 +15,10 @@ import type { ProviderContext } from "../provider-context.ts";
 import { createCanonicalNames } from "../read/canonical-names.ts";
 import { noPrivateData } from "../stored/private-data.ts";
 import { isWrittenByAnother } from "./get-ownership.ts";
-import { recordGone, recordInstance } from "./step-scope.ts";
+import { getOwners, listClaimsOnHost, recordGone, recordInstance } from "./step-scope.ts";
 
 /** Returns a new run that has applied an object with the revision `new`. */
-function afterWriting(name: string, settings: PlainObject) {
+function afterWriting(name: string, settings: PlainObject, names: RealNames = { "/var/run/a": "/run/a" }) {
   const kind = kinds.get(`conn3x_${name}`) as StepKind;
   const context = {
     plannedChanges: createPlannedChanges(),
@@ -29,8 +31,9 @@ function afterWriting(name: string, settings: PlainObject) {
     return fromPlain({ ...object, id: formatId(kind, object) }, schemaType(kind.schema));
   };
   const planned = build({ revision: "new" });
-  recordInstance(scope, { prior: nullValue(planned.type), planned, data: noPrivateData, stage: "applied" });
-  context.names.record(getHostIdentity(session), { "/var/run/a": "/run/a" });
+  const data = { ...noPrivateData, created: [ownObject] };
+  recordInstance(scope, { prior: nullValue(planned.type), planned, data, stage: "applied" });
+  context.names.record(getHostIdentity(session), names);
   return { scope, build };
 }
 
@@ -54,3 +57,20 @@ test("forgets that an object was written once it is deleted", () => {
   recordGone(scope, build({ revision: "new" }), noPrivateData, "deleted");
   expect(isWrittenByAnother(scope, build())).toBe(false);
 });
+
+test.each([
+  ["one", true],
+  ["two", false],
+])(
+  "after a grant was created on server one, the grant on server %s counts as created: %s",
+  (server, isCreated) => {
+    const id = "app on database shop";
+    const { scope, build } = afterWriting(
+      "postgresql_grant",
+      { role: "app", database: "shop", on: "database", privileges: ["CONNECT"] },
+      { [id]: `${id} on server one`, [`${id} at localhost:5433`]: `${id} on server ${server}` },
+    );
+    const claims = listClaimsOnHost(scope, build({ login_port: 5433 }));
+    expect(getOwners(scope).created.hasObject(claims)).toBe(isCreated);
+  },
+);

@@ -2,16 +2,25 @@
 import type { Claim, Planned, RealNames } from "../../framework/index.ts";
 import type { DatabaseConnectionSchema } from "./settings.ts";
 
+type ServerObject = Pick<Planned<DatabaseConnectionSchema>, "login_host" | "login_port"> & {
+  readonly id?: unknown;
+};
+
+/** The names can be those of the whole host, whose other steps may use other servers. */
+const findCanonicalId = ({ id }: ServerObject, realNames: RealNames | undefined): string | undefined =>
+  typeof id === "string" ? realNames?.[id] : undefined;
+
 /**
  * Places claims below the key of the step's server. The server is named by its connection settings and, once it has been
  * read, also by its ID, so that steps match however they connect.
  */
 export function claimOnServer(
-  { login_host, login_port }: Pick<Planned<DatabaseConnectionSchema>, "login_host" | "login_port">,
+  settings: ServerObject,
   realNames: RealNames | undefined,
   claims: readonly Claim[],
 ): readonly Claim[] {
-  const id = / on server (.+)$/.exec(Object.values(realNames ?? {})[0] ?? "")?.[1];
+  const { login_host, login_port } = settings;
+  const id = / on server (.+)$/.exec(findCanonicalId(settings, realNames) ?? "")?.[1];
   const address = `${String(login_host ?? "localhost")}:${String(login_port ?? "default")}`;
   return [address, ...(id === undefined ? [] : [id])].flatMap((server) =>
     claims.map((claim) => ({ ...claim, key: [`server:${server}`, ...claim.key] })),
@@ -38,13 +47,13 @@ const defaultPorts: readonly unknown[] = [3306, 5432];
  */
 export function claimPresumedDatabase(
   product: string,
-  settings: Pick<Planned<DatabaseConnectionSchema>, "login_host" | "login_port"> & { readonly name: string },
+  settings: ServerObject & { readonly name: string },
   realNames: RealNames | undefined,
 ): Claim {
   const host = String(settings.login_host ?? "localhost").toLowerCase();
   const isLocal = /^(?:\/.*|localhost|127\.0\.0\.1|::1)$/.test(host);
   const port = defaultPorts.includes(settings.login_port) ? null : settings.login_port;
-  const [canonical] = Object.values(realNames ?? {});
+  const canonical = findCanonicalId(settings, realNames);
   return {
     key: [`${product} address:${isLocal ? "" : host}:${String(port ?? "")}`, `database:${settings.name}`],
     role: "sets",
