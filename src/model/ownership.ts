@@ -80,9 +80,7 @@ interface Usage<S extends Step> {
 }
 
 function findContentsSuccessor<S extends Step>(data: readonly Usage<S>[]): Release<S>["successor"] {
-  const user = data
-    .flatMap(({ claim, users }) => (claim.role === "sets" ? users : []))
-    .find(({ claim }) => !claim.isInitialOnly);
+  const [user] = data.flatMap(({ claim, users }) => (claim.role === "sets" ? users : []));
   return user && { step: user.step, shares: "contents" };
 }
 
@@ -105,7 +103,9 @@ const keepUsedKeys = <S extends Step>({ claim, users }: Usage<S>): readonly Kept
 const keepOwnKey = <S extends Step>({ claim, users }: Usage<S>): readonly KeptKey<S>[] =>
   users.map(({ step }) => ({ key: getConfiguredKey(claim), step }));
 
-const usesData = ({ key }: Claim, data: Claim): boolean => isPathKey(key) || isSameKey(key, data.key);
+/** Data that is the step's own object only stays as a whole, and not for a path that no step enforces. */
+const usesData = ({ key, isInitialOnly }: Claim, data: Claim): boolean =>
+  (isPathKey(key) || isSameKey(key, data.key)) && !(data.role === "sets" && isInitialOnly);
 
 /** An object that an ID names is not kept by the steps that merely use it, as the owner of a file uses an account. */
 function needsObject(other: Claim, own: Claim): boolean {

@@ -5,6 +5,7 @@ import { noChangeDecision } from "../../revision/decide-instance-action.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
+import { describeDataLoss } from "../objects/data-loss-warning.ts";
 import { withHostIds } from "../read/canonical-names.ts";
 import type { Change } from "./change.ts";
 import { retainShared } from "./retain-shared.ts";
@@ -206,4 +207,16 @@ test.each<[string, PlainObject, PlainObject, string]>([
   };
   const { retention, kept } = retainShared([removal, managed(kind, "other", other)]).get(removal)!;
   expect([retention, kept!.map((key) => key.at(-1))]).toEqual([undefined, [part]]);
+});
+
+test("announces the loss of data if a deleted directory contains a home directory", () => {
+  const stored = managed("directory", "old", { path: "/srv" });
+  const removal: Change = {
+    ...stored,
+    decision: { ...noChangeDecision, action: "delete" },
+    after: nullValue(stored.after.type),
+  };
+  const verdict = retainShared([removal, managed("user", "other", { home: "/srv/shop" })]).get(removal);
+  expect(verdict?.retention).toBeUndefined();
+  expect(describeDataLoss({ ...removal, ...verdict })).toBe("all data in the directory is deleted");
 });
