@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Claim } from "./claim.ts";
 import { CreatedKeys, directoryKey, handedOverKey, ownObject, selectParts } from "./created-keys.ts";
 import type { Step } from "./host-model.ts";
@@ -59,6 +59,12 @@ test("keeps nothing for a step that does not count, or among data that stays", (
   const model = new HostModel([step([named("user:a"), claim("/d/f")])]);
   expect(release(model, [named("user:a"), tree], { counts: () => false })).toEqual({ kept: [] });
   expect(release(model, [data])).toEqual({ kept: [] });
+});
+
+test("does not run the edits of the other items of a list", () => {
+  const edit = vi.fn();
+  release(new HostModel([step([entry("key:c", "c", { edit })])]), list);
+  expect(edit).not.toHaveBeenCalled();
 });
 
 test("spells a kept path as the released step does", () => {

@@ -6,7 +6,15 @@ import type { Claim } from "./claim.ts";
 import { addsFilePart, getConfiguredKey, getFilePartText, isIdClaim } from "./claim.ts";
 import type { HostModel, Step, StepClaim } from "./host-model.ts";
 import type { Key } from "./key.ts";
-import { containsKey, getFileKey, getObjectKey, getProperty, isPathKey, isSameKey } from "./key.ts";
+import {
+  containsKey,
+  getFileKey,
+  getObjectKey,
+  getProperty,
+  isPathKey,
+  isSameKey,
+  splitSegment,
+} from "./key.ts";
 
 /** The result of {@link release}. */
 export interface Release<S extends Step> {
@@ -126,7 +134,7 @@ const isPart = ({ key, role, value }: Claim, whole: Claim): boolean =>
  * plan must reach the same decision and must not store that content.
  */
 function needsEntry({ step, claim: other }: StepClaim, released: Claim): boolean {
-  if (!addsFilePart(other)) return false;
+  if (!addsFilePart(other) || areDistinctItems(other, released)) return false;
   const holds = (claim: Claim, content: Buffer) => claim.edit!(content)?.equals(content) === true;
   const undoes = (claim: Claim, affected: Claim, content: Buffer) =>
     !holds(affected, claim.undo ? (claim.undo(content) ?? content) : Buffer.alloc(0));
@@ -137,6 +145,18 @@ function needsEntry({ step, claim: other }: StepClaim, released: Claim): boolean
     // A changing step writes its entry again, so a larger one around it can still be removed.
     return undoes(released, other, content) && (!step.isChanging || undoes(other, released, content));
   });
+}
+
+/** Entries of one type, such as SSH keys, differ if their names do. Only the free-form edits, which have `undo`, can overlap. */
+function areDistinctItems(a: Claim, b: Claim): boolean {
+  const [first, second] = [a.key.at(-1)!, b.key.at(-1)!];
+  return !a.undo && !b.undo && first !== second && splitSegment(first)[0] === splitSegment(second)[0];
+}
+
+/** Returns the claims that can result in kept parts. The others only find a successor, which may run many edits. */
+export function selectOwningClaims(claims: readonly Claim[]): readonly Claim[] {
+  const wholes = claims.filter(({ owns }) => owns);
+  return claims.filter(({ key }) => wholes.some((whole) => containsKey(whole.key, key)));
 }
 
 /** Returns the steps that need a directory itself, as opposed to a file or a link in its place. */

@@ -9,7 +9,7 @@ import { HostModel } from "../../model/host-model.ts";
 import type { Key } from "../../model/key.ts";
 import { getProperty, includesKey } from "../../model/key.ts";
 import type { Release } from "../../model/ownership.ts";
-import { release } from "../../model/ownership.ts";
+import { release, selectOwningClaims } from "../../model/ownership.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields, isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
@@ -48,13 +48,15 @@ export function findReleasedObject(change: Change): ReleasedObject | undefined {
   const next = removes === "no" ? listOwnerClaims(kind, change.after, { realNames: change.realNames }) : [];
   const nextKeys = next.map(({ key }) => key);
   const remaining = selectParts(next, next.filter(({ role }) => role === "sets").map(getConfiguredKey));
+  const released = claims.filter((claim) => !includesKey(remaining, getConfiguredKey(claim)));
+  // A list of packages that grows has another ID, but still names its previous objects.
+  const isWhole =
+    removes !== "no" ||
+    (changesId(change) && !claims.some((claim) => isIdClaim(claim) && includesKey(nextKeys, claim.key)));
   return {
     change,
-    claims: claims.filter((claim) => !includesKey(remaining, getConfiguredKey(claim))),
-    // A list of packages that grows has another ID, but still names its previous objects.
-    isWhole:
-      removes !== "no" ||
-      (changesId(change) && !claims.some((claim) => isIdClaim(claim) && includesKey(nextKeys, claim.key))),
+    claims: isWhole ? released : selectOwningClaims(released),
+    isWhole,
     parts: listReleasedParts(claims, next),
   };
 }

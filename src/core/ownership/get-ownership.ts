@@ -7,7 +7,7 @@ import { type Claim, isIdClaim } from "../../model/claim.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { includesKey, uniqueKeys } from "../../model/key.ts";
-import { release } from "../../model/ownership.ts";
+import { release, selectOwningClaims } from "../../model/ownership.ts";
 import type { Ownership } from "../../resources/framework/ownership.ts";
 import { once } from "../../values/memoize.ts";
 import type { Value } from "../../values/value-representation.ts";
@@ -72,7 +72,7 @@ function listKeptParts(
     (owner.status === "declared" || owner.status === "written") &&
     owner.revision !== getOwnerRevision(prior) &&
     !ignored.has(owner);
-  return release(getOwners(scope).model, claims, { counts }).kept.map(({ key }) => key);
+  return release(getOwners(scope).model, selectOwningClaims(claims), { counts }).kept.map(({ key }) => key);
 }
 
 /** Returns the members of the host's model that have the ID of an object, including the object itself. */

@@ -6,6 +6,7 @@ import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { describeDataLoss } from "../objects/data-loss-warning.ts";
+import { findReleasedObject } from "../ownership/declared-objects.ts";
 import { withHostIds } from "../read/canonical-names.ts";
 import type { Change } from "./change.ts";
 import { retainShared } from "./retain-shared.ts";
@@ -219,4 +220,12 @@ test("announces the loss of data if a deleted directory contains a home director
   const verdict = retainShared([removal, managed("user", "other", { home: "/srv/shop" })]).get(removal);
   expect(verdict?.retention).toBeUndefined();
   expect(describeDataLoss({ ...removal, ...verdict })).toBe("all data in the directory is deleted");
+});
+
+test("does not compare the entry that an update keeps with the other entries of its file", () => {
+  const update: Change = {
+    ...managed("hosts_entry", "web", {}),
+    decision: { ...noChangeDecision, action: "update" },
+  };
+  expect(findReleasedObject(update)!.claims.filter(({ edit }) => edit)).toEqual([]);
 });
