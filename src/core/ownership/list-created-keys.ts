@@ -49,7 +49,13 @@ export function listCreatedKeys(work: StepApplyContext, before: InitialHostState
 
   const data = decodePrivate(kind.schema, request.plannedPrivate);
   const isNew = isCreate(request) || startsNewObject(work, data, found);
-  const inherits = isNew && exists && facts !== undefined && inheritsObject(work, listWithFacts(true));
+  // A kind may adopt something that it would not have created, such as a link that has replaced its directory.
+  const inherits =
+    isNew &&
+    exists &&
+    facts !== undefined &&
+    countsAsExisting(kind, found, desired, true) &&
+    inheritsObject(work, listWithFacts(true));
   const isOwn = isNew ? !exists || inherits || continuesOwnObject(kind, request) : createdObject(data);
   const claims = listWithFacts(isOwn);
   const directories = listDirectories(data.created).map(directoryKey);
