@@ -12,6 +12,7 @@ import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { type RunAwaitingApply, startRun } from "../../../src/engine/run.ts";
 import type { RunOptions } from "../../../src/engine/run-options.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
+import { addKind, removeKind } from "../../../src/resources/index.ts";
 import {
   type Change,
   changes,
@@ -25,6 +26,12 @@ import {
   type SecretLocation,
   secrets,
 } from "./host-changes.ts";
+
+// Only a registered kind has claims, which keep the objects of a renamed host.
+beforeEach(() => {
+  addKind(memoryKinds.get("conn3x_thing")!);
+  return () => removeKind("conn3x_thing");
+});
 
 const stage: ScenarioEnvironment = {
   password: "S3CRET",

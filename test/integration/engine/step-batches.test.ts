@@ -307,10 +307,10 @@ test.each([false, true])(
       before: "mkdir old",
       onWrite: () => journals.push(readFileSync(journalPath(statePath()), "utf8")),
     });
-    const records = [...journals[0]!.matchAll(/"private": ?"([^"]+)"/g)].map(
-      ([, data]) => JSON.parse(atob(data!)).directories,
+    const records = [...journals[0]!.matchAll(/"private": ?"([^"]+)"/g)].flatMap(
+      ([, data]) => JSON.parse(atob(data!)).created ?? [],
     );
-    expect(records.filter(Boolean)).toEqual([{ [join(directory, "a/old/new")]: "created" }]);
+    expect(records.flat()).toEqual([`directory:${join(directory, "a/old/new")}`]);
   },
 );
 
