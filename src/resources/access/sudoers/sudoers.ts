@@ -152,6 +152,8 @@ export const sudoersKind = defineStep({
         ? claimPath(path, { role: "forbids", setting: "state" })
         : [
             ...claimWholeFile(path, "sudoers", { setting: "name" }),
+            // A missing user or group is not an error, because sudo accepts unknown names and the same rule may be deployed to
+            // hosts with different users.
             ...listRuleAccounts(
               settings.users,
               isSet("run_as") ? definiteValue(settings.run_as) : undefined,
@@ -171,8 +173,6 @@ export const sudoersKind = defineStep({
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: sudoersSettings, from: renderedFrom, render: renderSudoers }),
     check: checkSudoersPlan,
-    // A missing user or group is not an error, because sudo accepts unknown names and the same rule may be deployed to
-    // hosts with different users.
   },
   apply({ desired, facts }) {
     if (isExternallyManaged(desired)) return [];

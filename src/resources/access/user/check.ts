@@ -85,10 +85,9 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
   // destroyed first.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
   const problem = findUserProblem(planned, facts);
+  const problems = problem ? [markPersistent(problem)] : [];
   return [
-    ...(problem
-      ? downgradePersistentErrors([markPersistent(problem)], isRemoval || context?.hasOtherChanges === true)
-      : []),
+    ...(isRemoval ? downgradePersistentErrors(problems, true) : problems),
     ...warnAboutMissingShell(planned, facts, context),
     ...(context && context.login?.user === planned.name
       ? warnAboutLoginLockout(planned, facts, context)
