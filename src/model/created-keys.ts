@@ -73,12 +73,9 @@ export const listMissingKeys = (claims: readonly Claim[]): readonly Key[] =>
 /** The keys that Conn3x has created on one host, for any step. */
 export class CreatedKeys {
   readonly #names = new Set<string>();
-  /** The paths of the created directories. */
-  readonly directories = new Set<string>();
 
   /** Adds the list that a step has stored. */
   add(claims: readonly Claim[], created: readonly Key[]): void {
-    for (const path of listDirectories(created)) this.directories.add(path);
     const listed = new Set(created.map((key) => serializeKey(getObjectKey(key))));
     for (const name of [
       ...listed,

@@ -10,10 +10,11 @@ const pathPrefix = "path:";
 const propertyPrefix = "property:";
 
 /** Returns the key of an absolute path. Repeated and trailing slashes are ignored, and links are not resolved. */
-export const pathKey = (path: string): Key => [
-  pathPrefix,
-  ...path.split("/").flatMap((name) => (name === "" ? [] : `${pathPrefix}${name}`)),
-];
+export function pathKey(path: string): Key {
+  const key = [pathPrefix];
+  for (const name of path.split("/")) if (name !== "") key.push(pathPrefix + name);
+  return key;
+}
 
 /** Returns the key of a property of an object, such as the mode of a file. A property has no parts. */
 export const propertyKey = (object: Key, name: string): Key => [...object, `${propertyPrefix}${name}`];

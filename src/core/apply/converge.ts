@@ -25,7 +25,7 @@ import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { assertAdoptable, plansAdoption } from "../objects/verify-adopted-object.ts";
 import { getUpdateOwnership, leavesPriorObject } from "../ownership/get-ownership.ts";
-import { getHostRecord, getOwners, listClaimsOnHost } from "../ownership/step-scope.ts";
+import { getHostRecord, listClaimsOnHost } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { belongsToInstance, exactNames } from "../read/step-facts.ts";
@@ -368,7 +368,7 @@ function findPreservedSettings(work: StepApplyContext, found: ReadResult<unknown
 const isNewParent = (work: StepApplyContext): boolean =>
   createdObject(decodePrivate(work.kind.schema, work.request.plannedPrivate)) &&
   listDirectories(listClaimsOnHost(work, work.request.planned).map(({ key }) => key)).some((path) =>
-    getOwners(work).created.directories.has(path),
+    getHostRecord(work).createdDirectories.has(path),
   );
 
 /** Checks whether a create finds an object that Conn3x created, in an interrupted apply or for the replaced instance. */

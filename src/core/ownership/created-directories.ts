@@ -58,8 +58,8 @@ export function inheritDirectories(
     scope.context.engine === "embedded"
       ? listPathsAndParents(claims)
       : selectPathClaims(inheritsObject ? claims : []).map(({ key }) => getKeyPath(key)!);
-  const { directories } = getOwners(scope).created;
-  return paths.filter((path) => directories.has(path)).map(directoryKey);
+  const { createdDirectories } = getHostRecord(scope);
+  return paths.filter((path) => createdDirectories.has(path)).map(directoryKey);
 }
 
 /** Returns the directories on a step's paths that its operations have created. Each is returned only once. */
@@ -84,8 +84,7 @@ export function planInheritedDirectories(
   const session = findSession(context, getSshBlock(planned));
   if (kind.role === "action" || session === undefined) return bytes;
   const scope = { context, session, kind };
-  if (!getHostRecord(scope).instances.some(({ data }) => listDirectories(data.created).length > 0))
-    return bytes;
+  if (getHostRecord(scope).createdDirectories.size === 0) return bytes;
   const inherited = inheritDirectories(scope, listClaimsOnHost(scope, planned));
   return updatePrivate(kind.schema, bytes, {
     created: uniqueKeys([...decodePrivate(kind.schema, bytes).created, ...inherited]),

@@ -82,7 +82,7 @@ function inheritsObject(work: StepApplyContext, claims: readonly Claim[]): boole
   const isCreatedRoot = (file: string) =>
     selectPathClaims(claims)
       .map(({ key }) => getKeyPath(key)!)
-      .some((root) => root === file || created.directories.has(root));
+      .some((root) => root === file || getHostRecord(work).createdDirectories.has(root));
   return parseLaterEdits(work.desired.later_edits).some(
     (edit) =>
       !setsPermissions(edit) &&

@@ -3,7 +3,9 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Session } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
+import { listDirectories } from "../../model/created-keys.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import type { Value } from "../../values/value-representation.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
@@ -41,7 +43,20 @@ export const listClaimsOnHost = (
 
 /** Records what has happened to an instance. */
 export function recordInstance(scope: StepScope, instance: Omit<RecordedInstance, "kind">): void {
-  getHostRecord(scope).instances.push({ kind: scope.kind, ...instance });
+  const { instances, createdDirectories } = getHostRecord(scope);
+  instances.push({ kind: scope.kind, ...instance });
+  for (const path of listInheritableDirectories(instance)) createdDirectories.add(path);
+}
+
+/** An object that the user has released from Conn3x's ownership passes on no directories. */
+function listInheritableDirectories({
+  prior,
+  planned,
+  data,
+  stage,
+}: Omit<RecordedInstance, "kind">): readonly string[] {
+  const isKept = getFields(stage === "planned" ? prior : planned)?.get("on_remove")?.data === "keep";
+  return isKept || stage === "forgotten" || stage === "deleted" ? [] : listDirectories(data.created);
 }
 
 /** Records that a stored object is no longer on its host. */

@@ -10,6 +10,8 @@ export class HostRecord {
   readonly changes = new EarlierChanges();
   /** The instances in the order of the provider's calls. An instance appears once for each call. */
   readonly instances: RecordedInstance[] = [];
+  /** The paths of the directories that Conn3x created. Every apply needs them, and finding them takes no claims. */
+  readonly createdDirectories = new Set<string>();
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
   deliveries: HostDeliveries | undefined;
