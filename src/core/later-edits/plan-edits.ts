@@ -4,6 +4,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import {
   findOutdatedFiles,
+  isLastingEdit,
   isSameEdit,
   type LaterEdit,
   parseLaterEdits,
@@ -62,7 +63,8 @@ const listEndedOverrides = (prior: Value, after: Value): readonly LaterEdit[] =>
   parseLaterEdits(getLaterEdits(prior)).filter(
     (edit) =>
       !parseLaterEdits(getLaterEdits(after)).some((other) => isSameEdit(edit, other)) &&
-      setsPermissions(edit),
+      setsPermissions(edit) &&
+      !isLastingEdit(edit, plainObject(after)),
   );
 
 /**

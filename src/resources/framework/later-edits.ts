@@ -82,21 +82,28 @@ export function findOutdatedFiles(before: Plain | undefined, after: Plain | unde
   );
 }
 
+/** The settings of a delivering step that determine which edits it undoes. */
+type DeliverySettings = { readonly [K in "later_edits" | "owner" | "group"]?: Plain | undefined };
+
+/** Checks whether an edit only sets an owner or group for which the delivering step has no value to restore. */
+export const isLastingEdit = ({ type, settings }: LaterEdit, step: DeliverySettings): boolean =>
+  ["conn3x_directory", "conn3x_permissions"].includes(type) &&
+  (settings.mode ?? null) === null &&
+  (["owner", "group"] as const).every((name) => (settings[name] ?? null) === null || !step[name]);
+
 /** Returns a plan line for each file whose later edits have changed. */
-export function describeLaterEdits(
-  before: { readonly later_edits?: Plain | undefined },
-  after: { readonly later_edits?: Plain | undefined },
-): readonly PlanDetail[] {
+export function describeLaterEdits(before: DeliverySettings, after: DeliverySettings): readonly PlanDetail[] {
   // A sensitive or unknown list is passed in as a placeholder string, so the files cannot be named.
   if ([before, after].some(({ later_edits: list }) => typeof list === "string")) return [];
   const outdated = findOutdatedFiles(before.later_edits, after.later_edits);
   const extended = findOutdatedFiles(after.later_edits, before.later_edits).filter(
     (path) => !outdated.includes(path),
   );
+  const undone = parseLaterEdits(before.later_edits).filter((edit) => !isLastingEdit(edit, after));
   return [
-    ...outdated.map(
-      (path): PlanDetail => ["~", `${path} is restored, and any remaining later steps edit it again`],
-    ),
+    ...outdated
+      .filter((path) => undone.some((edit) => edit.path === path))
+      .map((path): PlanDetail => ["~", `${path} is restored, and any remaining later steps edit it again`]),
     ...extended.map((path): PlanDetail => ["~", `${path} receives the edits of later steps`]),
   ];
 }
