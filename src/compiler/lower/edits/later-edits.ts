@@ -116,18 +116,21 @@ function toleratesDrift(drift: Block | undefined, names: readonly string[]): boo
 function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Expression | undefined {
   const { step, scope, build } = delivering;
   const path = findEditedPath(other, delivering);
-  if (path === undefined || !isDelivered(delivering, inlineSettings(path, step), other)) return undefined;
+  if (path === undefined) return undefined;
+  const { steps } = delivering.context.circuit;
+  const preceding = steps.slice(steps.indexOf(step), steps.indexOf(other));
+  const inline = (expression: Expression) => inlineSettings(expression, preceding);
+  if (!isDelivered(delivering, inline(path), other)) return undefined;
   const problems: unknown[] = [];
   const report = (problem: unknown) => problems.push(problem);
   const { forEach, when } = other;
   const each = bindLaterStepEach(other, scope);
   const resolve = (expression: Expression) =>
-    resolveExpression(inlineSettings(expression, step), { ...scope, each }, report);
+    resolveExpression(inline(expression), { ...scope, each }, report);
   const conditions = [
     ...(when === undefined ? [] : [build.call("coalesce", resolve(when.expression), build.keyword(true))]),
     ...(other.runOnce && !step.runOnce ? [buildIsFirstHost(delivering)] : []),
   ];
-  const inline = (expression: Expression) => inlineSettings(expression, step);
   const managed = buildManagedPaths(other, scope, { ...delivering.context, report }, inline);
   const edit = encodeEdit(other, resolve(path), managed, resolve, build);
   // The edit is the value of the outermost expression, so that it is only evaluated if all conditions hold.
@@ -174,18 +177,25 @@ function findEditedPath(
   return findArgument(settings, "path");
 }
 
-/** Replaces references to the delivering step's own arguments, such as `step.code.path`, with their expressions. */
-const inlineSettings = (expression: Expression, step: StepDeclaration): Expression =>
-  step.forEach !== undefined
-    ? expression
-    : rewriteExpression(expression, (node, bound) => {
-        if (node.kind !== "attributeAccess" || node.object.kind !== "attributeAccess") return undefined;
-        const { object: root, name } = node.object;
-        if (root.kind !== "variable" || root.name !== "step" || name !== step.name || bound.size > 0)
-          return undefined;
-        const own = findArgument(step.settings, node.name);
-        return own && buildAt(node).parentheses(own);
-      });
+/**
+ * Replaces references to arguments, such as `step.code.path`, with their expressions. This applies to all arguments of the
+ * delivering step, and to those that identify the object of a later step that always runs.
+ *
+ * @param steps the delivering step, followed by the later steps that the expression may refer to
+ */
+const inlineSettings = (expression: Expression, steps: readonly StepDeclaration[]): Expression =>
+  rewriteExpression(expression, (node, bound) => {
+    if (node.kind !== "attributeAccess" || node.object.kind !== "attributeAccess") return undefined;
+    const { object: root, name } = node.object;
+    if (root.kind !== "variable" || root.name !== "step" || bound.size > 0) return undefined;
+    const index = steps.findIndex((one) => one.name === name);
+    const step = steps[index];
+    if (step === undefined || step.forEach !== undefined) return undefined;
+    if (index > 0 && (step.when || step.runOnce || !step.kind?.schema.attributes[node.name]?.identity))
+      return undefined;
+    const own = findArgument(step.settings, node.name);
+    return own && buildAt(node).parentheses(inlineSettings(own, steps.slice(0, index)));
+  });
 
 /** Checks whether the way in which two paths are written proves that the step delivers the edited path. */
 function isDelivered(
