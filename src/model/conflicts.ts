@@ -110,7 +110,8 @@ export class ConflictFinder<S extends Step> {
       .flatMap((claim) => this.#findFirstConflict({ step, claim }) ?? []);
     this.#all.add(step, claims);
     this.#restrictions.add(step, claims.filter(canRuleOut));
-    return conflicts;
+    // An exception to an exclusive claim would not resolve another conflict of the same steps, so that one comes first.
+    return conflicts.sort((a, b) => Number(a.reason === "unlisted") - Number(b.reason === "unlisted"));
   }
 
   /** Checks whether any claim reaches into a directory. Otherwise, its entries need not be listed. */
