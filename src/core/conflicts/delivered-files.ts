@@ -6,7 +6,7 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { HostModel, type StepClaim } from "../../model/host-model.ts";
-import { getFileKey, getKeyPath, getProperty, isSameKey, type Key, propertyKey } from "../../model/key.ts";
+import { containsKey, getFileKey, getKeyPath, getProperty, type Key, propertyKey } from "../../model/key.ts";
 import { knownStrings } from "../../resources/framework/known-setting-values.ts";
 import { kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -36,6 +36,10 @@ const findUnlistedFiles = ({ instance, claims }: ModelStep): Claim | undefined =
           role === "delivers" && getProperty(key) === undefined && !isInitialOnly,
       )
     : undefined;
+
+/** Returns the claims on the properties that all unlisted files of a step have. */
+const listProperties = ({ step, claim: files }: StepClaim<ModelStep>): readonly Claim[] =>
+  step.claims.filter((claim) => claim !== files && containsKey(files.key, claim.key));
 
 /**
  * Adds `deliveredFiles` to each instance whose files another instance may replace. No host is queried for two instances
@@ -67,20 +71,27 @@ function listContested(changes: readonly Change[]): readonly Change[] {
   const deliverers = steps.flatMap((step) =>
     [findUnlistedFiles(step) ?? []].flat().map((claim) => ({ step, claim })),
   );
-  const contested = deliverers.flatMap((files) =>
-    model
-      .below(getFileKey(files.claim.key))
-      .flatMap((other) => (mayReplace(files, other) ? [files.step, other.step] : [])),
-  );
+  const contested = deliverers.flatMap((files) => {
+    const root = getFileKey(files.claim.key);
+    return [
+      ...model.at(root).filter(({ claim }) => claim.scope === "recursive"),
+      ...model.below(root),
+    ].flatMap((other) => (mayReplace(files, other) ? [files.step, other.step] : []));
+  });
   return changes.filter((change, i) => canListFiles(change) && contested.includes(steps[i]!));
 }
 
 function mayReplace(files: StepClaim<ModelStep>, other: StepClaim<ModelStep>): boolean {
-  const { key, role, edit, isInitialOnly } = other.claim;
-  if (isInitialOnly || isSameKey(key, files.claim.key) || !(files.step.isChanging || other.step.isChanging))
+  const { key, role, edit, scope, value, isInitialOnly } = other.claim;
+  if (isInitialOnly || containsKey(files.claim.key, key) || !(files.step.isChanging || other.step.isChanging))
     return false;
+  const isRival = (own: Claim) => getProperty(own.key) === getProperty(key) && own.value !== value;
   return (
-    (role === "forbids" || role === "delivers" || edit !== undefined || getProperty(key) === "target") &&
+    ((scope === "recursive" && listProperties(files).some(isRival)) ||
+      role === "forbids" ||
+      role === "delivers" ||
+      edit !== undefined ||
+      getProperty(key) === "target") &&
     !isKeptEdit(files, other)
   );
 }
@@ -91,6 +102,7 @@ export function claimDeliveredFiles(step: ModelStep): ModelStep {
   if (files === undefined) return step;
   const names = step.instance.deliveredFiles ?? new Set(listChangedFiles(step.instance, files));
   const common = { role: "delivers", setting: files.setting, remedy: files.remedy } as const;
+  const properties = listProperties({ step, claim: files });
   const claim = (name: string, key: Key): readonly Claim[] =>
     names.has(name)
       ? [
@@ -101,6 +113,7 @@ export function claimDeliveredFiles(step: ModelStep): ModelStep {
             value: files.key.join(),
             edit: () => undefined,
           })),
+          ...properties.map((one) => ({ ...one, key: propertyKey(key, getProperty(one.key)!) })),
         ]
       : [];
   return {

@@ -93,3 +93,25 @@ test.each<[string, PlainObject, number]>([
   expect(findConflicts([tree(), instance(kind, settings)])).toHaveLength(1);
   expect(findConflicts([tree({ later_edits }), instance(kind, settings)])).toHaveLength(count);
 });
+
+test("two trees at one path are not advised to add an exception to the purge", () => {
+  const other = instance("tree", { id: "/t", path: "/t", source, files: { b: "file 0644 0" }, purge: true });
+  const steps = [tree({ id: "/t" }), other];
+  for (const order of [steps, steps.toReversed()])
+    expect(findConflicts(order)).toMatchObject([{ detail: expect.stringContaining("in only one step") }]);
+});
+
+test.each([
+  ["app", "/t", 1],
+  ["app", "/t/d", 1],
+  ["app", "/t/uploads", 0],
+  ["web", "/t", 0],
+  [null, "/t", 0],
+])("an archive with the owner %s and a recursive owner of %s have %i conflicts", (owner, path, count) => {
+  const archive = {
+    ...instance("archive", { path: "/t", owner, differing: [] }),
+    deliveredFiles: new Set(["d/f"]),
+  };
+  const directory = instance("directory", { path, owner: "web", recurse: true, managed: ["/t", "/t/**"] });
+  expect(findConflicts([directory, archive])).toHaveLength(count);
+});

@@ -14,6 +14,8 @@
 import { createHash } from "node:crypto";
 import {
   type ApplyRequest,
+  type Claim,
+  claimMetadata,
   claimPath,
   claimSettings,
   claimUnlistedFiles,
@@ -33,8 +35,10 @@ import {
   listRevertedDrift,
   type ModifyRequest,
   type Operation,
+  type Planned,
   type Problems,
   pathLock,
+  propertyKey,
   quickScript,
   reportReadFailure,
   requireOwnerAndGroup,
@@ -59,7 +63,7 @@ import { type ArchiveSettings, archiveSettings, contentSettings, sourceSettings 
 export const archiveKind = defineStep({
   name: "archive",
   description:
-    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time, mode or owner of a file is reported as drift. When the archive changes, Conn3x removes any previously extracted files that are not in the new archive. When you remove the step, files whose size or modification time has changed are kept, unless `on_remove` is `delete`. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. Extracted files lose their setuid and setgid bits, and are not writable by the group or by others.",
+    "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time or mode of a file is reported as drift, and so is a change to its owner or group if the step sets it. When the archive changes, Conn3x removes any previously extracted files that are not in the new archive. When you remove the step, files whose size or modification time has changed are kept, unless `on_remove` is `delete`. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. Extracted files lose their setuid and setgid bits, and are not writable by the group or by others.",
   example: `step "app" {
   archive {
     url          = "https://example.com/app-1.4.2.tar.gz"
@@ -100,10 +104,7 @@ export const archiveKind = defineStep({
         followsLinks: true,
         owns: "parts",
       }),
-      {
-        ...claimUnlistedFiles(settings.path, `archive ${String(settings.name ?? "")}`, "differing"),
-        remedy: 'Add the file to the "exclude" list of the archive, or use another path.',
-      },
+      ...claimExtractedFiles(settings),
       ...requireOwnerAndGroup(settings),
     ],
   },
@@ -172,6 +173,20 @@ export const archiveKind = defineStep({
     ],
   },
 });
+
+function claimExtractedFiles({ path, name, owner, group }: Planned<ArchiveSettings>): readonly Claim[] {
+  const files = claimUnlistedFiles(path, `archive ${String(name ?? "")}`, "differing");
+  return [
+    { ...files, remedy: 'Add the file to the "exclude" list of the archive, or use another path.' },
+    ...claimMetadata(path, { owner, group }).map(({ setting, value }) => ({
+      ...files,
+      key: propertyKey(files.key, setting),
+      setting,
+      value,
+      remedy: `Give both steps the same "${setting}", or remove it from the archive.`,
+    })),
+  ];
+}
 
 function validateArchive({ config, isSet }: ValidateRequest<ArchiveSettings>): Problems {
   if (!sourceSettings.some(isSet))

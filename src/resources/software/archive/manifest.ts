@@ -69,6 +69,8 @@ interface EditableFiles {
 }
 
 export type ArchiveQueryKey = readonly [
+  /** Has `u` if the owner is compared, and `g` if the group is. */
+  compared: string,
   manifestName: string,
   path: string,
   hostSource: string,
@@ -97,16 +99,26 @@ export const parseEntryRule = '{ path = substr($0, index($0, " ") + 1); split($1
 /**
  * An awk program that prints the manifest name, both statuses and the path of each changed file. Directories are
  * only checked for existence, because their modification time changes with their contents and other steps may set
- * their mode.
+ * their mode. An owner or group that the step does not set counts as unchanged.
  */
-const compareProgram = `${parseEntryRule}
+const compareProgram = `BEGIN { count = split(compared, list, ","); for (i = 2; i <= count; i++) ids[ARGV[i + 1]] = ids[ARGV[i + 1]] list[i] }
+${parseEntryRule}
 !listed { now[path] = $1; next }
+now[path] != substr($1, 5) && split(now[path], found, ":") {
+  now[path] = found[1] ":" (ids[FILENAME] ~ /u/ ? found[2] : part[3]) ":" (ids[FILENAME] ~ /g/ ? found[3] : part[4]) ":" found[4] ":" found[5]
+}
 part[2] ~ /^4/ ? now[path] !~ /^4/ : now[path] != substr($1, 5) { name = FILENAME; sub(/.*\\//, "", name); print name " " now[path] "/" substr($1, 5) " " path }`;
 
-const functions = lines([reportLocation, statListedFunction, raw(factsLibrary), raw("set --")]);
+const functions = lines([
+  reportLocation,
+  statListedFunction,
+  raw(factsLibrary),
+  raw("set --; c3x_compared="),
+]);
 
 export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<ArchiveSettings>> = {
   subject: (settings) => [
+    `${settings.owner === null ? "" : "u"}${settings.group === null ? "" : "g"}`,
     createHash("sha256").update(archiveId(settings)).digest("hex").slice(0, 24),
     settings.path,
     settings.checksum === null ? (definiteValue(settings.host_source) ?? "") : "",
@@ -116,10 +128,13 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<Arch
   buildScript: (subjects) =>
     buildRecordsScript(
       [
-        ...subjects.map((subject) => script`if c3x_archive ${subject}; then set -- "$@" "$m"; fi`),
+        ...subjects.map(
+          ([compared, ...subject]) =>
+            script`if c3x_archive ${subject}; then set -- "$@" "$m"; c3x_compared="$c3x_compared,"${compared}; fi`,
+        ),
         lines([
           reportSlowRead,
-          script`[ $# -eq 0 ] || { differing=$(c3x_stat_listed "$@" | awk ${compareProgram} - listed=1 "$@") || exit; c3x_section differing "$differing"; }`,
+          script`[ $# -eq 0 ] || { differing=$(c3x_stat_listed "$@" | awk -v compared="$c3x_compared" ${compareProgram} - listed=1 "$@") || exit; c3x_section differing "$differing"; }`,
         ]),
       ],
       functions,
@@ -130,7 +145,7 @@ export const archiveFacts: FactQuery<ArchiveFacts, ArchiveQueryKey, Planned<Arch
       new Set(splitNonEmptyLines(records.at(-1)!.get("differing"))),
       (line) => line.split(" ", 1)[0],
     );
-    return subjects.map(([name, , , suffix, ...editedNames], i) => {
+    return subjects.map(([, name, , , suffix, ...editedNames], i) => {
       const record = records[i]!;
       const changes = new Map(
         (differing.get(name) ?? []).map((line) => {
