@@ -45,6 +45,8 @@ const unit = { name: "app.service", content: "" };
 test.each<[string, "skipped" | "checked" | "run", readonly Change[]]>([
   ["a stopped service", "skipped", [declare("service", stopped)]],
   ["a stopped unit", "skipped", [declare("systemd_unit", { ...unit, ...stopped })]],
+  ["a masked service", "skipped", [declare("service", { masked: true })]],
+  ["an unmasked service", "run", [declare("service", { masked: false })]],
   ["an earlier stop", "skipped", [declare("service", stopped, withAction("update"))]],
   ["a removal that stops the service", "skipped", [remove(declare("service", { running: true }))]],
   ["a later stop", "run", [declare("service", stopped, { ...withAction("update"), resource: "later" })]],

@@ -22,6 +22,7 @@ import {
   type Operation,
   oneOf,
   pathKey,
+  propertyKey,
   type ReadResult,
   runAgainOnTriggers,
   runningServiceKey,
@@ -49,7 +50,7 @@ const actionSettings = {
     required: true,
     hostEffect: false,
     description:
-      "The action to perform: `restart` or `reload`. The handler is skipped if the configuration stops or removes the service, and otherwise fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
+      "The action to perform: `restart` or `reload`. The handler is skipped if the configuration stops, masks or removes the service, and otherwise fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
   }),
   triggers: actionTriggers,
 };
@@ -128,6 +129,12 @@ function listNeeds({ config: { name } }: ValidateRequest<ServiceActionSettings>)
     found.state === "present" && !found.facts.exists ? [missingServiceError(name, found.facts)] : [];
   return [
     { claims: [needRunningUnit(name)], reason: "the configuration stops the service" },
+    {
+      claims: [
+        { key: propertyKey([getUnitKey(name)], "masked"), role: "needs", value: "false", setting: "name" },
+      ],
+      reason: "the configuration masks the service",
+    },
     {
       claims: [[getUnitKey(name)], ...files].map((key) => ({ key, role: "needs", setting: "name" })),
       reason: "the service does not exist",
