@@ -52,17 +52,18 @@ function findPreconditionError(
       detail: describeMissingService(name, facts),
     };
   }
+  // A mask does not stop a service, and a planned value may only have been read from the host.
+  const starts = desired.running === true && !facts.running;
+  const enables = desired.enabled === true && !facts.enabled;
   const staysMasked = desired.masked === true || (facts.masked && desired.masked !== false);
-  if (staysMasked && (desired.running === true || desired.enabled === true)) {
+  if (staysMasked && (starts || enables)) {
     return {
-      attribute: desired.running === true ? "running" : "enabled",
+      attribute: starts ? "running" : "enabled",
       code: "service-masked",
       summary: "Service is masked",
       detail: `${name} is masked on the host, so it cannot be started or enabled. Set masked = false in a service step, or remove "running" and "enabled".`,
     };
   }
-  const starts = desired.running === true && !facts.running;
-  const enables = desired.enabled === true && !facts.enabled;
   if (facts.maskedUntilBoot === true && (starts || enables)) {
     return {
       attribute: starts ? "running" : "enabled",

@@ -274,6 +274,11 @@ describe("operate", () => {
     expect(problem).toMatchObject({ detail: expect.stringContaining(words) });
   });
 
+  test.each([false, true])("accepts a mask for a running service if the host has masked = %s", (masked) => {
+    const found = present({ running: true, masked });
+    expect(checkStep(serviceKind, { object: want({ running: true, masked: true }), found })).toEqual([]);
+  });
+
   test("accepts a running, enabled service that is masked until the next boot", () => {
     const found = present({ maskedUntilBoot: true, running: true, enabled: true });
     expect(checkStep(serviceKind, { object: want({ running: true, enabled: true }), found })).toEqual([]);
