@@ -4,7 +4,7 @@
  */
 
 import type { Claim } from "../../model/claim.ts";
-import { splitSegment, startsWithPath } from "../../model/key.ts";
+import { splitSegment } from "../../model/key.ts";
 import type { EditedFiles } from "../../resources/framework/text/file-diffs.ts";
 import type { PlacedChange } from "../forecast/instance-transition.ts";
 import type { EngineWalk } from "../login/engine-walk.ts";
@@ -46,7 +46,7 @@ export class EarlierChanges {
   /** See `PlanContext.plannedClaims`. */
   readonly listClaims = (type: string): readonly Claim[] => {
     for (const claim of this.#unindexed.splice(0).flatMap((list) => list())) {
-      if (claim.role === "needs" || startsWithPath(claim.key)) continue;
+      if (claim.role === "needs") continue;
       const [own] = splitSegment(claim.key[0]!);
       if (!this.#claims.has(own)) this.#claims.set(own, []);
       this.#claims.get(own)!.push(claim);

@@ -81,7 +81,7 @@ export interface RunLogin {
 
 /**
  * Returns the claims that the changes planned so far establish on the objects of one type, such as `package`, and on their
- * parts and properties. Paths cannot be queried.
+ * parts and properties. The type `path` selects all paths.
  */
 export type PlannedClaims = (type: string) => readonly Claim[];
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../values/plain-data.ts";
-import { buildApplyOperations, buildDeleteOperations } from "../../framework/step-lifecycle.ts";
+import { claimWholeFile, type PlanContext } from "../../framework/index.ts";
+import { buildApplyOperations, buildDeleteOperations, checkStep } from "../../framework/step-lifecycle.ts";
 import { describeOperations, present, testObject } from "../../framework/testing/test-object.ts";
 import { textFile } from "../../framework/text/testing/files.ts";
 import { systemdUnitKind as kind } from "./systemd-unit.ts";
@@ -73,4 +74,18 @@ test("stops a removed unit, but not the unit of a removed drop-in", () => {
       buildDeleteOperations(kind, { prior: unit({ drop_in: "limits" }), found: onHost(content) }),
     ).join(),
   ).not.toContain("systemctl stop");
+});
+
+test.each([
+  ["web.service", "/etc/systemd/system/web.service", []],
+  ["web@1.service", "/lib/systemd/system/web@.service", []],
+  ["web.service", "/etc/systemd/system/other.service", ["drop-in-unit-not-found"]],
+])("a drop-in for the missing unit %s, after a step that writes %s, reports %j", (name, path, codes) => {
+  const claims = claimWholeFile(path, "file", { setting: "path" });
+  const problems = checkStep(kind, {
+    object: unit({ name, drop_in: "limits" }),
+    found: present({ files: [textFile(undefined)], unit: { ...stopped, exists: false, similar: "webs" } }),
+    context: { plannedClaims: (type) => (type === "path" ? claims : []) } as PlanContext,
+  });
+  expect(problems.map(({ code }) => code)).toEqual(codes);
 });

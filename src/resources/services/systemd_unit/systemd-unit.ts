@@ -210,6 +210,10 @@ function warnOfUnknownUnit(
   // Skip the warning if this run installs a package with the same name, because that package probably provides the
   // unit.
   if (listClaimedNames(context?.plannedClaims, "package").has(name.replace(/\.\w+$/, ""))) return [];
+  // A step of any kind may write the unit file or its template, to any of systemd's directories.
+  const files = [name, name.replace(/@.*\./, "@.")];
+  const written = context?.plannedClaims?.("path").filter(({ role }) => role !== "forbids") ?? [];
+  if (written.some(({ key }) => files.some((file) => key.at(-1) === `path:${file}`))) return [];
   return [
     warningAt(
       "name",
