@@ -199,7 +199,7 @@ export async function decideOperations(work: StepApplyContext, found: ReadResult
     object: desired,
     found,
     prior: stored,
-    leavesPrior: leavesPriorObject(request),
+    leavesPrior: leavesPriorObject(kind, request),
     changing,
     removals,
     ownership:

@@ -14,7 +14,7 @@ import { createPlannedChanges } from "../plan/planned-changes.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { createCanonicalNames } from "../read/canonical-names.ts";
 import { noPrivateData } from "../stored/private-data.ts";
-import { isWrittenByAnother } from "./get-ownership.ts";
+import { isWrittenByAnother, leavesPriorObject } from "./get-ownership.ts";
 import { getOwners, listClaimsOnHost, recordGone, recordInstance } from "./step-scope.ts";
 
 /** Returns a new run that has applied an object with the revision `new`. */
@@ -74,3 +74,15 @@ test.each([
     expect(getOwners(scope).created.hasObject(claims)).toBe(isCreated);
   },
 );
+
+const key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGU";
+
+test.each<[string, boolean, PlainObject, PlainObject]>([
+  ["line", true, { path: "/a", regexp: null, line: "a" }, { line: "b" }],
+  ["authorized_key", false, { user: "kim", path: null, key: `${key}h\n${key}i` }, { key: `${key}h` }],
+])("an update of %s that hands over all it drops leaves its object: %s", (name, leaves, settings, edit) => {
+  const { scope, build } = afterWriting(name, settings);
+  expect(leavesPriorObject(scope.kind, { kept: [ownObject], prior: build(), planned: build(edit) })).toBe(
+    leaves,
+  );
+});

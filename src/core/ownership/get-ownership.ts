@@ -8,6 +8,7 @@ import { ownObject } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { includesKey, uniqueKeys } from "../../model/key.ts";
 import { release, selectOwningClaims } from "../../model/ownership.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
 import type { Ownership } from "../../resources/framework/ownership.ts";
 import { once } from "../../values/memoize.ts";
 import type { Value } from "../../values/value-representation.ts";
@@ -17,6 +18,7 @@ import { listKeptDirectories } from "./created-directories.ts";
 import { changesId } from "./declared-objects.ts";
 import type { Owner } from "./host-owners.ts";
 import { getOwnerRevision } from "./host-owners.ts";
+import { listOwnerClaims } from "./owner-claims.ts";
 import type { StepScope } from "./step-scope.ts";
 import { getOwners, listClaimsOnHost } from "./step-scope.ts";
 
@@ -30,9 +32,17 @@ interface StoredObject extends Pick<ApplyRequest, "prior" | "kept"> {
 export const getUpdateOwnership = (scope: StepScope, stored: StoredObject): Ownership =>
   buildOwnership(scope, stored, (claims) => listKeptParts(scope, stored.prior, claims, new Set()));
 
-/** Checks whether an update moves its step to another object, and leaves the previous one to another step. */
-export const leavesPriorObject = ({ kept = [], prior, planned }: ApplyRequest): boolean =>
-  includesKey(kept, ownObject) && changesId({ before: prior, after: planned });
+/**
+ * Checks whether an update moves its step to another object, and leaves the previous one to another step. A list stays
+ * the same object when its ID changes, and hands over its parts one by one.
+ */
+export const leavesPriorObject = (
+  kind: StepKind,
+  { kept = [], prior, planned }: Pick<ApplyRequest, "kept" | "prior" | "planned">,
+): boolean =>
+  includesKey(kept, ownObject) &&
+  changesId({ before: prior, after: planned }) &&
+  !listOwnerClaims(kind, prior).some(({ owns }) => owns === "parts");
 
 /** Returns the ownership for a kind's `delete` and `removal` hooks. */
 export const getRemovalOwnership = (scope: StepScope, stored: StoredObject): Ownership =>

@@ -127,7 +127,7 @@ function startsNewObject(
   found: ReadResult<unknown>,
 ): boolean {
   // An interrupted update may have created the new object itself.
-  if (leavesPriorObject(request) && data.unsettled !== true) return true;
+  if (leavesPriorObject(kind, request) && data.unsettled !== true) return true;
   const prior = plainObject(lastApplied(request.prior, data));
   if (desired.on_remove === undefined || isDeclaredAbsent(desired)) return false;
   if (isDeclaredAbsent(prior)) return true;
