@@ -20,6 +20,8 @@ export interface Change {
   readonly after: Value;
   /** The sensitive paths of the planned object. */
   readonly marks: readonly ValuePathWithMarks[];
+  /** The sensitive paths of the stored object. An engine that sets `priorPrivate` must also set this. */
+  readonly priorMarks?: readonly ValuePathWithMarks[] | undefined;
   /** The name of the instance. If the engine hides addresses, its address is a description for messages. */
   readonly subject: StepIdentity;
   /** The address of the resource. If the engine hides addresses, it is any string that identifies the instance. */

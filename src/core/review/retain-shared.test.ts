@@ -8,6 +8,7 @@ import { nullValue } from "../../values/value.ts";
 import { describeDataLoss } from "../objects/data-loss-warning.ts";
 import { findReleasedObject } from "../ownership/declared-objects.ts";
 import { withHostIds } from "../read/canonical-names.ts";
+import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
 import type { Change } from "./change.ts";
 import { retainShared } from "./retain-shared.ts";
 
@@ -228,4 +229,27 @@ test("does not compare the entry that an update keeps with the other entries of 
     decision: { ...noChangeDecision, action: "update" },
   };
   expect(findReleasedObject(update)!.claims.filter(({ edit }) => edit)).toEqual([]);
+});
+
+test.each([
+  [true, ["keeps the group sudo, which Conn3x added and no other step declares"]],
+  [false, undefined],
+])("names the added memberships that stay if the other step for a user has append = %s", (append, notes) => {
+  const stored = managed("user", "old", { state: "present", append: true, groups: ["adm", "audio", "sudo"] });
+  const created = ["adm", "sudo"].map((group) => ["user:shop", `group:${group}`]);
+  const removal: Change = {
+    ...stored,
+    decision: { ...noChangeDecision, action: "delete" },
+    after: nullValue(stored.after.type),
+    priorPrivate: encodePrivate(kinds.get(stored.type)!.schema, { ...noPrivateData, created }),
+  };
+  const other = managed("user", "other", { state: "present", append, groups: ["adm"] });
+  expect(retainShared([removal, other]).get(removal)!.decision.besides).toEqual(notes);
+  const marked: Change = {
+    ...removal,
+    priorMarks: [{ path: [{ attribute: "groups" }], marks: new Set(["sensitive"]) }],
+  };
+  expect(retainShared([marked, other]).get(marked)!.decision.besides).toEqual(
+    notes?.map((note) => note.replace("sudo", "(sensitive)")),
+  );
 });

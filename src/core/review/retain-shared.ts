@@ -1,14 +1,26 @@
 /** @module Keeps the objects, and the parts of objects, that one instance gives up while another one declares them. */
 
 import { getEndpoint } from "../../host/login/index.ts";
+import { getConfiguredKey } from "../../model/claim.ts";
 import { ownObject } from "../../model/created-keys.ts";
+import type { Step } from "../../model/host-model.ts";
 import type { Key } from "../../model/key.ts";
-import { containsKey, isPathKey, subtractKeys, uniqueKeys } from "../../model/key.ts";
+import {
+  containsKey,
+  includesKey,
+  isPathKey,
+  isSameKey,
+  splitSegment,
+  subtractKeys,
+  uniqueKeys,
+} from "../../model/key.ts";
+import { kinds } from "../../resources/index.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
+import { isWithinPath } from "../../values/path.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
 import { changeDeletesData, getDataLossDeclaration } from "../objects/data-loss-warning.ts";
 import { keepObject, removesObject } from "../objects/object-removal.ts";
@@ -19,6 +31,7 @@ import {
   findReleasedObject,
   mayRenameData,
 } from "../ownership/declared-objects.ts";
+import { decodePrivate } from "../stored/private-data.ts";
 import type { Change } from "./change.ts";
 import type { Verdict } from "./verdict.ts";
 
@@ -65,7 +78,9 @@ function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Ver
       const keeps =
         successor.shares === "contents" ? "managed_contents" : isItself(holder) ? "same_object" : "shared";
       return {
-        decision: avoidingHost.has(decision.keeps) ? decision : keepObject(change, keeps),
+        decision: avoidingHost.has(decision.keeps)
+          ? decision
+          : withLeftovers(keepObject(change, keeps), released, kept, successor.step),
         retention: keeps,
         retainedBy: holder.subject.address,
         kept: [ownObject, ...kept],
@@ -80,6 +95,33 @@ function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Ver
     };
   }
   return kept.length === 0 ? undefined : { decision: withKeptParts(released, kept), kept };
+}
+
+/** Names the created parts that stay with a kept object although no step claims them, such as a group membership. */
+function withLeftovers(
+  decision: Decision,
+  { change, claims, parts }: ReleasedObject,
+  kept: readonly Key[],
+  successor: Step,
+): Decision {
+  if (decision.keeps !== "shared" || change.priorPrivate === undefined) return decision;
+  const { created } = decodePrivate(kinds.get(change.type)!.schema, change.priorPrivate);
+  const isPurged = (part: Key) =>
+    successor.claims.some(({ scope, key }) => scope === "exclusive" && containsKey(key, part));
+  const describe = (part: Key) => {
+    const [type, name] = splitSegment(part.at(-1)!);
+    const { setting } = claims.find((claim) => isSameKey(getConfiguredKey(claim), part))!;
+    const isSensitive = change.priorMarks?.some(({ path }) =>
+      isWithinPath([{ attribute: setting }], path.slice(0, 1)),
+    );
+    return `${type} ${isSensitive ? "(sensitive)" : name}`;
+  };
+  const notes = subtractKeys(parts, kept)
+    .filter((part) => includesKey(created, part) && !isPurged(part))
+    .map((part) => `keeps the ${describe(part)}, which Conn3x added and no other step declares`);
+  return notes.length === 0
+    ? decision
+    : { ...decision, besides: [...(decision.besides ?? []), ...new Set(notes)] };
 }
 
 /** Adjusts a change that leaves its data, or all the parts that it gives up, to other steps. */

@@ -74,6 +74,7 @@ function toChange(instance: PlannedInstance, planning: PlannerWorkingState): Cha
     before: existing?.object ?? nullValue(planned.type),
     after: planned,
     marks: instance.marks,
+    priorMarks: existing?.marks,
     subject: instance.subject,
     resource: instance.resource,
     predecessors: loaded?.allPredecessors,
