@@ -61,7 +61,8 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
     values,
     scopes,
     counter,
-    findLateConflicts: createLateConflictCheck(decided.others),
+    // The steps of a procedure may undo each other.
+    findLateConflicts: loaded.configuration.procedure ? () => [] : createLateConflictCheck(decided.others),
     invalidation: new HandlerInvalidation(withForeignSteps(options), options.store),
     failureTracker: new FailureTracker(
       shard?.members.map((subject) => ({ subject })) ?? [...decided.deletes, ...decided.others],

@@ -77,6 +77,13 @@ test("masks the secrets of the circuits in messages, but not in results", async 
   expect(atob(read("copy"))).toBe(secrets);
 });
 
+test("lets a step undo an earlier one if its condition is only known during the run", async () => {
+  const remove = `step "remove" {\nwhen = step.use.stdout == ""\nabsent {\npath = "${cwd}/f-\${host.name}"\n}\n}`;
+  write(procedure(writes("flag", "on"), logs("step", "use"), remove));
+  expect(await run()).toMatchObject({ status: 0 });
+  expect(existsSync(join(cwd, "f-a"))).toBe(false);
+});
+
 describe("the order of steps", () => {
   test.each<[title: string, members: () => string[], log: string, status: number]>([
     [
