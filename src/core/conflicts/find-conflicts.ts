@@ -60,7 +60,10 @@ function createHostSearch(): (instances: readonly DeclaredInstance[]) => readonl
   return (instances) => finder.add(links.resolve(instances).map(claimDeliveredFiles)).map(conflictError);
 }
 
-/** Returns the content that the plan has read, or else an empty one. A validation leaves the comparison to the plan. */
+/**
+ * Returns the content that the plan has read, or an empty one if no changing step is of a kind with `editedFile`. A
+ * validation leaves the comparison to the plan.
+ */
 function getContent(edits: readonly StepClaim<ModelStep>[]): Buffer | undefined {
   if (edits.some(({ step }) => step.instance.decision === undefined)) return undefined;
   const [file] = edits.flatMap(({ step, claim }) =>
@@ -68,6 +71,8 @@ function getContent(edits: readonly StepClaim<ModelStep>[]): Buffer | undefined 
       removeExtraSlashes(path) === getKeyPath(claim.configuredKey ?? claim.key) ? current : [],
     ),
   );
+  // A saved plan omits the content. Edits that hold together in it can still collide in an empty file.
+  if (file === undefined && edits.some(({ step, claim }) => step.isChanging && claim.undo)) return undefined;
   return file?.content ?? Buffer.alloc(0);
 }
 
