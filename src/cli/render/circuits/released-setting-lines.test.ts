@@ -141,3 +141,12 @@ test("keeps the revision in the plan if a directory only keeps more entries", ()
     true,
   );
 });
+
+test.each([
+  ["whitespace", '{"a":1}', '{ "a":1 }', "{ "],
+  ["the order of keys", '{"a":1,"b":2}', '{"b":2,"a":1}', "2,"],
+  ["a large number", "[9007199254740992]", "[9007199254740993]", "9007199254740993"],
+])("shows a change of %s in a file with JSON", (_, before, after, shown) => {
+  const { render } = planEdit("file", { path: "/f", content: before }, { path: "/f", content: after });
+  expect(render()).toContain(shown);
+});
