@@ -212,7 +212,9 @@ export function createProvider({
         ...secrets.register(schema, request.config, request.sensitivePaths),
         ...secrets.register(schema, request.prior),
       ];
-      const response = maskSecrets(await planInstance(context, request), requestSecrets);
+      const planned = maskSecrets(await planInstance(context, request), requestSecrets);
+      const besides = planned.decision.besides?.map(secrets.createTextMask(requestSecrets));
+      const response = besides ? { ...planned, decision: { ...planned.decision, besides } } : planned;
       if (response.deferredErrors === undefined && response.removalErrors === undefined) return response;
       const deferredErrors = response.deferredErrors?.map(({ error, ...conditions }) => ({
         error: secrets.hide([error], requestSecrets)[0]!,

@@ -1,5 +1,5 @@
 /** Tests that output from a host is hidden if the step has a sensitive setting. */
-import { readFileSync } from "node:fs";
+import { readFileSync, symlinkSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { readState } from "../../src/engine/state/read-state.ts";
 import { selectInstances } from "../../src/engine/state/select-instances.ts";
@@ -99,4 +99,11 @@ test("X11: marks the output of a command that contains a secret as sensitive", a
 test("shows the output of a command that has no sensitive settings", async () => {
   await embedded.apply(step('command { run = "echo in the open >&2; exit 3" }'), { before });
   expect(formatDiagnosticEvents(embedded.events)).toContain("in the open");
+});
+
+test("masks a sensitive value in the side effects of a plan", async () => {
+  const path = `${embedded.host.root}/link`;
+  symlinkSync("t0ps3cret/old", path);
+  const { changes } = await embedded.plan(step(`link {\n path = "${path}"\n target = var.pw\n}`), { before });
+  expect(changes[0]!.decision.besides).toEqual([expect.stringContaining("(sensitive value)/old")]);
 });

@@ -33,6 +33,8 @@ export interface SecretMasker {
    * @param own the secrets of the current request, which are masked regardless of their length
    */
   hide(diagnostics: readonly Diagnostic[], own?: readonly string[]): readonly Diagnostic[];
+  /** Returns a function that masks the same secrets as {@link hide} in another string, such as a line of a plan. */
+  createTextMask(own: readonly string[]): (text: string) => string;
   /**
    * Returns a function that masks all known secrets in the output of a running command, or undefined if one of the
    * request's own secrets is too short to be masked.
@@ -79,8 +81,22 @@ export function createSecretMasker(
         learned.add(text);
     }
   };
+  const createTextMask = (own: readonly string[]) => {
+    addLearned();
+    const requestRedactor = createRedactor(mask);
+    for (const text of [...own, ...findRegisteredSecrets(own)]) requestRedactor.add(text);
+    const conceal = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
+    return (text: string): string => {
+      // Programs such as `grep --color` insert escape sequences into a secret.
+      const masked = conceal(text);
+      const plain = stripControlSequences(masked, "message");
+      const hidden = plain === masked ? plain : conceal(plain);
+      return hidden === plain ? masked : hidden;
+    };
+  };
   return {
     registerStrings,
+    createTextMask,
     createOutputMask(own, output) {
       addLearned();
       const redactor = createRedactor(mask);
@@ -111,17 +127,7 @@ export function createSecretMasker(
     },
     hide(diagnostics, own = []) {
       if (diagnostics.length === 0) return diagnostics;
-      addLearned();
-      const requestRedactor = createRedactor(mask);
-      for (const text of [...own, ...findRegisteredSecrets(own)]) requestRedactor.add(text);
-      const conceal = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
-      const redact = (text: string): string => {
-        // Programs such as `grep --color` insert escape sequences into a secret.
-        const masked = conceal(text);
-        const plain = stripControlSequences(masked, "message");
-        const hidden = plain === masked ? plain : conceal(plain);
-        return hidden === plain ? masked : hidden;
-      };
+      const redact = createTextMask(own);
       return diagnostics.map((diagnostic) => {
         const [summary, detail] = [redact(diagnostic.summary), maskLogins(redact(diagnostic.detail))];
         const isClean = summary === diagnostic.summary && detail === diagnostic.detail;
