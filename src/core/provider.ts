@@ -231,7 +231,7 @@ export interface ApplyRequest {
   /**
    * Called with crash recovery data just before the host is changed.
    * The data of the `planned` object replaces `plannedPrivate` in the record of a create. An update that changes the ID
-   * needs such a record too. The data of the `prior` object replaces its stored private data, if an update adds parts.
+   * needs such a record too. The data of the `prior` object replaces its stored private data, if an update creates keys.
    * If the data is not saved at once, the callback returns a function that waits for it. A step outside a step batch
    * calls that function before it changes the host, and fails if it yields an error.
    */

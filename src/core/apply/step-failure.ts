@@ -16,7 +16,7 @@ import { isCreate, mayHaveConverged, readAfterApply, type StepApplyContext } fro
 import { decideFailureOutcome, type FailedStep, type FailureOutcome } from "./failure-outcome.ts";
 import type { InitialHostState } from "./initial-host-state.ts";
 import { applyDiagnostic, hasTouchedHost, hasUnfinishedRun, mayStillBeRunning } from "./partial-failure.ts";
-import { buildPrivateData, listAddedParts, recordResult, toUnsettledPrivate } from "./step-private-data.ts";
+import { buildPrivateData, listAddedKeys, recordResult, toUnsettledPrivate } from "./step-private-data.ts";
 
 /**
  * Builds the response for a failed step, including any partial change that must be recorded in the state.
@@ -120,7 +120,7 @@ function partialUpdateResponse(
   before: InitialHostState | undefined,
   failure: ApplyResponse,
 ): ApplyResponse {
-  const added = before ? listAddedParts(work, listCreatedKeys(work, before)) : [];
+  const added = before ? listAddedKeys(work, listCreatedKeys(work, before)) : [];
   return { ...failure, private: toUnsettledPrivate(work, added) };
 }
 

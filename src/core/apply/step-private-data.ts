@@ -1,4 +1,4 @@
-import { selectParts } from "../../model/created-keys.ts";
+import { directoryKey, listDirectories, ownObject } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -7,7 +7,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
-import { listClaimsOnHost, recordInstance } from "../ownership/step-scope.ts";
+import { recordInstance } from "../ownership/step-scope.ts";
 import type { ApplyRequest, SaveConfirmation } from "../provider.ts";
 import { encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
 import { decodePrivate, noPrivateData, type PrivateData } from "../stored/private-data.ts";
@@ -53,14 +53,15 @@ export function recordResult(
 }
 
 /**
- * Returns the parts that an update is about to add, such as SSH keys. They are stored with the prior object until the
+ * Returns the keys that an update is about to create, such as a member. They are stored with the prior object until the
  * update has succeeded, so that an apply of the previous configuration deletes them.
  */
-export const listAddedParts = (work: StepApplyContext, created: readonly Key[]): readonly Key[] =>
-  selectParts(
-    listClaimsOnHost(work, work.request.planned),
-    subtractKeys(created, decodePrivate(work.kind.schema, work.request.plannedPrivate).created),
-  );
+export const listAddedKeys = ({ kind, request }: StepApplyContext, created: readonly Key[]): readonly Key[] =>
+  subtractKeys(created, [
+    ownObject,
+    ...listDirectories(created).map(directoryKey),
+    ...decodePrivate(kind.schema, request.plannedPrivate).created,
+  ]);
 
 /** Returns the private data of the prior object for an update that may not have finished. */
 export const toUnsettledPrivate = (
@@ -92,7 +93,7 @@ export function reportBegin(work: StepApplyContext, before: InitialHostState): S
     if (current.length === planned.length && subtractKeys(current, planned).length === 0) return undefined;
     return onBegin(updatePrivate(schema, plannedPrivate, { created: current }), "planned");
   }
-  const added = isCreate(request) || before.recreate ? [] : listAddedParts(work, created);
+  const added = isCreate(request) || before.recreate ? [] : listAddedKeys(work, created);
   const saving = added.length === 0 ? undefined : onBegin(toUnsettledPrivate(work, added), "prior");
   // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not
   // identify the new object. Record the new ID for crash recovery.

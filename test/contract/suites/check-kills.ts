@@ -44,10 +44,7 @@ const buildInventoryScript = ({ root }: CaseFixture): string =>
 async function runLifecycleWithKills(subject: CaseFixture, limit: number): Promise<number> {
   const { row, root, stage, settings, edited } = subject;
   let most = 0;
-  const kill = async (
-    stored: StoredInstance | undefined,
-    wanted: PlainObject | undefined,
-  ): Promise<StoredInstance> => {
+  const kill = async (stored: StoredInstance | undefined, wanted: PlainObject | undefined) => {
     const { begun, writes } = await runKilledApply(subject, limit, stored, wanted);
     most = Math.max(most, writes);
     return begun;
@@ -80,7 +77,7 @@ async function runLifecycleWithKills(subject: CaseFixture, limit: number): Promi
     // After some edits, such as a new port in a firewall rule, the stored settings no longer find the object. The
     // journal entry is used instead.
     const { state } = await subject.run().driver.read(stored);
-    stored = await runToCompletion(subject, isNull(state) ? { ...updating, state } : stored, edited);
+    stored = await runToCompletion(subject, isNull(state) ? { ...updating, state } : updating.prior, edited);
   }
   if (row.staysWhenRemoved) return most;
 
@@ -99,17 +96,19 @@ async function runKilledApply(
 ) {
   const { provider, writes } = run(limit);
   let begun: StoredInstance | undefined;
+  let prior = stored;
   const applyResource: Provider["applyResource"] = (request) => {
     const state =
       stored?.state ?? rebuild(request.planned, (one) => (isWhollyKnown(one) ? one : nullValue(one.type)));
-    const onBegin = (data: Uint8Array): undefined => {
-      begun = { state, private: data };
+    const onBegin = (data: Uint8Array, object = "planned"): undefined => {
+      if (object === "prior") prior = { state, private: data };
+      else begun = { state, private: data };
     };
     onBegin(request.plannedPrivate);
     return provider.applyResource({ ...request, onBegin });
   };
   await createDriver({ ...provider, applyResource }, row.type).apply(stored, wanted);
-  return { begun: begun!, writes: writes() };
+  return { begun: { ...begun!, prior }, writes: writes() };
 }
 
 /** Runs a complete refresh, plan and apply, and expects the next plan to be empty. */

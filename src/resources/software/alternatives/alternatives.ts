@@ -108,7 +108,9 @@ export const alternativesKind = defineStep({
   removal: {
     forecast: true,
     describe: ({ prior: { path, link }, facts, ownership }) =>
-      path === null || (hasRegistered(ownership) && link !== null) ? [] : describeKeptCandidate(path, facts),
+      path === null || (hasRegistered(ownership, path) && link !== null)
+        ? []
+        : describeKeptCandidate(path, facts),
   },
   import: nameImport,
   display: { removal: () => "returns to automatic mode" },
@@ -158,7 +160,7 @@ function checkLinkIsFree({
   );
   if (prior?.name !== linkOwner.name) return [error];
   // Changing the name deletes the old group only if the step registered its only alternative.
-  return context?.ownership && hasRegistered(context.ownership) && linkOwner.candidates.size === 1
+  return context?.ownership && hasRegistered(context.ownership, prior.path) && linkOwner.candidates.size === 1
     ? []
     : [markBlocking(error)];
 }
@@ -266,7 +268,6 @@ function buildInstallArguments(
 function selectAlternative({
   desired,
   facts,
-  changing,
   ownership,
 }: ApplyRequest<AlternativesSettings, AlternativesFacts>): readonly Operation[] {
   const { name } = desired;
@@ -274,9 +275,9 @@ function selectAlternative({
   const path = definiteValue(desired.path) ?? selected;
   if (path === undefined) return [];
   const install = buildInstallArguments(desired, path, group);
-  const unregister = listOldValues(
-    hasRegistered(ownership) && desired.link !== null ? changing?.changes : [],
-    "path",
+  const unregister = listPartNames(
+    desired.link !== null && desired.path === path ? ownership.created : [],
+    "candidate",
   )
     .filter((old) => old !== path && group?.candidates.has(old))
     .map((old) => script`update-alternatives --remove ${name} ${old}`);
@@ -313,7 +314,10 @@ function restoreAutomaticMode({
   const { name, path } = prior;
   if (facts.group === undefined) return [];
   const unregisters =
-    hasRegistered(ownership) && prior.link !== null && path !== null && facts.group.candidates.has(path);
+    hasRegistered(ownership, path) &&
+    prior.link !== null &&
+    path !== null &&
+    facts.group.candidates.has(path);
   if (!facts.group.isManual && !unregisters) return [];
   const unregister = unregisters ? script` && update-alternatives --remove ${name} ${path}` : script``;
   return [
@@ -325,5 +329,6 @@ function restoreAutomaticMode({
   ];
 }
 
-/** Checks whether Conn3x registered the program that the step last selected. */
-const hasRegistered = ({ created }: Ownership): boolean => listPartNames(created, "candidate").length > 0;
+/** Checks whether Conn3x registered a program for the step. */
+const hasRegistered = ({ created }: Ownership, path: string | null): boolean =>
+  path !== null && listPartNames(created, "candidate").includes(path);
