@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from "../values/group-by.ts";
-import { type Claim, expandEntries, isFilePart } from "./claim.ts";
+import { type Claim, expandEntries, getConfiguredKey, isFilePart } from "./claim.ts";
 import { HostModel, precedes, type Step, type StepClaim } from "./host-model.ts";
 import { getFileKey, getKeyPath, getObjectKey, getProperty, isSameKey, type Key } from "./key.ts";
 
@@ -46,6 +46,8 @@ function contradicts(
   if (property !== getProperty(outer.key)) return undefined;
   if (outer.key.length < inner.key.length) {
     if (outer.scope === undefined || outer.except?.(inner.key)) return undefined;
+    // A recursion also spares the target of an excepted link.
+    if (outer.scope === "recursive" && outer.except?.(getConfiguredKey(inner))) return undefined;
     if (outer.scope === "exclusive") {
       // A step that only needs an object to be empty does not mind what is added after it has run.
       const isHarmless = outer.role === "needs" && (inner.role === "needs" || !precedes(other.step, step));

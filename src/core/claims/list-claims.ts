@@ -80,7 +80,9 @@ function resolvePath(claim: Claim, realPaths: ReadonlyMap<string, string>): Clai
     ...claim,
     key: [...real, ...key.slice(configured.length)],
     configuredKey: key,
-    except: except && ((inner) => except([...configured, ...inner.slice(real.length)])),
+    except:
+      except &&
+      ((inner) => except(containsKey(real, inner) ? [...configured, ...inner.slice(real.length)] : inner)),
   };
 }
 
