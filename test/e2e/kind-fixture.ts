@@ -1,6 +1,6 @@
 /** @module A fixture that runs the provider in-process against one lab host, for testing kinds. */
 import { afterAll, beforeEach, expect } from "vitest";
-import { createProvider } from "../../src/core/create-provider.ts";
+import { createProvider, type ProviderOptions } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
@@ -15,17 +15,20 @@ import { labHosts } from "../support/lab/for-tests.ts";
 import type { TestHosts } from "../support/lab/host.ts";
 
 /** Registers the fixture's hooks and returns its helpers. Call it once at the top of `describeLab`. */
-export function createKindFixture() {
-  return createKindFixtureOn(labHosts(1));
+export function createKindFixture(options: Pick<ProviderOptions, "engine"> = {}) {
+  return createKindFixtureOn(labHosts(1), options);
 }
 
 /** Does the same as {@link createKindFixture} for a host that is already reserved, such as the virtual machine. */
-export function createKindFixtureOn<Reserved extends TestHosts>(lab: Reserved) {
+export function createKindFixtureOn<Reserved extends TestHosts>(
+  lab: Reserved,
+  options: Pick<ProviderOptions, "engine"> = {},
+) {
   let provider: Provider;
   // The provider caches planning data for its lifetime, so each test needs a new one.
   beforeEach(async () => {
     await provider?.close();
-    provider = createProvider({ sessions: createSessionPool() });
+    provider = createProvider({ sessions: createSessionPool(), ...options });
   });
   afterAll(() => provider?.close());
 

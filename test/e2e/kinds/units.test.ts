@@ -24,7 +24,10 @@ const files: Readonly<Record<string, string>> = {
 };
 
 describeLab("units", () => {
-  const { host, apply, problem, made, settled, planProblems, driver, ssh } = createKindFixture();
+  // The other engines leave the errors of a handler to the review of the whole plan, which this fixture lacks.
+  const { host, apply, problem, made, settled, planProblems, driver, ssh } = createKindFixture({
+    engine: "standalone",
+  });
   const must = (script: string) => host().must(script);
   beforeAll(async () => {
     const written = Object.entries(files).map(([path, text]) => `cat >${path} <<'END'\n${text}\nEND`);
