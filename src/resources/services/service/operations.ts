@@ -55,10 +55,13 @@ function findPreconditionError(
   // A mask does not stop a service, and a planned value may only have been read from the host.
   const starts = desired.running === true && !facts.running;
   const enables = desired.enabled === true && !facts.enabled;
-  const staysMasked = desired.masked === true || (facts.masked && desired.masked !== false);
-  if (staysMasked && (starts || enables)) {
+  const isBlockedByMask =
+    desired.masked === true
+      ? starts || enables
+      : facts.masked && desired.masked !== false && (desired.running === true || desired.enabled === true);
+  if (isBlockedByMask) {
     return {
-      attribute: starts ? "running" : "enabled",
+      attribute: desired.running === true ? "running" : "enabled",
       code: "service-masked",
       summary: "Service is masked",
       detail: `${name} is masked on the host, so it cannot be started or enabled. Set masked = false in a service step, or remove "running" and "enabled".`,
