@@ -33,13 +33,21 @@ const directoryPrefix = "directory:";
  */
 export const directoryKey = (path: string): Key => [`${directoryPrefix}${removeExtraSlashes(path)}`];
 
-/** Returns the paths of the directories among some keys. */
-export const listDirectories = (keys: readonly Key[]): readonly string[] =>
-  keys.flatMap((key) =>
-    key.length === 1 && key[0]!.startsWith(`${directoryPrefix}/`)
-      ? key[0]!.slice(directoryPrefix.length)
-      : [],
-  );
+/** Returns the key for a directory that Conn3x created for another step, which may still declare it. */
+export const inheritedDirectoryKey = (path: string): Key => propertyKey(directoryKey(path), "inherited");
+
+/** Checks whether a key is that of a created or an inherited directory. */
+export const isDirectoryKey = (key: Key): boolean =>
+  getObjectKey(key).length === 1 && key[0]!.startsWith(`${directoryPrefix}/`);
+
+/** Returns the distinct paths of the directories among some keys. */
+export const listDirectories = (keys: readonly Key[]): readonly string[] => [
+  ...new Set(keys.filter(isDirectoryKey).map((key) => key[0]!.slice(directoryPrefix.length))),
+];
+
+/** Returns the paths of the directories among some keys, except for those that are only inherited. */
+export const listOwnDirectories = (keys: readonly Key[]): readonly string[] =>
+  listDirectories(keys.filter((key) => getProperty(key) === undefined));
 
 /** Returns the record of a created part that its step has left to another one. Only that step may still delete it. */
 export const handedOverKey = (key: Key): Key => propertyKey(key, "handed over");

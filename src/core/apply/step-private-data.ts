@@ -1,4 +1,9 @@
-import { directoryKey, listDirectories, ownObject } from "../../model/created-keys.ts";
+import {
+  inheritedDirectoryKey,
+  isDirectoryKey,
+  listOwnDirectories,
+  ownObject,
+} from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -44,9 +49,10 @@ export function recordResult(
   planned: PrivateData,
   stage: "adopted" | "applied",
 ): PrivateData {
+  const keys = uniqueKeys([...planned.created, ...takeReportedDirectories(work, state)]);
   const data = {
     ...planned,
-    created: uniqueKeys([...planned.created, ...takeReportedDirectories(work, state)]),
+    created: subtractKeys(keys, listOwnDirectories(keys).map(inheritedDirectoryKey)),
   };
   recordInstance(work, { prior: work.request.prior, planned: state, data, stage });
   return data;
@@ -59,7 +65,7 @@ export function recordResult(
 export const listAddedKeys = ({ kind, request }: StepApplyContext, created: readonly Key[]): readonly Key[] =>
   subtractKeys(created, [
     ownObject,
-    ...listDirectories(created).map(directoryKey),
+    ...created.filter(isDirectoryKey),
     ...decodePrivate(kind.schema, request.plannedPrivate).created,
   ]);
 

@@ -6,7 +6,13 @@
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import type { Claim } from "../../model/claim.ts";
-import { directoryKey, listDirectories, ownObject } from "../../model/created-keys.ts";
+import {
+  directoryKey,
+  inheritedDirectoryKey,
+  listDirectories,
+  listOwnDirectories,
+  ownObject,
+} from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import {
   getKeyPath,
@@ -46,20 +52,20 @@ export const findFileType = (claims: readonly Claim[], path: Key): string | unde
   claims.find(({ key }) => isSameKey(key, propertyKey(path, "type")))?.value;
 
 /**
- * Returns the directories on a step's paths that Conn3x created for other steps. Only the embedded engine shows the
- * provider every step that may still need them. With other engines, they only pass on with the object that they hold.
+ * Returns the directories on a step's paths that Conn3x created for other steps.
+ *
+ * @param inheritsObject whether the step takes over a created object, whose directory then counts as its own
  */
 export function inheritDirectories(
   scope: StepScope,
   claims: readonly Claim[],
   inheritsObject = false,
 ): readonly Key[] {
-  const paths =
-    scope.context.engine === "embedded"
-      ? listPathsAndParents(claims)
-      : selectPathClaims(inheritsObject ? claims : []).map(({ key }) => getKeyPath(key)!);
+  const own = selectPathClaims(inheritsObject ? claims : []).map(({ key }) => getKeyPath(key));
   const { createdDirectories } = getHostRecord(scope);
-  return paths.filter((path) => createdDirectories.has(path)).map(directoryKey);
+  return listPathsAndParents(claims)
+    .filter((path) => createdDirectories.has(path))
+    .map((path) => (own.includes(path) ? directoryKey(path) : inheritedDirectoryKey(path)));
 }
 
 /** Returns the directories on a step's paths that its operations have created. Each is returned only once. */
@@ -91,6 +97,10 @@ export function planInheritedDirectories(
   });
 }
 
+/** Only the embedded engine shows the provider every step that may still need an inherited directory. */
+const listRemovableDirectories = ({ context }: StepScope, created: readonly Key[]): readonly string[] =>
+  context.engine === "embedded" ? listDirectories(created) : listOwnDirectories(created);
+
 /** Returns the steps that need a directory for a path in it. A path that exists keeps its parents anyway. */
 const findUsersBelow = ({ model }: HostOwners, directory: Key): readonly Owner[] =>
   model
@@ -111,7 +121,9 @@ export function listKeptDirectories(
     .map(({ key }) => key)
     .filter((key) => findFileType(claims, key) === "directory");
   const names = own.map((key) => directoryKey(getKeyPath(key)!));
-  const isCreatedDirectory = names.some((name) => includesKey(created, name));
+  const isCreatedDirectory = own.some((key) =>
+    listRemovableDirectories(scope, created).includes(getKeyPath(key)!),
+  );
   const wasOnlyFilled =
     !isCreatedDirectory && includesKey(created, ownObject) && claims.some(({ role }) => role === "delivers");
   // A step below the directory can only take over its removal if it inherits the directory.
@@ -132,9 +144,10 @@ export function removeUnusedDirectories(
   const owners = getOwners(scope);
   const isUnused = (key: Key) =>
     findDirectoryUsers(owners.model, key).length === 0 && findUsersBelow(owners, key).length === 0;
-  const unused = listDirectories(
-    uniqueKeys([...created, ...inheritDirectories(scope, listClaimsOnHost(scope, object))]),
-  )
+  const unused = listRemovableDirectories(scope, [
+    ...created,
+    ...inheritDirectories(scope, listClaimsOnHost(scope, object)),
+  ])
     .filter((path) => isUnused(pathKey(path)))
     .sort((a, b) => b.length - a.length);
   if (unused.length === 0) return undefined;

@@ -3,9 +3,8 @@
 import type { Claim } from "../../model/claim.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
 import {
-  directoryKey,
   handedOverKey,
-  listDirectories,
+  isDirectoryKey,
   listMissingKeys,
   ownObject,
   selectParts,
@@ -58,7 +57,7 @@ export function listCreatedKeys(work: StepApplyContext, before: InitialHostState
     inheritsObject(work, listWithFacts(true));
   const isOwn = isNew ? !exists || inherits || continuesOwnObject(kind, request) : createdObject(data);
   const claims = listWithFacts(isOwn);
-  const directories = listDirectories(data.created).map(directoryKey);
+  const directories = data.created.filter(isDirectoryKey);
   const others = subtractKeys(data.created, [ownObject, ...directories]);
   const released = facts === undefined ? [] : selectUnclaimed(claims, others);
   // The apply may fail before the step that takes over a part has recorded it.
