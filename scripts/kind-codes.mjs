@@ -53,7 +53,7 @@ function toKindName(variable) {
 
 /**
  * Returns the codes of each kind and data source, including those of the shared functions that it uses. `common` lists
- * the remaining codes in src/resources, which `defineStep` or the core reports in the same way for all kinds.
+ * the remaining codes in src/resources, which the framework or the core reports in the same way for all kinds.
  */
 export function findKindCodes(allSources, allUses) {
   const sources = allSources.filter(isResource);
@@ -66,7 +66,7 @@ export function findKindCodes(allSources, allUses) {
   const listCodes = (found) => [...new Set(found.map(({ code }) => code))];
 
   const registry = sources.find(({ path }) => path === "src/resources/index.ts");
-  const ofEveryStep = findUses("src/resources/framework/define-step.ts#defineStep");
+  const ofEveryStep = findUses("src/resources/framework/step-lifecycle.ts#buildApplyOperations");
   const usesByKind = registry.nodes
     .filter(({ type, parent }) => type === "ImportSpecifier" && parent.importKind !== "type")
     .map(({ local }) => [toKindName(local.name), findUses(`${registry.path}#${local.name}`)])
