@@ -60,7 +60,9 @@ async function defineTests({ program, cases, silence }: ConformanceOptions): Pro
   const stage = file.ssh === undefined ? useDemoHost() : useRemoteHost(file.ssh);
   defineContractTests(stage, rows);
   describe("faults", () => {
-    const provider = toContractProvider(createProvider({ sessions: createSessionPool(), engine: "standalone" }));
+    const provider = toContractProvider(
+      createProvider({ sessions: createSessionPool(), engine: "standalone" }),
+    );
     afterAll(provider.close);
     defineMessageTests(subject);
     defineKillTests(
