@@ -108,7 +108,13 @@ export {
   ephemeralResourceSchemas,
 } from "./ephemeral/ephemeral-resource-provider.ts";
 export { isLiveReadType } from "./live-reads/is-live-read-type.ts";
-export { leavesHostUnchanged } from "./guards/kind-safeguards.ts";
+export {
+  declaresAbsence,
+  grantsAccess,
+  isCheck,
+  isOpenAssertion,
+  leavesHostUnchanged,
+} from "./guards/kind-safeguards.ts";
 export {
   isFileContent,
   listWrittenFiles,

@@ -36,12 +36,6 @@ export const isRecordedWithoutRunning = ({
   readonly onboarding?: OnboardingDecision;
 }): boolean => onboarding?.outcome === "recorded" || onboarding?.outcome === "guarded";
 
-/** Checks whether a change is a new assertion under `-adopt`, which does not count as a change to its host. */
-export const isOnboardedAssertion = (change: {
-  readonly type: string;
-  readonly decision: { readonly onboarding?: OnboardingDecision };
-}): boolean => change.type === "conn3x_assert" && change.decision.onboarding !== undefined;
-
 /**
  * Returns the decision to send to the provider. A command runs after all if an uncertain step has made a change. For
  * a handler, the provider finds that out from the triggers.

@@ -173,7 +173,7 @@ export interface Decision {
   readonly fileDiffs?: readonly FileDiff[];
   /**
    * A hash of the names of everything that creating this resource will delete from the host. The apply uses it to
-   * verify that it deletes only the items shown in the plan.
+   * verify that it deletes only the items shown in the plan. It is empty if there are none.
    */
   readonly removing?: string;
   /** The known side effects on other objects on the host, one per line, such as `removes apache2 2.4.57-2`. */

@@ -19,7 +19,6 @@ import { formatMemberPath } from "../../values/step-name.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { describeSkippedHosts } from "./circuits/targeting-and-rollout-lines.ts";
-import { hasNoHostObject } from "./plan.ts";
 import { collectHosts, describeUnreadAfterApply } from "./unrefreshed-hosts.ts";
 
 export interface ApplyOutcomeRenderOptions {
@@ -38,7 +37,10 @@ export interface ApplyOutcomeRenderOptions {
 function countForgotten({ changes }: Plan, { failed, notDone, kept = 0 }: ApplyOutcome): number {
   const left = new Set([...notDone, ...failed.map(({ address }) => address)]);
   const ended = changes.filter(
-    (change) => change.decision.action === "delete" && hasNoHostObject(change) && !left.has(change.address),
+    (change) =>
+      change.decision.action === "delete" &&
+      !["kept", "removed"].includes(classifyEffect(change)) &&
+      !left.has(change.address),
   );
   return Math.min(ended.length, kept);
 }

@@ -1,6 +1,6 @@
 /** @module Describes the planned action for an instance and its reasons in one line. */
 
-import { runsOnce } from "../../core/index.ts";
+import { declaresAbsence, runsOnce } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { classifyEffect } from "../../engine/json/index.ts";
@@ -10,6 +10,7 @@ import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
+import { describeCreationDoubt } from "./creation-doubt.ts";
 import { describeOnboardingObstacle, describeRecording } from "./onboarding-text.ts";
 
 /**
@@ -41,6 +42,12 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
   if (skipping !== undefined) return skipping;
   if (change.role === "handler")
     return describeHandler(change, names) + obstacle + describePossibleSkip(change);
+  if (action !== "delete" && classifyEffect(change) === "removed")
+    return withReasons(
+      `will remove its object from the host${describeCreationDoubt(change)}`,
+      reasons,
+      names,
+    );
   if (action === "update" && has("drift") && !hasNonDriftReason(reasons))
     return "changed outside Conn3x and will be reverted";
   if (action !== "delete" && has("gone"))
@@ -105,11 +112,14 @@ const actionPhrases = {
 const hasNonDriftReason = (reasons: readonly Reason[]): boolean =>
   reasons.some(({ kind }) => kind !== "drift");
 
-function describeCreation({ decision }: PlannedChange): string {
-  switch (decision.found) {
-    case "as_wanted":
+function describeCreation(change: PlannedChange): string {
+  if (declaresAbsence(change.type, change.after)) return "is already absent";
+  switch (classifyEffect(change)) {
+    case "updated":
+      return "already exists and will be updated";
+    case "adopted":
       return "already exists and will be adopted";
-    case "different":
+    case "taken_over":
       return "already exists and will be adopted and updated";
     default:
       return actionPhrases.create;
@@ -137,10 +147,11 @@ const describeKeptOldObject = ({ decision: { keeps } }: PlannedChange): string =
     ? ""
     : `; the old object stays on the host (${keepReasonTexts[keeps]})`;
 
-function describeRemoval({ decision }: PlannedChange): string {
+function describeRemoval(change: PlannedChange): string {
+  const { decision } = change;
   if (decision.keeps === "host_removed")
     return `will be forgotten without connecting to the host (${keepReasonTexts.host_removed})`;
-  if (decision.keeps === "no_object" || (decision.keeps === undefined && decision.removesNothing))
+  if (decision.keeps === "no_object" || classifyEffect(change) === "forgotten")
     return "will be removed from the state (no effect on the host)";
   if (decision.keeps !== undefined)
     return `will be removed from the state but left on the host (${keepReasonTexts[decision.keeps]})`;

@@ -9,8 +9,8 @@ export const describeUnknownCondition = ({ after }: PlannedChange): string =>
   hasUnknownCondition(after) ? ' if its "when" condition turns out to be true' : "";
 
 /**
- * Returns the clause that follows `will be created` if only the apply can determine whether a new step changes its host.
- * It is empty if the creation is certain.
+ * Returns the clause that follows `will be created` or `will be removed` if only the apply can determine whether a step
+ * changes its host. It is empty if the change is certain.
  */
 export function describeCreationDoubt(change: PlannedChange): string {
   return (

@@ -5,21 +5,19 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
-import { isOnboardedAssertion, type OnboardingObstacle } from "../../revision/onboarding-decision.ts";
+import type { OnboardingObstacle } from "../../revision/onboarding-decision.ts";
 import { isNull } from "../../values/value.ts";
-import { describeCreationDoubt, describeUnknownCondition } from "./creation-doubt.ts";
+import { describeCreationDoubt } from "./creation-doubt.ts";
 
 type NameLookup = (address: string) => string;
 
 /**
- * Returns the phrase for an assertion under `-adopt` or a handler or command that it records, or undefined for any other change.
+ * Returns the phrase for a handler or command that `-adopt` records, or undefined for any other change.
  *
  * @param be `will be` or `was`
  */
 export function describeRecording(change: PlannedChange, be: string, name: NameLookup): string | undefined {
   const { onboarding } = change.decision;
-  if (isOnboardedAssertion(change) && classifyEffect(change) === "recorded")
-    return `${be} checked${be === "was" ? "" : describeUnknownCondition(change)}`;
   const recorded = `${be} recorded without running`;
   if (onboarding?.outcome === "guarded") return `${recorded} because its condition skips it`;
   if (onboarding?.outcome !== "recorded") return undefined;
@@ -57,7 +55,9 @@ export function suggestOnboarding({ changes, procedure }: Plan): string {
   if (procedure !== undefined || !changes.every(isFirst)) return "";
   const having = (...effects: readonly ChangeEffect[]) =>
     changes.filter((change) => effects.includes(classifyEffect(change)) && !isReadOnly(change));
-  const open = having("new", "taken_over").filter(({ decision }) => !isUpToDate(decision));
+  const open = having("new", "taken_over", "updated", "removed").filter(
+    ({ decision }) => !isUpToDate(decision),
+  );
   if (having("adopted").length === 0 || !open.every(isUncertain)) return "";
   const running = having("runs");
   if (open.length === 0 && running.some(({ role }) => role === "handler"))

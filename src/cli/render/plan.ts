@@ -3,7 +3,7 @@
 import type { Colors } from "picocolors/types";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
-import { changesHost } from "../../engine/json/index.ts";
+import { changesHost, classifyEffect } from "../../engine/json/index.ts";
 import type { InstancePlanAction } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
@@ -234,10 +234,9 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   const changing = collectHosts(changes.filter(changesHost)).size;
   const all = collectHosts(changes).size;
   const deletions = changes.filter(({ decision }) => decision.action === "delete");
-  const forgotten = deletions.filter(hasNoHostObject).length;
-  const kept = deletions.filter(
-    (change) => change.decision.keeps !== undefined && !hasNoHostObject(change),
-  ).length;
+  const effects = deletions.map(classifyEffect);
+  const forgotten = effects.filter((effect) => effect !== "kept" && effect !== "removed").length;
+  const kept = effects.filter((effect) => effect === "kept").length;
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   return (
     `${colors.bold("Plan:")} ${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
@@ -247,15 +246,6 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
     describeCoverage(plan)
   );
 }
-
-/**
- * Checks whether removing a resource only affects the state, because there is nothing to delete on the host (as with a
- * `command` step).
- */
-export const hasNoHostObject = ({ decision }: PlannedChange): boolean =>
-  decision.keeps === "no_object" ||
-  decision.keeps === "host_removed" ||
-  (decision.keeps === undefined && decision.removesNothing === true);
 
 /** Renders the "Changes to outputs" section. Returns an empty string if all outputs are unchanged. */
 export function renderOutputChanges(outputs: readonly OutputChange[], colors: Colors): string {

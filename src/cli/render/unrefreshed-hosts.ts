@@ -59,9 +59,7 @@ function findUnreadAfterApply(
   const missed = new Set([...notDone, ...failed.map(({ address }) => address)]);
   // Changes that only affect the state do not contact the host, so they do not prove that it was reached.
   const reached = collectHosts(
-    changes.filter(
-      (change) => changesHost(change) && change.decision.keeps === undefined && !missed.has(change.address),
-    ),
+    changes.filter((change) => changesHost(change) && !missed.has(change.address)),
   );
   return changes.filter(
     ({ address, unreached, decision, host = "" }) =>

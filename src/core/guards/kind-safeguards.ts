@@ -1,7 +1,7 @@
 /**
  * @module States how the safeguards treat particular built-in kinds. The lists are not properties of the kinds, because
- * a plug-in must not be able to switch the guards off, to run its scripts during a plan, or to make `-adopt` skip the
- * commands of other steps.
+ * a plug-in must not be able to switch the guards off, to run its scripts during a plan, to hide its rows in a plan, or to
+ * make `-adopt` skip the commands of other steps.
  */
 import type { Session } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -67,6 +67,34 @@ export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access 
 
 /** Checks whether a resource type only checks its host or waits for it, although it is not a live read. */
 export const leavesHostUnchanged = isTypeOf("assert custom_facts facts wait_for wait_for_action");
+
+/** Checks whether a resource type only gathers facts or evaluates a condition. */
+export const isCheck = isTypeOf("assert custom_facts facts");
+
+const readSetting = (object: Value, name: string): unknown => getFields(object)?.get(name)?.data;
+
+/** Checks whether a step is an assertion whose condition is false or not known yet. */
+export const isOpenAssertion = (type: string, object: Value): boolean =>
+  type === "conn3x_assert" && readSetting(object, "condition") !== true;
+
+/** Checks whether applying a step deletes its object instead of creating it. */
+export function declaresAbsence(type: string, object: Value): boolean {
+  const state = readSetting(object, "state");
+  return (
+    type === "conn3x_absent" || ((state === "absent" || state === "purged") && !leavesHostUnchanged(type))
+  );
+}
+
+const isAccessType =
+  isTypeOf(`acl authorized_key capabilities firewall_rule firewall_rules group mysql_grant mysql_user
+  postgresql_grant postgresql_role sshd sudoers user`);
+const accessFile = /\/(?:\.ssh\/|authorized_keys|doas\.|pam\.d\/|pg_hba\.conf|sshd_config|sudoers)/;
+
+/** Checks whether an object determines who can use a host or a database, as an account, a key or a sudo rule does. */
+export function grantsAccess(type: string, object: Value): boolean {
+  const path = readSetting(object, "path");
+  return isAccessType(type) || (typeof path === "string" && accessFile.test(path));
+}
 
 const hasSpecificObject =
   isTypeOf(`archive block certificate container cron download fragments git http_request

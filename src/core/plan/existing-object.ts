@@ -18,7 +18,7 @@ import { getExistence } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
 const hashNames = (names: readonly string[]): string =>
-  createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
+  names.length === 0 ? "" : createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
 
 /**
  * Determines whether the object to be created already exists on the host and, if so, whether it is in the desired

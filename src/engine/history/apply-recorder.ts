@@ -88,6 +88,7 @@ const actions: Readonly<Partial<Record<ChangeEffect, string>>> = {
   replaced: "replace",
   removed: "delete",
   runs: "run",
+  checked: "check",
   kept: "forget",
   forgotten: "forget",
   recorded: "update state",

@@ -1,10 +1,11 @@
 /** @module Classifies a planned change by its effect on the host. */
 
+import { declaresAbsence, isCheck } from "../../core/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
-import { isOnboardedAssertion, isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
+import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -17,10 +18,12 @@ import type { PlannedChange } from "../plan.ts";
 /**
  * The effect of a planned change on its host.
  *
- * - `new`, `updated`, `replaced`, `removed`: the object is created, updated, replaced or deleted.
+ * - `new`, `updated`, `replaced`, `removed`: the object is created, updated, replaced or deleted. This can differ from
+ *   the action on the instance: creating a step with `state = "absent"` removes an object.
  * - `taken_over`: an existing object is adopted and changed.
  * - `adopted`: an existing object is adopted and is already up to date.
  * - `runs`: a command, a handler or another step without a readable object runs.
+ * - `checked`: facts are gathered, or an assertion is evaluated.
  * - `kept`: the instance is removed from the state, and its object stays on the host.
  * - `forgotten`: the instance is removed from the state, and has no object on the host or its whole host is forgotten.
  * - `recorded`: only the state changes.
@@ -35,19 +38,21 @@ export type ChangeEffect =
   | "replaced"
   | "removed"
   | "runs"
+  | "checked"
   | "kept"
   | "forgotten"
   | "recorded"
   | "left_out"
   | "none";
 
+/** Returns the effect of a change on its host. Plans, progress lines, reports and the history all describe this effect. */
 export function classifyEffect(change: PlannedChange): ChangeEffect {
   const { decision, type, role } = change;
   const { action } = decision;
   if (isLiveRead(kinds.get(type))) return "none";
   if (change.condition !== undefined) return classifyProcedureStep(change);
   if (change.importing !== undefined && (action === "none" || action === "update"))
-    return changesHost(change) ? "taken_over" : "adopted";
+    return classifyImport(change);
   if (action === "none") return change.movedFrom === undefined ? "none" : "recorded";
   if (runsBeforeAction(change)) return "runs";
   // A sharded run decodes the objects of unchanged steps only if they are read.
@@ -63,11 +68,32 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
   if (action === "update" && (!changesRevision(change) || (isIdle(decision) && !isSkipped(before))))
     return "recorded";
-  if (!hasReadableObject(type)) return isOnboardedAssertion(change) ? "recorded" : "runs";
-  if (action === "update" && !isSkipped(before)) return "updated";
-  if (action === "replace") return isIdle(decision) ? "recorded" : "replaced";
-  if (leavesHostAlone(decision) && decision.found === undefined) return "recorded";
-  return decision.found === "different" ? "taken_over" : decision.found === "as_wanted" ? "adopted" : "new";
+  if (isCheck(type)) return "checked";
+  return hasReadableObject(type) ? classifyObjectChange(change) : "runs";
+}
+
+/** Classifies the create, update or replacement of an enabled step that manages an object. */
+function classifyObjectChange({ decision, type, before, after }: PlannedChange): ChangeEffect {
+  const { action, found } = decision;
+  const deletes = declaresAbsence(type, after);
+  if (action === "update" && !isSkipped(before)) {
+    if (deletes) return "removed";
+    // A refresh also reports an object as absent if only a part of it is missing.
+    return declaresAbsence(type, before) && decision.drift.length === 0 ? "new" : "updated";
+  }
+  if (action === "replace") return isIdle(decision) ? "recorded" : deletes ? "removed" : "replaced";
+  if (found === "as_wanted") return deletes ? "recorded" : "adopted";
+  if (found === undefined && leavesHostAlone(decision)) return "recorded";
+  if (deletes) return "removed";
+  if (found === undefined) return "new";
+  // A purge must not read as an adoption.
+  return decision.removing ? "updated" : "taken_over";
+}
+
+function classifyImport(change: PlannedChange): ChangeEffect {
+  const { decision, type } = change;
+  if (decision.action === "none" || leavesHostAlone(decision) || !changesRevision(change)) return "adopted";
+  return declaresAbsence(type, change.after) ? "removed" : "taken_over";
 }
 
 /** Classifies a step or handler of a procedure. A procedure has no state, so it neither adopts nor records an object. */
@@ -75,6 +101,7 @@ function classifyProcedureStep({ decision, type, after, condition }: PlannedChan
   if (isSkipped(after)) return "left_out";
   if (isIdle(decision)) return "none";
   if (!hasReadableObject(type)) return "runs";
+  if (declaresAbsence(type, after)) return "removed";
   const isNew = decision.found === undefined && condition !== "outdated" && hasOwnObject(type);
   return isNew ? "new" : "updated";
 }
@@ -86,34 +113,40 @@ const hasOwnObject = (type: string): boolean => kinds.get(type)?.schema.attribut
  * Classifies a step that is deleted or disabled by `when`. Its object is either removed from the host, kept there, or
  * never existed.
  */
-function classifyRemoval({ decision: { keeps, removesNothing }, role }: PlannedChange): ChangeEffect {
+function classifyRemoval(change: PlannedChange): ChangeEffect {
+  const { keeps, removesNothing } = change.decision;
   if (
     keeps === "no_object" ||
     keeps === "host_removed" ||
-    role === "handler" ||
-    (keeps === undefined && removesNothing)
+    change.role === "handler" ||
+    (keeps === undefined ? removesNothing : !hasPriorObject(change))
   )
     return "forgotten";
   return keeps === undefined ? "removed" : "kept";
 }
 
+/** Checks whether a stored step has an object on its host, because it was neither skipped nor kept the object absent. */
+export const hasPriorObject = ({ type, before, stored = before }: PlannedChange): boolean =>
+  !isSkipped(before) && !(declaresAbsence(type, before) && declaresAbsence(type, stored));
+
 const isSkipped = (object: Value): boolean => getPath(object, at("skipped"))?.data === true;
 
-/**
- * Checks whether a change modifies the host. The provider changes the computed `revision` attribute whenever an update
- * touches the host, so any other update affects only the state.
- */
-export function changesHost(change: PlannedChange): boolean {
-  if (isLiveRead(kinds.get(change.type))) return false;
-  const { decision } = change;
-  if (leavesHostAlone(decision) || isRecordedWithoutRunning(decision) || decision.skip?.isCertain)
-    return false;
-  return decision.action === "update" ? changesRevision(change) : decision.action !== "none";
-}
+const hostChanges: ReadonlySet<ChangeEffect> = new Set([
+  "new",
+  "taken_over",
+  "updated",
+  "replaced",
+  "removed",
+  "runs",
+]);
+
+/** Checks whether a change modifies its host. */
+export const changesHost = (change: PlannedChange): boolean => hostChanges.has(classifyEffect(change));
 
 const leavesHostAlone = (decision: PlannedChange["decision"]): boolean =>
   isIdle(decision) || decision.onboarding?.outcome === "required";
 
+/** The provider changes `revision` whenever an update touches the host, so any other update affects only the state. */
 function changesRevision({ before, after }: PlannedChange): boolean {
   const [old, now] = [before, after].map((object) => getFields(object)?.get("revision"));
   return old === undefined || now === undefined || !valuesEqual(old, now);

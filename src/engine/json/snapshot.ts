@@ -67,7 +67,7 @@ export interface ResourceChange {
     readonly step: string | null;
     /**
      * The effect of the change. The values `new`, `taken_over`, `updated`, `replaced`, `removed` and `runs` modify the
-     * host. The values `adopted`, `kept`, `forgotten`, `recorded`, `left_out` and `none` do not.
+     * host. The values `adopted`, `checked`, `kept`, `forgotten`, `recorded`, `left_out` and `none` do not.
      */
     readonly effect: string;
     /** The effect of `-adopt` on the instance. It is absent if the option has none. */

@@ -65,5 +65,5 @@ export function mayDeclareChangeOfPeer(before: readonly Step[], after: readonly 
 /** Returns whether a new `absent` step shares its plan with a kind whose files are only known on the host. */
 export const mayBeCreatedByOther = (change: PlannedChange, changes: readonly PlannedChange[]): boolean =>
   getKind(change) === "absent" &&
-  change.conn3x.effect === "new" &&
+  change.change.before === null &&
   changes.some((other) => ["authorized_key", "sshd"].includes(getKind(other)));

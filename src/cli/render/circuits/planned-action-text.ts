@@ -2,16 +2,18 @@
  * @module Formats the last column of a plan row, such as `will be created` or `will run because config will change`.
  */
 
-import { describeDataLoss } from "../../../core/index.ts";
+import { declaresAbsence, describeDataLoss } from "../../../core/index.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
-import type { ChangeEffect } from "../../../engine/json/index.ts";
+import { type ChangeEffect, leavesAccess } from "../../../engine/json/index.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import {
@@ -26,6 +28,7 @@ import { describeOnboardingObstacle, describeRecording } from "../onboarding-tex
 import { instanceFromAddress } from "../parse-resource-address.ts";
 import { findRevertedDifferences } from "./drift-descriptions.ts";
 import { describeProcedureAction } from "./procedure-action-text.ts";
+import { stateAppearances } from "./status-labels.ts";
 import { toRedactedObject } from "./step-title.ts";
 import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 
@@ -87,7 +90,7 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   const { decision, condition } = change;
   const { be, exists, run } = verbs[context.tense];
   if (condition !== undefined && effect !== "left_out") {
-    const action = effect === "runs" ? run : `${be} ${effect === "new" ? "created" : "updated"}`;
+    const action = effect === "runs" ? run : `${be} ${stateAppearances[effect].label}`;
     if (context.tense === "past") return action;
     return describeProcedureAction(action, condition, describeRunConditions(change));
   }
@@ -95,27 +98,33 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   const kept =
     decision.keeps !== undefined && decision.keeps !== "no_object" ? keepReasonTexts[decision.keeps] : "";
   const isDelete = decision.action === "delete";
+  const doubt = context.tense === "past" ? "" : describeCreationDoubt(change);
   switch (effect) {
     case "new":
-      return withReason(`${be} created${context.tense === "past" ? "" : describeCreationDoubt(change)}`, why);
+      return withReason(`${be} created${doubt}`, why);
     case "taken_over":
       if (change.importing !== undefined) return withReason(`${be} updated`, why);
       return `${exists} and ${be} adopted and updated${decision.existing === undefined ? " (differences not known in advance)" : ""}`;
     case "adopted":
       return `${exists} and ${be} adopted`;
     case "updated":
+      if (decision.removing) return `${exists} and ${be} updated`;
       return isOnlyDrift(decision.reasons) ? describeDrift(change, be) : withReason(`${be} updated`, why);
     case "replaced":
       return `${withReason(`${be} replaced`, why)}${kept && `; the old object stays on the host (${kept})`}`;
     case "removed":
-      return describeRemoval(change, be, isDelete ? why : whenFalseReason);
+      if (isDelete) return describeRemoval(change, be, why);
+      if (wasSkipped(getFields(change.after))) return describeRemoval(change, be, whenFalseReason);
+      return withReason(`${be} removed${doubt}`, why);
+    case "checked":
+      return `${be} checked${context.tense === "past" ? "" : describeUnknownCondition(change)}`;
     case "kept":
       return isDelete
         ? `${be} removed from the state but left on the host (${kept})`
         : `${be} skipped because ${whenFalseReason}; the object stays on the host (${kept})`;
     case "forgotten":
       if (decision.keeps === "host_removed")
-        return `${be} forgotten without connecting to the host (${kept})`;
+        return `${be} forgotten without connecting to the host (${kept})${leavesAccess(change) ? "; it stays in effect" : ""}`;
       return isDelete
         ? withReason(`${be} removed from the state`, why)
         : withReason(`${be} skipped`, describeSkipReason(change));
@@ -135,9 +144,20 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   }
 }
 
-function describeStateUpdate({ decision }: PlannedChange, why: string, { tense }: PlanRowContext): string {
-  const isCurrent = (isIdle(decision) && isUpToDate(decision)) || decision.onboarding?.outcome === "required";
-  const cause = isCurrent ? `the host ${tense === "past" ? "was" : "is"} already up to date, so ` : "";
+function describeStateUpdate(
+  { decision, type, after }: PlannedChange,
+  why: string,
+  { tense }: PlanRowContext,
+): string {
+  const isCurrent =
+    (isIdle(decision) && isUpToDate(decision)) ||
+    decision.found === "as_wanted" ||
+    decision.onboarding?.outcome === "required";
+  const is = tense === "past" ? "was" : "is";
+  const finding = declaresAbsence(type, after)
+    ? `it ${is} already absent`
+    : `the host ${is} already up to date`;
+  const cause = isCurrent ? `${finding}, so ` : "";
   return `${why && `${why}; `}${cause}only the state ${verbs[tense].be} updated`;
 }
 

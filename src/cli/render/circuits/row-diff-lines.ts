@@ -8,6 +8,7 @@ import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
+import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
@@ -68,8 +69,8 @@ function renderSettings(
   const { before, after, decision } = change;
   switch (effect) {
     case "updated":
-      // A procedure has no prior object, so the step is compared with the object on the host, if that differs.
-      if (change.condition !== undefined)
+      // A step without a prior object is compared with the object on the host, if that differs.
+      if (isNull(before) || (decision.removing && decision.action === "update" && !change.importing))
         return renderSettings(change, decision.existing ? "taken_over" : "new", expand);
       return [
         ...renderChangedSettings(change, before, after, expand),
@@ -87,6 +88,11 @@ function renderSettings(
           ];
     case "new":
       return [...renderNewObject(change, expand), ...detailLines(change, before, expand)];
+    case "removed":
+      if (isNull(after) || wasSkipped(getEntries(after))) return [];
+      if (!isNull(before) || decision.existing) return renderSettings(change, "updated", expand);
+      // The settings select what is deleted, so they must not read as additions.
+      return renderNewObject(change, expand).map((each) => ({ ...each, mark: " " }));
     case "runs":
       return renderScripts(change, expand);
     case "recorded":
