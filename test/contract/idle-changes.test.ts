@@ -82,14 +82,14 @@ test("shows only the earlier step if it changes another path", async () => {
 test("shows a deletion and runs the handler if an earlier command may create the file", async () => {
   await apply(base);
   const result = await apply({ earlier: 'command { run = "touch ROOT/one" }', ...base, a: absent("one") });
-  expect(result).toEqual({ effects: ["earlier runs", "a new", "count runs"], runs: 2 });
+  expect(result).toEqual({ effects: ["earlier runs", "a removed", "count runs"], runs: 2 });
   expect(existsSync(inRoot("one"))).toBe(false);
 });
 
 test("runs the handler if one of two new steps changes the host", async () => {
   await apply(base);
   const result = await apply({ ...base, a: absent("none"), b: absent("conf") });
-  expect(result).toEqual({ effects: ["b new", "count runs"], runs: 2 });
+  expect(result).toEqual({ effects: ["b removed", "count runs"], runs: 2 });
 });
 
 test("runs the handler if a replacement deletes the old object and adopts the new one", async () => {

@@ -130,7 +130,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
       "check-bare check-done check-faulty early-bare late-bare late-faulty reload-bare reload-faulty repair-faulty restart-bare",
     );
     expect(output).not.toContain("Assertion will fail");
-    expect(output).toMatch(/sane assert bare done faulty will be checked/);
+    expect(output).toContain("No effect on hosts: 3 to check");
     expect(output).toMatch(/repair .{0,120} will run if its "when" condition turns out to be true/);
     for (const step of ["repair", "report", "stop"])
       expect(output).toContain(`${step} on done: Skipped (when = false)`);
@@ -355,7 +355,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
       "a/config a/seed",
     );
     const plan = await run("plan");
-    expect(plan).toMatch(/gone .{0,80} will be created only if an earlier step makes that necessary/);
+    expect(plan).toMatch(/gone .{0,80} will be removed only if an earlier step makes that necessary/);
     expect(plan).toMatch(/seed .{0,80} will be created if its "when" condition turns out to be true/);
     expect(plan).toContain("No object is known to differ.");
   });

@@ -1,5 +1,5 @@
 /** Tests that a plan shows which existing content is overwritten when an object is adopted. */
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { withAdoptionWarnings } from "../../../provider/adoption-warnings.ts";
 import { reasonData } from "../../../src/engine/json/action-names.ts";
@@ -165,3 +165,20 @@ test.each([
     );
   },
 );
+
+test("reports new steps that delete something as removals and updates", async () => {
+  const circuit = withFile("a\n");
+  mkdirSync(circuit.path("full/extra"), { recursive: true });
+  const steps = [
+    step("missing", "absent", ['path = "ROOT/missing"']),
+    step("path", "absent", ['path = "ROOT/source"']),
+    step("entry", "line", ['path = "ROOT/there"', 'line = "a"', 'state = "absent"']),
+    step("purge", "directory", ['path = "ROOT/full"', "purge = true"]),
+  ].join("");
+  const shown = await circuit.shown(steps);
+  expect(shown).toMatch(/^ {4}missing .* it is already absent, so only the state will be updated$/m);
+  expect(shown).toMatch(/^ {2}- path .* will be removed$/m);
+  expect(shown).toMatch(/^ {2}- entry .* will be removed$/m);
+  expect(shown).toMatch(/^ {2}~ purge .* already exists and will be updated\n[\s\S]*- .*extra/m);
+  expect((await circuit.apply(steps)).text).toContain("1 updated, 2 removed, 1 updated in the state only.");
+});

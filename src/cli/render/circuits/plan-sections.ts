@@ -81,7 +81,12 @@ function renderSection(
   const title = `${circuit}${section.tally && `    ${section.tally}`}`;
   const heading = displayWidth(title) <= options.width ? title : `${circuit}\n${section.tally}`.trimEnd();
   const text = section.rows.map((row) => renderRow(row, section, layout, options)).join("");
-  return `\n${options.colors.bold(circuit)}${heading.slice(circuit.length)}\n\n${text}`;
+  const folded =
+    section.folded === ""
+      ? []
+      : wrapIndented(`${section.folded} (use -expand to list them)`, markWidth, options.width);
+  const last = folded.map((line) => `    ${options.colors.dim(line)}\n`).join("");
+  return `\n${options.colors.bold(circuit)}${heading.slice(circuit.length)}\n\n${text}${last}`;
 }
 
 interface ColumnWidths {

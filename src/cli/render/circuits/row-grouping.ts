@@ -4,7 +4,7 @@
  */
 
 import type { PlannedChange } from "../../../engine/index.ts";
-import { classifyEffect } from "../../../engine/json/index.ts";
+import { classifyEffect, isBookkeeping } from "../../../engine/json/index.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -13,6 +13,7 @@ import type { PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { createRemovedTriggerFinder } from "./deleted-notifying-steps.ts";
 import { remainingSideEffects } from "./drift-descriptions.ts";
+import { foldBookkeeping } from "./fold-bookkeeping.ts";
 import { type ActionVerbTense, describeRowAction } from "./planned-action-text.ts";
 import { renderRowBody } from "./row-diff-lines.ts";
 import { type InstanceDisplayStatus, stateAppearances } from "./status-labels.ts";
@@ -25,6 +26,8 @@ export interface InstanceDisplayDetails {
   readonly body: readonly PlanOutputLine[];
   /** The effects on objects that the step does not manage, such as `removes apache2 2.4.57-2`. */
   readonly sideEffects: readonly string[];
+  /** Whether the change is bookkeeping and has no details, so that a count can replace its row. */
+  readonly isFoldable?: boolean;
 }
 
 /** A list of instances, with a function that describes the planned change, apply result or drift of each one. */
@@ -50,6 +53,7 @@ export interface PlanStepRow {
   readonly state: InstanceDisplayStatus;
   readonly subject: string;
   readonly why: string;
+  readonly isFoldable: boolean;
   /** The per-host changes that were merged into this plan row, in plan order. The list is never empty. */
   readonly changes: readonly PlannedChange[];
   /** The first variants, up to the limit of {@link groupIntoSections}. */
@@ -67,6 +71,8 @@ export interface CircuitPlanSection {
   /** The count of affected hosts, such as `3 of 12 hosts will change`. */
   readonly tally: string;
   readonly rows: readonly PlanStepRow[];
+  /** The line that replaces the bookkeeping rows, or an empty string. */
+  readonly folded: string;
 }
 
 /**
@@ -84,6 +90,7 @@ export function createPlanListing(
     if (effect === "none") return describeUnchanged(change);
     const name = (address: string): string =>
       formatRelativeName(change, changesByAddress.get(address), address);
+    const [body, sideEffects] = [renderRowBody(change, effect, expand), remainingSideEffects(change, expand)];
     return {
       state: effect,
       why: describeRowAction(change, effect, {
@@ -91,8 +98,9 @@ export function createPlanListing(
         removed: [...new Set(causes(change).map(name))],
         tense,
       }),
-      body: renderRowBody(change, effect, expand),
-      sideEffects: remainingSideEffects(change, expand),
+      body,
+      sideEffects,
+      isFoldable: body.length === 0 && sideEffects.length === 0 && isBookkeeping(change),
     };
   };
   return { changes, describe, verb: "will change" };
@@ -119,12 +127,12 @@ export const getSectionTitle = ({ circuit }: PlannedChange): string =>
  * Groups changes into one output section per `circuit` block. Resources that are unchanged, skipped or not refreshed
  * are omitted.
  *
- * @param expand whether to show each host separately instead of merging identical changes
+ * @param expand whether to show every instance separately instead of merging identical changes and folding bookkeeping
  * @param maxVariants the number of variants to keep for each row
  * @returns the sections, in plan order
  */
 export function groupIntoSections(
-  { changes: all, describe, verb }: DescribedInstanceList,
+  { changes: all, describe, verb, isApplied }: DescribedInstanceList,
   expand: boolean,
   maxVariants = Number.POSITIVE_INFINITY,
 ): readonly CircuitPlanSection[] {
@@ -143,7 +151,8 @@ export function groupIntoSections(
     if (rows.length === 0) return [];
     const hosts = collectHosts(changes);
     const affected = rows.flatMap((row) => (stateAppearances[row.state].counts ? row.changes : []));
-    return [{ circuit, hosts, tally: formatTally(collectHosts(affected).size, hosts.size, verb), rows }];
+    const tally = formatTally(collectHosts(affected).size, hosts.size, verb);
+    return [{ circuit, hosts, tally, ...(expand ? { rows, folded: "" } : foldBookkeeping(rows, isApplied)) }];
   });
 }
 
@@ -206,6 +215,7 @@ function groupIntoRows(
   return [...rows.values()].map((row) => ({
     ...head(row[0]!),
     subject: summarizeTitles(extractChanges(row)),
+    isFoldable: row.every(({ isFoldable }) => isFoldable),
     changes: extractChanges(row),
     ...groupIntoVariants(row, maxVariants),
   }));

@@ -50,6 +50,7 @@ type HostStepMatrixCell = readonly [
   state: number,
   body: number,
   variant: number,
+  isFoldable: 0 | 1,
 ];
 
 /** The size limit for all strings and diffs, in bytes. It keeps a page with 1,000 hosts and 40 steps under 15 MB. */
@@ -117,6 +118,7 @@ export function buildPageData({
         stateNames.indexOf(one.state),
         body(one),
         variants.indexOf(getVariantKey(one)),
+        one.isFoldable ? 1 : 0,
       ],
     );
     return { name: sanitizeText(name), tally: formatHostTally(described, verb), cells };

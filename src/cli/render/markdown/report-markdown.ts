@@ -81,7 +81,7 @@ function joinWithinSizeLimit(head: string, parts: readonly MarkdownReportSection
   return `${text}\nOmitted to fit the size limit of a comment: ${names.join(", ")}${more > 0 ? ` and ${more} more` : ""}. Use \`-format=html\` for the full report.\n`;
 }
 
-function renderTable({ circuit, hosts, tally, rows }: CircuitPlanSection, maxBytes: number): string {
+function renderTable({ circuit, hosts, tally, rows, folded }: CircuitPlanSection, maxBytes: number): string {
   const head = `#### ${escapeMarkdown(circuit)}${tally && `: ${tally}`}\n\n| | Step | Object | Hosts | Change |\n|---|---|---|---|---|\n`;
   let text = head;
   for (const [i, row] of rows.entries()) {
@@ -91,7 +91,7 @@ function renderTable({ circuit, hosts, tally, rows }: CircuitPlanSection, maxByt
       return `${text}| | and ${rows.length - i} more rows | | | |\n`;
     text += next;
   }
-  return text;
+  return folded === "" ? text : `${text}| | | | | ${escapeMarkdown(folded)} |\n`;
 }
 
 function hostsText({ changes }: Pick<PlanStepRow, "changes">, hosts: ReadonlySet<string>): string {

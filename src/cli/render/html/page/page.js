@@ -14,9 +14,16 @@ const groupingThreshold = 20;
 let isPrinting = false;
 
 for (const circuit of circuits) {
-  circuit.cells = circuit.cells.map(([host, step, subject, why, state, body, form]) => {
+  circuit.cells = circuit.cells.map(([host, step, subject, why, state, body, form, isFoldable]) => {
     const words = { host: texts[host], step: texts[step], subject: texts[subject], why: texts[why] };
-    return { ...words, state: states[state], body, form, row: `${step} ${subject} ${why} ${state}` };
+    return {
+      ...words,
+      state: states[state],
+      body,
+      form,
+      isFoldable,
+      row: `${step} ${subject} ${why} ${state}`,
+    };
   });
 }
 const allCells = circuits.flatMap(({ cells }) => cells);
@@ -247,7 +254,19 @@ function circuitSection({ name, tally, cells }) {
   const title = element("h2", {}, `${name} `, element("small", {}, tally));
   const listed = cells.filter(isListed);
   listed.sort((a, b) => (b.state.name === "failed") - (a.state.name === "failed"));
-  return element("section", {}, title, matrix(name, cells), changeList(listed));
+  const [shown, folded] = [
+    listed.filter((cell) => !cell.isFoldable),
+    listed.filter((cell) => cell.isFoldable),
+  ];
+  return element("section", {}, title, matrix(name, cells), changeList(shown), foldedList(folded));
+}
+
+/** Draws the bookkeeping changes below a line that expands them. */
+function foldedList(cells) {
+  if (cells.length === 0) return "";
+  const counts = groups(cells, (cell) => cell.state).map((own) => `${own.length} ${own[0].state.label}`);
+  const summary = element("summary", {}, `No effect on hosts: ${counts.join(", ")}`);
+  return element("details", { open: isPrinting }, summary, changeList(cells));
 }
 
 function draw() {

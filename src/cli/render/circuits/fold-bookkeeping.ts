@@ -1,0 +1,35 @@
+/** @module Replaces the rows of a circuit that need no review with one line. */
+
+import { groupBy } from "../../../values/group-by.ts";
+import { type InstanceDisplayStatus, plannedLabel, stateAppearances } from "./status-labels.ts";
+
+interface Row {
+  readonly state: InstanceDisplayStatus;
+  readonly isFoldable: boolean;
+  readonly changes: readonly unknown[];
+}
+
+/** Fewer rows are as quick to read as their count, and they state why an object is left on its host. */
+const minFoldedRows = 3;
+
+/**
+ * Returns the rows to show, and a line such as `No effect on hosts: 30 to leave on the host, 12 to forget` for the others.
+ * The line counts instances, as the summary does. It is empty if all rows are shown.
+ */
+export function foldBookkeeping<R extends Row>(
+  all: readonly R[],
+  isApplied = false,
+): { readonly rows: readonly R[]; readonly folded: string } {
+  const foldable = all.filter(({ isFoldable }) => isFoldable);
+  const hidden = new Set(
+    foldable.filter(({ state }) => state === "checked" || foldable.length >= minFoldedRows),
+  );
+  const counts = [...groupBy([...hidden], ({ state }) => state)].map(([state, rows]) => {
+    const count = rows.reduce((sum, { changes }) => sum + changes.length, 0);
+    return `${count} ${isApplied ? stateAppearances[state].label : plannedLabel(state)}`;
+  });
+  return {
+    rows: all.filter((row) => !hidden.has(row)),
+    folded: counts.length === 0 ? "" : `No effect on hosts: ${counts.join(", ")}`,
+  };
+}
