@@ -283,7 +283,7 @@ export interface ApplyResponse {
   readonly diagnostics: readonly Diagnostic[];
   /** Whether a delete left the object on the host. Defaults to false. */
   readonly kept?: boolean;
-  /** Whether a command was skipped because of its `unless` or `only_if` condition. Defaults to false. */
+  /** Whether a command was skipped by `unless` or `only_if`, or an object to delete was already absent. Defaults to false. */
   readonly idle?: true;
   /** Whether a create or update found its object up to date, and performed no operation. Defaults to false. */
   readonly wasUpToDate?: true;

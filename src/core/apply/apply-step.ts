@@ -17,7 +17,7 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import type { GuardedChange } from "../guards/find-guarded-change.ts";
-import { hasOwnRollback } from "../guards/kind-safeguards.ts";
+import { declaresAbsence, hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
@@ -238,7 +238,7 @@ export async function buildStepResponse(
       state,
       private: privateData,
       diagnostics: warnings,
-      ...(after.idle && { idle: true }),
+      ...((after.idle || (isUnchanged && declaresAbsence(kind.type, state))) && { idle: true }),
       ...(after.wasUpToDate && { wasUpToDate: true }),
       ...(after.outcome?.changed === false && { reportsNoChange: true }),
     };

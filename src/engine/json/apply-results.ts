@@ -115,6 +115,7 @@ function wasUnneeded(change: PlannedChange, effect: ChangeEffect, last: Completi
   // OpenTofu emits no event for an update that turns out to be a no-op.
   if (last === undefined) return decision.action === "update";
   if (last.unchanged === true) return true;
+  if (effect === "removed") return last.runs === false && decision.action !== "replace";
   const isHandlerNotRun = decision.action === "replace" && last.action === "update";
   return effect === "runs" && (last.runs === false || isHandlerNotRun);
 }

@@ -182,3 +182,8 @@ test("reports new steps that delete something as removals and updates", async ()
   expect(shown).toMatch(/^ {2}~ purge .* already exists and will be updated\n[\s\S]*- .*extra/m);
   expect((await circuit.apply(steps)).text).toContain("1 updated, 2 removed, 1 updated in the state only.");
 });
+
+test("does not count a removal that turns out to be unnecessary", async () => {
+  const steps = step("run", "command", ['run = "true"']) + step("path", "absent", ['path = "ROOT/missing"']);
+  expect((await createLocalCircuit().apply(steps)).text).toContain("changed. 1 command ran; 1 not needed.");
+});
