@@ -14,7 +14,6 @@ import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
 import { withApprovedOnboarding } from "../plan/with-onboarding.ts";
 import type { EngineSession } from "../program/engine-session.ts";
-import { beginMaintenance } from "./begin-maintenance.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
@@ -22,6 +21,7 @@ import {
   runEngineApply,
   runEnginePlan,
 } from "./plan-and-apply.ts";
+import { removeFromState } from "./remove-from-state.ts";
 import type { RolloutStage } from "./rollout.ts";
 import { applyInStages } from "./staged-apply.ts";
 
@@ -43,7 +43,7 @@ export async function applyRollout(
     stages,
     events,
     signal,
-    beginMaintenance: (actions) => beginMaintenance(session, options, actions),
+    removeFromState: (changes) => removeFromState(session, options, changes),
     async planStage(targets, sink, handlers = []) {
       const shouldRefresh = refresh && targets !== undefined;
       const replaced = replace.filter((address) => targets !== undefined && isTargeted(address, targets));

@@ -8,6 +8,7 @@ import { providerSchema } from "../../../core/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
+import { getActionPhase } from "../../../revision/maintenance-change.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
@@ -30,7 +31,6 @@ import {
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
-import { beginsMaintenance } from "./begin-maintenance.ts";
 import { selectBatchHandlers } from "./shared-handlers.ts";
 
 /** One stage of a rolling update, usually a batch of hosts. Each stage is applied with a separate `apply` command. */
@@ -159,6 +159,11 @@ export function splitIntoStages(
 
 const isSharedFacts = (resource: string, { configured }: RolloutConfiguration): boolean =>
   configured.resources.get(resource)?.resource.origin?.sharesFacts === true;
+
+/** Checks whether a change deletes the stored instance of an `after` action, which begins a maintenance. */
+export const beginsMaintenance = (change: PlannedChange): boolean =>
+  (change.decision.action === "replace" || change.decision.action === "delete") &&
+  getActionPhase(change) === "after";
 
 export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
   decision.action !== "none" || movedFrom !== undefined;

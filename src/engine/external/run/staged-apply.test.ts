@@ -76,7 +76,10 @@ async function runScenario({ plan = fakePlan(all), stages, fails = [], planned, 
     stages,
     events: (event) => events.push(event),
     signal: stop.signal,
-    beginMaintenance: async () => undefined,
+    async removeFromState(changes) {
+      for (const { address } of changes) recordCall(`remove ${address}`);
+      return undefined;
+    },
     async planStage(targets) {
       recordCall(`plan ${targets?.join(" ") ?? "everything"}`);
       const own = planned === undefined ? planTargets(targets) : planned(targets);
@@ -104,16 +107,26 @@ const [a1, b1, a2, b2] = changesOnHosts("h1", "h2").map(({ address }) => address
 const batches = [stage(0, changesOnHosts("h1")), stage(1, changesOnHosts("h2", "h3"))];
 
 describe("batches", () => {
-  test("refresh the unchanged facts of other hosts with the first batch", async () => {
+  test("refresh the unchanged facts of other hosts and discard the lost ones for the first batch", async () => {
     const facts = (host: string, action: InstancePlanAction) => ({
       ...change("facts", host, action),
       type: "conn3x_facts",
       address: `conn3x_facts.web__facts["${host}"]`,
     });
     const [f1, f2, f3] = [facts("h1", "create"), facts("h2", "none"), facts("h3", "create")];
-    const plan = fakePlan([f1, f2, f3, change("a", "h2", "none")]);
-    const { calls } = await runScenario({ plan, stages: [stage(0, [f1]), stage(1, [f3])] });
-    expect(calls).toEqual([`plan ${f1.address} ${f2.address}`, "apply", `plan ${f3.address}`, "apply"]);
+    const lost = {
+      ...facts("h4", "create"),
+      decision: { ...f1.decision, reasons: [{ kind: "gone" as const }] },
+    };
+    const plan = fakePlan([f1, f2, f3, lost, change("a", "h2", "none")]);
+    const { calls } = await runScenario({ plan, stages: [stage(0, [f1]), stage(1, [f3, lost])] });
+    expect(calls).toEqual([
+      `remove ${lost.address}`,
+      `plan ${f1.address} ${f2.address}`,
+      "apply",
+      `plan ${f3.address} ${lost.address}`,
+      "apply",
+    ]);
   });
 
   test("are planned and applied one after the other, with every instance as a target", async () => {

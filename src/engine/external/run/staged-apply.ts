@@ -13,8 +13,8 @@ import { getResourceAddress } from "../../step-address.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
-import { beginsMaintenance } from "./begin-maintenance.ts";
 import {
+  beginsMaintenance,
   checkAgainstApprovedPlan,
   checkBatchHosts,
   findSkipReason,
@@ -39,8 +39,8 @@ export interface StagedApplyOptions {
     events: EventSink,
     replace?: readonly string[],
   ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamedCommandResult }>;
-  /** Removes `after` actions from the state before their batch is planned. Returns an error if that fails. */
-  beginMaintenance(actions: readonly PlannedChange[]): Promise<Diagnostic | undefined>;
+  /** Removes instances from the state before a batch is planned. Returns an error if that fails. */
+  removeFromState(changes: readonly PlannedChange[]): Promise<Diagnostic | undefined>;
   /** Applies the plan from the most recent call to `planStage`. */
   applyStage(plan: Plan, events: EventSink): Promise<StreamedCommandResult>;
 }
@@ -125,7 +125,7 @@ interface RolloutStageResult {
 }
 
 async function runStage(
-  { plan, beginMaintenance, planStage, applyStage }: StagedApplyOptions,
+  { plan, removeFromState, planStage, applyStage }: StagedApplyOptions,
   stage: RolloutStage,
   failed: ReadonlySet<string>,
   events: EventSink,
@@ -134,12 +134,16 @@ async function runStage(
   const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
-  for (const { address } of listSharedFacts(plan, stage)) addresses.add(address);
+  // A target is refreshed but also applied, so the stale values of a lost object must be removed from the state instead.
+  const sharedFacts = listSharedFacts(plan, stage).filter(({ address }) => !addresses.has(address));
+  for (const change of sharedFacts) if (!isChanging(change)) addresses.add(change.address);
   // A partial plan may not list all instances of a resource, so the targets cannot be shortened to resource addresses.
   const targets =
     plan.isPartial === true ? [...addresses] : toTargetAddresses(plan.changes.map(toAddressPair), addresses);
+  // The engine deletes these instances first anyway, but saves the state only every 20 seconds. If it were killed in
+  // between, the state would not show that a host is drained, and the old configuration would leave it out of service.
   const actions = stage.circuit === undefined ? [] : stage.changes.filter(beginsMaintenance);
-  const unrecorded = await beginMaintenance(actions);
+  const unrecorded = await removeFromState([...actions, ...sharedFacts.filter(isRecreated)]);
   if (unrecorded !== undefined) {
     events({ kind: "diagnostic", diagnostic: unrecorded, at: now() });
     return { results: [{ status: 1, diagnostics: [unrecorded], outputs: {} }], settled: [], failed: true };
@@ -171,16 +175,20 @@ async function runStage(
 }
 
 /**
- * Lists the unchanged instances with volatile attributes, such as facts, that the first batch refreshes on the other
- * hosts. The approved plan used their current values, and an engine takes untargeted instances from the state.
+ * Lists the instances with volatile attributes, such as facts, that the first batch may refer to on any host.
+ * The approved plan used their current values, and an engine takes untargeted instances from the state.
  */
 function listSharedFacts(plan: Plan, { circuit, batch, changes }: RolloutStage): readonly PlannedChange[] {
   if (circuit === undefined || batch > 0) return [];
   const hasVolatileValues = ({ type }: PlannedChange) =>
     Object.values(providerSchema.resources.get(type)?.attributes ?? {}).some(({ volatile }) => volatile);
   const resources = new Set(changes.filter(hasVolatileValues).map(getResourceAddress));
-  return plan.changes.filter((change) => !isChanging(change) && resources.has(getResourceAddress(change)));
+  return plan.changes.filter((change) => resources.has(getResourceAddress(change)));
 }
+
+/** Checks whether a change creates an object that is in the state, but is gone or was at the host's previous address. */
+const isRecreated = ({ decision }: PlannedChange): boolean =>
+  decision.action === "create" && decision.reasons.some(({ kind }) => kind === "gone" || kind === "config");
 
 const toAddressPair = (change: PlannedChange) => ({
   resource: getResourceAddress(change),
