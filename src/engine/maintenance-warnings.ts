@@ -18,7 +18,7 @@ import {
   listHostsOfActions,
 } from "./maintenance/hosts-in-maintenance.ts";
 import { describeProcedureMaintenance } from "./maintenance/procedure-maintenance.ts";
-import { findStoppedHosts, isPlannedAsSkipped } from "./maintenance/rollout-priority.ts";
+import { isApplied, isPlannedAsSkipped } from "./maintenance/rollout-priority.ts";
 import { getRevision } from "./plan/idle-revisions.ts";
 import type { Plan, PlannedChange } from "./plan.ts";
 import { getResourceAddress } from "./step-address.ts";
@@ -52,7 +52,7 @@ export function checkMaintenance(
     ),
     ...describeProcedureMaintenance(drainedByProcedures, plan),
     ...warnPerBlock(
-      selectPostponed([...pending, ...drainedByProcedures], plan),
+      selectPostponed([...pending, ...drainedByProcedures], plan, loaded),
       "maintenance-not-resumed-first",
       "More hosts than one batch will be out of service",
       (block, hosts) =>
@@ -131,21 +131,27 @@ function selectOverlapping(
   return pending.filter(({ circuit, host }) => drains.get(host)?.some((other) => other.circuit !== circuit));
 }
 
-/** Returns the drained hosts that a rollout reaches only after it has taken another host out of service. */
+/** Returns the drained hosts that a rollout reaches only after a removed host or the host of a `run_once` step. */
 function selectPostponed(
   drained: readonly HostInMaintenance[],
   { rollouts = [], changes }: Plan,
+  { resources }: Pick<LoadedConfiguration, "resources">,
 ): readonly HostInMaintenance[] {
   if (drained.length === 0) return [];
+  const leading = changes.filter(
+    (change) =>
+      drainsRemovedHost(change) ||
+      (isApplied(change) && resources.get(getResourceAddress(change))?.resource.origin?.runOnce),
+  );
   const draining = new Set(changes.filter(runsBeforeAction).map(({ circuit }) => circuit));
   return rollouts.flatMap(({ circuit, batches: [first = [], ...later] }) => {
     const own = drained.filter(
       (one) => one.circuit === circuit || (one.isProcedure && draining.has(circuit)),
     );
-    const stopped = findStoppedHosts(changes.filter((change) => change.circuit === circuit));
-    const names = new Set([...own.map(({ host }) => host), ...stopped]);
+    const inService = new Set(first.filter((name) => !own.some(({ host }) => host === name)));
+    const isPreceded = leading.some((one) => one.circuit === circuit && inService.has(one.host!));
     const postponed = new Set(later.flat());
-    return first.every((host) => names.has(host)) ? [] : own.filter(({ host }) => postponed.has(host));
+    return isPreceded ? own.filter(({ host }) => postponed.has(host)) : [];
   });
 }
 

@@ -8,6 +8,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
+import type { RolloutHostLists } from "../evaluate/hosts/host-schedule.ts";
 import { drainsRemovedHost } from "./actions.ts";
 import { type ChangeOnHost, findPendingAfterActions, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
@@ -24,7 +25,7 @@ export function findPriorityHosts<C extends ChangeOnHost>(
   changes: readonly C[],
   runsOnce: (change: C) => boolean,
   drainedElsewhere: readonly HostInMaintenance[],
-): Readonly<Record<"leaving" | "resuming" | "preferred", readonly string[]>> {
+): Pick<RolloutHostLists, "leaving" | "priority" | "overridesFirst"> {
   const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
   const runOnceChanges = changes.filter((change) => runsOnce(change) && isApplied(change));
   const pending = toHosts([...findPendingAfterActions(changes), ...selectUnfinishedRecords(changes)]);
@@ -32,23 +33,21 @@ export function findPriorityHosts<C extends ChangeOnHost>(
   const undrained = new Set(toHosts(changes.filter(runsBeforeAction)));
   const changing = new Set(toHosts(changes.filter(({ decision }) => decision.action !== "none")));
   const refused = pending.filter((host) => undrained.has(host));
-  const stopped = undrained.size === 0 ? [] : findStoppedHosts(changes);
-  const resuming = [
+  const stopped = undrained.size === 0 ? [] : toHosts(changes.filter(startsStoppedObject));
+  const drained = [
     ...pending.filter((host) => !undrained.has(host)),
     ...drainedElsewhere.map(({ host }) => host).filter((host) => changing.has(host)),
-    ...(stopped.length === 0 ? refused : []),
   ];
+  const outOfService = [...drained, ...stopped, ...refused];
   return {
     leaving: toHosts(changes.filter(drainsRemovedHost)),
-    resuming: resuming.length === 0 ? [] : [...toHosts(runOnceChanges), ...resuming],
-    preferred: stopped.length === 0 ? [] : [...toHosts(runOnceChanges), ...stopped, ...refused],
+    priority: outOfService.length === 0 ? [] : [...toHosts(runOnceChanges), ...outOfService],
+    // A stopped service alone is no reason to bypass a canary.
+    overridesFirst: drained.length > 0 || stopped.length === 0,
   };
 }
 
-/** Returns the hosts on which the plan starts a service that has stopped or disappeared. */
-export const findStoppedHosts = (changes: readonly ChangeOnHost[]): readonly string[] =>
-  changes.filter(startsStoppedObject).flatMap(({ host }) => host ?? []);
-
+/** Checks whether a change starts a service that has stopped or disappeared. */
 function startsStoppedObject(change: ChangeOnHost): boolean {
   const { type, before, after, decision } = change;
   const schema = isApplied(change) ? providerSchema.resources.get(type) : undefined;

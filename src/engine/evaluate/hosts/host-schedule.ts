@@ -54,10 +54,10 @@ export interface RolloutHostLists {
   readonly changing: readonly string[];
   /** The changing hosts that leave the circuit and are drained. They form a batch of their own, which comes first. */
   readonly leaving?: readonly string[];
-  /** The changing hosts that precede those in `rollout.first`, because some hosts are already in maintenance. */
-  readonly resuming?: readonly string[];
-  /** The changing hosts that come as early as `rollout.first` allows, because a service is stopped on some hosts. */
-  readonly preferred?: readonly string[];
+  /** The changing hosts that move to the front, in this order, because some hosts are already out of service. */
+  readonly priority?: readonly string[];
+  /** Whether the {@link priority} hosts also precede those in `rollout.first`. */
+  readonly overridesFirst?: boolean;
   readonly inventory: Inventory;
 }
 
@@ -101,14 +101,13 @@ export function evaluateHostSchedule(
     problems.reportAll(checkFirstPatterns(circuit, first, all, inventory));
   const sizes = rollout === undefined ? [] : reader.sizes(rollout.batch);
   const leaving = new Set(rollout === undefined ? [] : hosts.leaving);
-  const staying = [...(hosts.preferred ?? []), ...hosts.changing.toSorted(compareText)].filter(
-    (host) => !leaving.has(host),
-  );
+  const { priority = [], overridesFirst } = hosts;
+  const staying = [...priority, ...hosts.changing.toSorted(compareText)].filter((host) => !leaving.has(host));
   const batchOf = assignBatches(
     [
       ...new Set([
         ...[...leaving].sort(compareText),
-        ...(hosts.resuming ?? []),
+        ...(overridesFirst ? priority : []),
         ...sortInRolloutOrder(staying, first, inventory),
       ]),
     ],
