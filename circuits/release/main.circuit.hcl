@@ -54,8 +54,8 @@ circuit "release" {
     }
   }
 
-  # Each release has its own instance of this step. Its condition becomes false once the migration has run, so later
-  # changes are ignored. The command checks the record again, in case the plan did not read the host.
+  # Each release has its own instance of this step, which runs again if all hosts are rebuilt. The command checks the
+  # record again, in case the plan did not read the host.
   step "migrate" {
     run_once = true
     for_each = toset(nonsensitive(var.migrate == null) ? [] : [var.release])
@@ -73,9 +73,9 @@ circuit "release" {
       secret_environment = var.secret_environment
       timeout            = var.timeout
       triggers           = { release = var.release }
-    }
-    lifecycle {
-      ignore_changes = all
+
+      # A false live condition keeps the plan empty after the migration. A true one would repeat it until a refresh.
+      live_when = local.is_migrated
     }
   }
 
@@ -103,7 +103,7 @@ circuit "release" {
     lifecycle {
       precondition {
         condition     = anytrue([var.migrate == null, local.is_migrated, try(step.migrate[var.release].ran == true, false)])
-        error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. The migration runs on the circuit's first host, so enable the module there and do not exclude that host with -limit. If the module was disabled there during an earlier apply of this release, also remove its migrate step with conn3x state rm."
+        error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. The migration runs on the circuit's first host, so enable the module there and do not exclude that host with -limit."
       }
     }
   }

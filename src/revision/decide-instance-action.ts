@@ -178,9 +178,10 @@ function decideSkipped(
   const planned = planSkippedFields(schema, config, stored);
   // An unfinished apply may have made its own condition false, and its handlers still need a new revision.
   if (stored !== undefined && !wasSkipped(stored) && isKeptByLiveCondition(config) && !unsettled) {
-    // The plugin protocol lets a provider plan the prior value of `when`, so the instance can stay as it is (rule L3).
+    // The plugin protocol lets a provider plan a prior value unless it is null, so the instance can stay as it is (rule L3).
     const edited = differingPaths(stored, proposeFields(schema, config, stored));
-    if (edited.every((path) => getRootName(path) === "when"))
+    const keepable = ["when", "live_when"].filter((name) => !isNull(stored.get(name)!));
+    if (edited.every((path) => keepable.includes(getRootName(path))))
       return { planned: prior, diagnostics: [], decision: { ...noChangeDecision, isSuspended: true } };
     planned.set("revision", stored.get("revision")!);
   }

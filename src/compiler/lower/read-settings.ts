@@ -20,6 +20,7 @@ export function buildReadSetting(
   if (!isLiveRead(step.kind)) {
     if (step.when === undefined || listUsedReads(step.when.expression, circuit).length === 0)
       return undefined;
+    if (findAttribute(step.settings!.body, "live_when")) return undefined;
     // The condition of a module call is not live, so a disabled module removes its objects.
     const isLive = circuit.isCalled
       ? combineWithCallerCondition(build.keyword(true), scope.hostName(build), build)

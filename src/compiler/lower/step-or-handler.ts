@@ -74,7 +74,6 @@ const misplacedAdvice = {
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
   removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "keep_on_removal".',
-  live_when: 'Remove this setting. Conn3x sets it automatically if "when" uses a read.',
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
 };

@@ -70,6 +70,21 @@ describeLab("conn3x//release with a migration", { timeout: 600_000 }, () => {
       const before = await readLink();
       expect(await failToDeploy(pack(`${prefix}-disabled`), ...args)).toContain("has not run");
       expect(await readLink()).toBe(before);
+      configure(lab.hosts);
+      await deploy(`${prefix}-disabled`, args);
+      expect(await countMigrations(`${prefix}-disabled`)).toBe(1);
+    });
+
+    test("migrates a release that was rolled back to if no host has its record any more", async () => {
+      configure(lab.hosts);
+      const [old, next] = [pack(`${prefix}-old`), pack(`${prefix}-next`)];
+      for (const version of [old, next, old]) await place().apply(`-var=release=${version}`, ...args);
+      await onHosts("systemctl stop shop; rm -r /srv/shop");
+      await deploy(old, args);
+      expect(await countMigrations(old)).toBe(1);
+      await place().expectSettled(`-var=release=${old}`, "-refresh=false", ...args);
+      configure(lab.hosts, moduleCall!.replace("bin/migrate", "false"));
+      expect(await deploy(old, args)).not.toContain("restart on");
     });
   });
 });
