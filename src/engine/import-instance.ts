@@ -16,11 +16,10 @@ import type { EventSink } from "./event.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { type ImportTarget, importNotConfiguredError, importObject } from "./plan/stored/imports.ts";
 import { refresh, refreshedToStateInstance } from "./plan/stored/refresh.ts";
-import { formatStepReference } from "./select/step-reference.ts";
 import { editState } from "./state/edit.ts";
 import type { StateInstance } from "./state/state.ts";
 import type { StateLocation } from "./state/state-backend.ts";
-import { stepAddressExample, subjectFromAddress } from "./step-address.ts";
+import { stepAddressExample } from "./step-address.ts";
 
 export interface ImportOptions {
   readonly configuration: Configuration;
@@ -138,17 +137,10 @@ async function readImported(
   return read === undefined ? undefined : refreshedToStateInstance(read, loaded);
 }
 
-/** Returns the arguments that select one instance in a state command, by step name if it has one. */
-function formatSelection(address: string): string {
-  const instance = subjectFromAddress(address);
-  const name = instance.host && formatStepReference(instance);
-  return name ? `'${name}' -limit ${instance.host}` : `'${address}'`;
-}
-
 const addressInUseError = (address: string): Diagnostic =>
   errorDiagnostic(
     "address-in-use",
     "Address already in use",
-    `${address} is already in the state. To import another object to this address, first run conn3x state rm ${formatSelection(address)}.`,
+    `${address} is already in the state. To import another object, declare a new step or resource for it.`,
     { address },
   );

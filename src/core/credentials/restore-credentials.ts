@@ -148,13 +148,13 @@ export function unrefreshedWarning(kind: Kind, { object, missing }: RestoredCred
 export function undeletableError(kind: Kind, { object, missing, cause }: RestoredCredentials): Diagnostic {
   if (cause !== undefined) return cause;
   const { problem, advice } = describeMissing(object, missing);
-  const [subject, outcome] =
+  const subject =
     kind.role === "action"
-      ? ['Running the "before" action', "skip the action"]
-      : [`Deleting ${formatId(kind, plainObject(object))}`, "leave the object on the host"];
+      ? 'Running the "before" action'
+      : `Deleting ${formatId(kind, plainObject(object))}`;
   return errorDiagnostic(
     "missing-credentials",
     "Missing credentials for the deletion",
-    `${subject} requires ${problem}. To supply the value, ${advice}. To ${outcome} instead, remove the instance from the state with "state rm".`,
+    `${subject} requires ${problem}. To supply the value, ${advice}.`,
   );
 }

@@ -117,7 +117,7 @@ export function planMoves(
     : rejectMove(
         "address-in-use",
         "Address already in use",
-        `${taken.to} is already in the state. Choose another destination, or remove that instance first with "conn3x state rm".`,
+        `${taken.to} is already in the state. Choose another destination.`,
       );
 }
 

@@ -131,6 +131,11 @@ describeLab("objects that a change passes on", () => {
     await must("mv /home/unmounted /home/roaming");
     await run({}, apply);
     await must("! grep -rs ssh-ed25519 /home/roaming/.ssh");
+    await run({ key }, apply);
+    await must("rm -r /home/roaming");
+    await run({}, apply, 1);
+    await must("mkdir /home/roaming");
+    await run({}, apply);
   });
 
   test.for([

@@ -2,7 +2,7 @@
  * Tests the storage kinds after device names have changed. Links in /dev/lab simulate the names, and checksums of the
  * loop devices prove that no disk was written to.
  */
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
@@ -274,15 +274,23 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
   );
 
   const steps = `step "data" {\nfilesystem {\ndevice = "${a}"\ntype = "ext4"\nlabel = "ours"\non_remove = "delete"\n}\n}`;
-  test("uses a replaced disk only after state rm", async () => {
-    const { run } = createCircuitFixture(lab, steps);
+  test("uses a replaced disk only after its steps are renamed and forgotten", async () => {
+    const entry = `step "entry" {\nmount {\npath = "/mnt/data"\nsource = "${a}"\ntype = "ext4"\nmounted = false\n}\n}`;
+    const { run, directory } = createCircuitFixture(lab, `${steps}\n${entry}`);
     await run("apply -auto-approve");
     await must(foreignExt4);
     expect(await run("apply -auto-approve", 1)).toContain(mismatch);
     expect(await run("destroy -auto-approve", 1)).toContain(mismatch);
     expect(await must(`e2label ${a}`)).toBe("foreign\n");
-    await run("state rm conn3x_filesystem.test__data");
+    const file = join(directory, "main.circuit.hcl");
+    const removed = ["filesystem.test__data", "mount.test__entry"].map(
+      (name) => `removed {\nfrom = conn3x_${name}\nlifecycle { destroy = false }\n}\n`,
+    );
+    writeFileSync(file, readFileSync(file, "utf8").replaceAll('step "', 'step "new_') + removed.join(""));
+    for (const { program } of findEngines()) await run(`plan -engine=${program}`);
     await run("apply -auto-approve");
+    await run("plan -detailed-exitcode");
+    expect(await must("grep -c /mnt/data /etc/fstab")).toBe("1\n");
     expect(await must(`e2label ${a}`)).toBe("ours\n");
   });
 

@@ -114,20 +114,21 @@ export const safety: ExplanationTopic = {
         "The `filesystem`, `swap`, `lvm` and `mount` steps record the UUIDs of their devices and volumes, because a name such as `/dev/sdb` can refer to another disk after a reboot. Either the configured device now has a different UUID, or another device has the recorded UUID. Conn3x did not change any disk.",
       ],
       fix: [
-        "- If the disk has a new device name, update the step's `device`, `path`, `devices` or `source` setting. Prefer the stable names in `/dev/disk/by-id`. For `filesystem` and `swap` steps, a new name forces replacement. If the replacement would delete the old file system or swap area, you must also run `conn3x state rm`.",
-        "- If you replaced or formatted the disk on purpose, run `conn3x state rm`. The next apply then adopts or formats the new disk. To avoid erasing data by accident, first remove `overwrite` from the step unless you still need it.",
-        "- If you are removing the step, run `conn3x state rm` and delete the step from the configuration.",
-        "List the devices with their UUIDs, find the address of the instance, and remove it from the state if necessary:",
+        "- If the disk has a new device name, update the step's `device`, `path`, `devices` or `source` setting. Prefer the stable names in `/dev/disk/by-id`. For `filesystem` and `swap` steps, a new name forces replacement. If the replacement would delete the old file system or swap area, also rename the step and forget the old one.",
+        "- If you replaced or formatted the disk on purpose, rename the step and forget the old one. The next apply then adopts or formats the new disk. To avoid erasing data by accident, first remove `overwrite` from the step unless you still need it.",
+        "- If you are removing the step, delete it from the configuration and forget it.",
+        "Check the UUIDs with `lsblk -fp` first. To forget a step, add a `removed` block outside the circuit and apply. This block forgets the `filesystem` step `data` of the circuit `db`:",
       ],
-      example: shell(
-        "conn3x run -limit=db1 -- lsblk -fp",
-        "conn3x state list",
-        "conn3x state rm db/data -limit=db1",
-      ),
+      example: hcl(`removed {
+  from = conn3x_filesystem.db__data
+  lifecycle {
+    destroy = false
+  }
+}`),
       notes: [
-        "If you run OpenTofu directly, use `tofu state rm`. Removing an instance from the state does not edit `/etc/fstab`. If a `swap` or `mount` step no longer uses the old device name, delete the old line manually.",
+        "The block applies to every host of the circuit, and the renamed step adopts the device on each of them. Forgetting a step does not edit `/etc/fstab`. If a `swap` or `mount` step no longer uses the old device name, delete the old line manually.",
         "While a disk is detached, its UUIDs remain in the state, and the `filesystem`, `swap` and `lvm` steps report `device_missing` as drift. If you run `conn3x destroy` at that point, Conn3x removes the step from the state and deletes its `/etc/fstab` entry. The data stays on the disk.",
-        "If the file system that a `mount` step uses was lost and an earlier step recreates it, run `conn3x state rm` for the `mount` step. Likewise, if a volume group is recreated and its `lvm` step does not set `devices`, run `conn3x state rm` for the `lvm` step.",
+        "If the file system that a `mount` step uses was lost and an earlier step recreates it, rename and forget the `mount` step in the same way. This also applies to an `lvm` step without `devices` whose volume group is recreated.",
         "If the configured disk is blank and no other device has the recorded UUID, Conn3x formats the disk again.",
         "The `swap` and `mount` steps do not record a UUID for regular files, zram devices, or paths in `/dev/mapper` and `/dev/disk/by-*` (except `by-path`). A `mount` step with the `noauto` option never records a UUID.",
       ],

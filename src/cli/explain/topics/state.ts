@@ -71,9 +71,9 @@ export const state: ExplanationTopic = {
         "The state contains an instance that Conn3x cannot load, usually because the state was edited or damaged. The message describes the problem.",
       ],
       fix: [
-        "Restore the state from a backup such as `terraform.tfstate.backup`, or remove the invalid instance from the state. Removing the instance does not change the host. The next apply adopts the existing object or, for a `command` step, may run the command again:",
+        "Restore the state from a backup such as `terraform.tfstate.backup`. Then run a plan to detect any changes that were made after the backup:",
       ],
-      example: shell("conn3x state rm web/config -limit=web1", "conn3x apply"),
+      example: shell("cp terraform.tfstate.backup terraform.tfstate", "conn3x plan"),
     },
     {
       codes: ["backend-init-required", "backend-configuration-changed"],

@@ -265,8 +265,7 @@ function deleteKeys({
   const revoked = withCreatedKeys(selectRemovableKeys(prior, ownership), facts, ownership);
   if (!addsKeys(revoked)) return [];
   if (isHomeMissing(facts)) {
-    const advice =
-      "If the directory was deleted, remove this step from the state with `conn3x state rm ADDRESS` (or `tofu state rm`).";
+    const advice = "If it was deleted, create it again as an empty directory.";
     return [refuseMissingHome(prior.user, facts, advice)];
   }
   const editable = { ...facts, others: listPerUserFiles(facts) };

@@ -99,8 +99,8 @@ export interface DeviceIdentityChecks<S, F> {
 
 const code = "device-identity-mismatch";
 const summary = "Device identity does not match the state";
-const stateRmCommand = "`conn3x state rm ADDRESS` (or `tofu state rm`)";
-const removalAdvice = `Nothing was removed. Remove this step from the state with ${stateRmCommand}, which leaves the disks and /etc/fstab unchanged.`;
+const removedBlock = `a "removed" block with destroy = false, as "conn3x explain ${code}" shows`;
+const removalAdvice = `Nothing was removed. To leave the disks and /etc/fstab unchanged, delete or rename the step and add ${removedBlock}.`;
 
 /**
  * Defines a storage resource type. Before every refresh, plan, apply and destroy, it verifies that the device still has
@@ -122,7 +122,7 @@ export function defineStorageStep<
   }: DeviceIdentityChecks<NoInfer<S>, NoInfer<F>>,
 ): ReturnType<typeof defineStep> {
   const { settings, occupies, read, plan } = definition;
-  const changeAdvice = `If the disk has a new name, update "${setting}", preferably to a stable path in /dev/disk/by-id. If you replaced the disk or volume on purpose, remove this step from the state with ${stateRmCommand}. The next apply will then use the replacement.`;
+  const changeAdvice = `If the disk has a new name, update "${setting}", preferably to a stable path in /dev/disk/by-id. If you replaced the disk or volume on purpose, rename the step and add ${removedBlock}.`;
 
   function checkIdentity(
     facts: F,
