@@ -87,13 +87,13 @@ describe("circuits in the compiled model", () => {
   it("records the order, failure handling and rollout of a circuit", () => {
     const { circuits, diagnostics } = compileText(
       inCircuit(
-        `  order = "host"\n  on_failure = "stop"\n  on_host_gone = "forget"\n  rollout {\n    batch = "25%"\n    max_failures = 1\n  }`,
+        `  order = "host"\n  on_failure = "stop"\n  on_host_removed = "forget"\n  rollout {\n    batch = "25%"\n    max_failures = 1\n  }`,
       ),
     );
     expect(circuits[0]).toMatchObject({
       order: "host",
       onFailure: "stop",
-      onHostGone: "forget",
+      forgetsRemovedHosts: true,
       rollout: { batch: { kind: "template" }, maxFailures: { text: "1" }, pause: undefined },
     });
     expect(diagnostics).toEqual([]);
@@ -104,7 +104,6 @@ describe("circuits in the compiled model", () => {
     expect(circuits[0]).toMatchObject({
       order: "step",
       onFailure: "host",
-      onHostGone: "fail",
       rollout: undefined,
       facts: undefined,
     });

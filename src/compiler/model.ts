@@ -141,11 +141,6 @@ export interface Circuit extends AnalyzerAnnotations {
    * whole run.
    */
   readonly onFailure: "host" | "stop";
-  /**
-   * The behaviour when a host has been removed from `hosts` and is unreachable. `fail` reports an error, and `forget`
-   * removes its resources from the state.
-   */
-  readonly onHostGone: "fail" | "forget";
   /** Whether `on_host_removed = "forget"` is set, which leaves a host untouched when it is removed from `hosts`. */
   readonly forgetsRemovedHosts?: boolean;
   /** Set if plain OpenTofu cannot apply `on_host_removed`, because the provider's configuration cannot list the hosts. */

@@ -25,7 +25,7 @@ describe("null arguments", () => {
     },
   );
 
-  it.each(["ssh", "depends_on", "order", "on_failure", "on_host_gone", "on_unreachable"])(
+  it.each(["ssh", "depends_on", "order", "on_failure", "on_host_removed", "on_unreachable"])(
     "treats a null %s in a circuit as omitted",
     (name) => {
       expect(body(inCircuit(`  ${validStep("a")}\n  ${name} = null`))).toBe(

@@ -114,7 +114,7 @@ export type KeepOnHostReason =
   | "managed_contents"
   /** The resource is a directory with content that the plan does not delete. */
   | "not_empty"
-  /** The host is unreachable, and `on_host_gone` is set to "forget". */
+  /** The host is unreachable and counts as gone, for example because `CONN3X_FORGET_HOSTS` names it. */
   | "host_gone"
   /** The host was removed from `hosts`, and `on_host_removed` is set to "forget". */
   | "host_removed"

@@ -100,7 +100,7 @@ function circuit(name: string, before: readonly string[]): fc.Arbitrary<string> 
     settings: fc.constantFrom(
       "",
       'order = "host"',
-      'order = null\non_failure = "stop"\non_host_gone = "forget"',
+      'order = null\non_failure = "stop"\non_host_removed = "forget"',
       'rollout {\n  batch = [1, "25%"]\n  max_failures = 1\n  pause = "1s"\n}',
       'moved {\n  from = host.old\n  to   = host["new.example"]\n}',
     ),

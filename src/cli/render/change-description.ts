@@ -135,7 +135,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   same_object: "the replacement is the same object",
   managed_contents: "another step manages a path inside it",
   not_empty: "the directory is not empty",
-  host_gone: 'the host is unreachable and on_host_gone is "forget"',
+  host_gone: "the host no longer exists",
   host_removed: 'on_host_removed is "forget"',
   keep_on_removal: "keep_on_removal is set",
   host_replaced: "it is on the previous machine",

@@ -27,7 +27,6 @@ const cases: readonly Case[] = [
   ['"rollout" is not allowed in a circuit without hosts', "Move the setting to that circuit", calling(), role("«rollout» {\n}")],
   ['"order" is not allowed in a circuit without hosts', "outermost", calling(), role('«order» = "host"')],
   ['"on_failure" is not allowed in a circuit without hosts', "outermost", calling(), role('«on_failure» = "stop"')],
-  ['"on_host_gone" is not allowed in a circuit without hosts', "outermost", calling(), role('«on_host_gone» = "forget"')],
   ['"on_host_removed" is not allowed in a circuit without hosts', "outermost", calling(), role('«on_host_removed» = "forget"')],
   ["Login secrets are not allowed in a module", "circuit of the root module", calling(), role('ssh {\n password = «"x"»\n}')],
   ["conn3x_file.x is outside the module's circuit", "as a step", calling(), `${role()}«resource "conn3x_file" "x"» {\n path = "/x"\n}\n`],

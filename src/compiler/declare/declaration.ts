@@ -77,7 +77,7 @@ export interface CircuitHostsReference {
 /** The settings that control how changes are rolled out across hosts and how host failures are handled. */
 export type HostExecutionSettings = Pick<
   Circuit,
-  "rollout" | "order" | "onFailure" | "onHostGone" | "forgetsRemovedHosts" | "skipsUnreachable"
+  "rollout" | "order" | "onFailure" | "forgetsRemovedHosts" | "skipsUnreachable"
 >;
 
 /** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */

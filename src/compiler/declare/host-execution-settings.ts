@@ -1,6 +1,6 @@
 /**
  * @module Reads the settings that control how changes are rolled out across hosts: `rollout`, `order`, `on_failure`,
- * `on_host_gone`, `on_host_removed` and `on_unreachable`.
+ * `on_host_removed` and `on_unreachable`.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -17,7 +17,6 @@ const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 export const fleetAttributes: readonly string[] = [
   "order",
   "on_failure",
-  "on_host_gone",
   "on_host_removed",
   "on_unreachable",
 ];
@@ -35,7 +34,6 @@ export function declareFleet(
     rollout: rollout === undefined ? undefined : declareRollout(rollout, report),
     order: readKeyword(attributes.get("order"), ["step", "host"], report) ?? "step",
     onFailure: readKeyword(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
-    onHostGone: readKeyword(attributes.get("on_host_gone"), ["fail", "forget"], report) ?? "fail",
     ...(readKeyword(attributes.get("on_host_removed"), ["destroy", "forget"], report) === "forget" && {
       forgetsRemovedHosts: true,
     }),

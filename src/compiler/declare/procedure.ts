@@ -42,7 +42,6 @@ const cleanupPhases = ["on_error", "finally"] as const;
 const unsupportedMembers: ReadonlyMap<string, string> = new Map([
   ["depends_on", "A procedure runs on its own, without the circuits and resources of the configuration."],
   ["moved", "A procedure has no state, so there is nothing to rename."],
-  ["on_host_gone", "A procedure has no state, so it never removes a host."],
   ["on_host_removed", "A procedure has no state, so it never removes a host."],
 ]);
 

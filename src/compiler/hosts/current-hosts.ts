@@ -19,13 +19,10 @@ type CircuitContext = Omit<SshSecretsContext, "report">;
 export interface CurrentHostSettings {
   /** The maps for `circuit_files`, which have keys such as `web` and `web/web1`. */
   readonly files: readonly Expression[];
-  /** The map for `circuit_hosts`. It is missing unless the circuit sets `on_host_gone = "forget"`. */
+  /** The map for `circuit_hosts`. It is missing unless some circuit sets `on_host_removed = "forget"`. */
   readonly addresses?: Expression;
-  /**
-   * The entry for `circuit_inventory`. It is missing unless some circuit sets `on_host_removed = "forget"`, and the
-   * provider's configuration can depend on the hosts.
-   */
-  readonly inventory?: Expression;
+  /** Whether the provider's configuration can depend on the hosts. If not, the entry in `circuit_hosts` is null. */
+  readonly hasStaticHosts?: boolean;
 }
 
 /** Builds the maps of a circuit. Values that depend on a resource or a provider function are left out. */
@@ -53,11 +50,10 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
   });
   return {
     files,
-    ...(circuit.fleet.onHostGone === "forget" && {
+    hasStaticHosts,
+    ...(context.namesHosts && {
       addresses: build.object({ [circuit.name]: hasStaticHosts ? addresses : build.nullValue() }),
     }),
-    ...(context.namesHosts === true &&
-      hasStaticHosts && { inventory: build.object({ [circuit.name]: addresses }) }),
   };
 }
 

@@ -108,10 +108,7 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
   );
   const own = new Set<StepOrHandler>(members);
   // The provider needs the key to recognise a removed or replaced host. Without an entry, it would report that secrets are missing.
-  const isKeyOnly =
-    (context.namesHosts || circuit.fleet.onHostGone === "forget" || mayHaveHostId(context)) &&
-    !inCircuit &&
-    !inHosts;
+  const isKeyOnly = (context.namesHosts || mayHaveHostId(context)) && !inCircuit && !inHosts;
   const build = buildAt(circuit.nameRange);
   return {
     entries: [

@@ -171,8 +171,7 @@ export function lowerCircuit(
       locals: ownLocals.map(({ name }) => name),
       moved: lowerMoves(moves, circuit, resources, calls),
       ...circuit.fleet,
-      ...(circuit.fleet.forgetsRemovedHosts &&
-        current.inventory === undefined && { hidesHostsFromProvider: true }),
+      ...(circuit.fleet.forgetsRemovedHosts && !current.hasStaticHosts && { hidesHostsFromProvider: true }),
       ...(circuit.maintenance.some((block) => block.before.length > 0) && { drainsHosts: true }),
       ...getAnnotations(circuit),
     },

@@ -24,16 +24,12 @@ export function buildProviderSettings(
   { kinds, isModule = false }: { readonly kinds: KindRegistry; readonly isModule?: boolean },
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
-  const inventories = circuits.flatMap(({ current }) => current.inventory ?? []);
   const hasOnlyCircuits =
     declared.resources.every(({ origin, type }) => origin !== undefined || !type.startsWith("conn3x_")) &&
     declared.modules.size === circuits.flatMap(({ calls }) => calls).length;
-  const withCoverage = (maps: readonly Expression[]) =>
-    hasOnlyCircuits && maps.length > 0 && maps.length === circuits.length
-      ? [...maps, buildAllCircuits(maps[0]!)]
-      : maps;
+  const coversAll = hasOnlyCircuits && hosts.length === circuits.length;
   const forgetting = circuits.filter(
-    ({ circuit, current }) => circuit.forgetsRemovedHosts && current.inventory,
+    ({ circuit, current }) => circuit.forgetsRemovedHosts && current.addresses,
   );
   return [
     ...buildMergedMap(
@@ -44,11 +40,10 @@ export function buildProviderSettings(
       "circuit_files",
       circuits.flatMap(({ current }) => current.files),
     ),
-    ...buildMergedMap("circuit_hosts", withCoverage(hosts)),
     ...(forgetting.length === 0
       ? []
       : [
-          ...buildMergedMap("circuit_inventory", withCoverage(inventories)),
+          ...buildMergedMap("circuit_hosts", coversAll ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts),
           buildForgettingCircuits(forgetting),
         ]),
     ...(isModule ? [] : buildActionList(declared)),

@@ -17,18 +17,10 @@ export const findEmbeddedOnlyFeatures = ({
   resources,
   removed,
   analyzers,
-  providerSettings,
   sources,
   original,
 }: Configuration): readonly Diagnostic[] => [
-  // The provider implements `on_host_gone` through its configuration, which only the root module can set.
-  ...circuits.flatMap((circuit) =>
-    checkCircuit(
-      providerSettings.some(({ name }) => name === "circuit_hosts")
-        ? { ...circuit, onHostGone: "fail" }
-        : circuit,
-    ),
-  ),
+  ...circuits.flatMap(checkCircuit),
   ...circuits.filter(({ rollout, drainsHosts }) => rollout && drainsHosts).map(simultaneousDrainWarning),
   ...circuits.flatMap(checkHostMoves),
   ...resources.flatMap(checkStep),
@@ -51,7 +43,6 @@ export const findSettingsIgnoredByExternalEngines = ({
     checkCircuit({
       ...circuit,
       rollout: undefined,
-      onHostGone: "fail",
       hidesHostsFromProvider: false,
       skipsUnreachable: false,
     }),
@@ -66,14 +57,12 @@ function checkCircuit({
   range,
   rollout,
   order,
-  onHostGone,
   hidesHostsFromProvider,
   skipsUnreachable,
 }: Circuit): readonly Diagnostic[] {
   const settings = [
     ...(rollout === undefined ? [] : ["rollout"]),
     ...(order === "host" ? ["order"] : []),
-    ...(onHostGone === "forget" ? ["on_host_gone"] : []),
     ...(hidesHostsFromProvider ? ["on_host_removed"] : []),
     ...(skipsUnreachable ? ["on_unreachable"] : []),
   ];

@@ -16,7 +16,7 @@ import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { applyLiveRead } from "../live-reads/apply-live-read.ts";
-import { willBeForgotten } from "../login/forget-gone-host.ts";
+import { isDeclaredGone } from "../login/forget-gone-host.ts";
 import {
   encodeActionPrivate,
   getDeletionCause,
@@ -149,7 +149,7 @@ async function deleteAction(
   } catch (error) {
     const failure = toDiagnostic(error);
     // The plan does not read the host of an action, so only the apply finds out that the host is gone.
-    if (cause === "change" || !willBeForgotten(context, login, failure)) {
+    if (cause === "change" || !isDeclaredGone(context, login)) {
       const response = failureResponse(request, withStoredSettingsNote(failure));
       return prependDiagnostics(warnings, { ...response, private: encodeActionPrivate(context, prior) });
     }

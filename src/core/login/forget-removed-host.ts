@@ -14,8 +14,17 @@ export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("d
  * Checks whether plain OpenTofu or Terraform must forget a stored object. When Conn3x runs the engine, it applies the
  * setting itself, because it has the address of each instance.
  */
-export const isOnForgottenHost = ({ engine, configured }: ProviderContext, stored: Value): boolean =>
-  engine === "standalone" && !isDelegated(stored) && configured.now.isHostForgotten(getSshBlock(stored));
+export const isOnForgottenHost = (context: ProviderContext, stored: Value): boolean =>
+  checkHost(context, stored) === "yes";
+
+/** Checks whether the circuit of a stored object forgets removed hosts, but the provider cannot tell which they are. */
+export const mayBeOnForgottenHost = (context: ProviderContext, stored: Value): boolean =>
+  checkHost(context, stored) === "possibly";
+
+const checkHost = ({ engine, configured }: ProviderContext, stored: Value) =>
+  engine === "standalone" && !isDelegated(stored)
+    ? configured.now.isHostForgotten(getSshBlock(stored))
+    : "no";
 
 /** Returns the warning for the first forgotten instance of a host, because the engine shows each one as destroyed. */
 export function warnAboutForgottenHost({ walk }: ProviderContext, stored: Value): readonly Diagnostic[] {

@@ -57,7 +57,7 @@ async function planRemoval(context: ProviderContext, request: PlanRequest): Prom
       forgets: true,
     });
   if (keeps === "host_replaced") return planResource(context, abandon(context, request, "host_replaced"));
-  const warning = await findGoneHost(context, login ?? getSshBlock(prior));
+  const warning = await findGoneHost(context, prior, login ?? getSshBlock(prior));
   if (warning === undefined) return planResource(context, request);
   return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
 }

@@ -3,8 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   createForgottenHostCheck,
-  createGoneHostRules,
-  type GoneHostRules,
+  type ForgottenHostCheck,
   indexLoginFiles,
   type LoginFiles,
 } from "../../host/login/index.ts";
@@ -21,9 +20,9 @@ export interface ProviderSettings extends ProviderSshSettings {
   readonly credentials: ProviderCredentials;
   /** See the parameter of `Provider.configure`. */
   readonly onMissingSecret?: (() => Diagnostic) | undefined;
-  readonly goneHosts: GoneHostRules;
-  /** Checks whether the host of a stored `ssh` block was removed from a circuit with `on_host_removed = "forget"`. */
-  readonly isHostForgotten: (ssh: Value | undefined) => boolean;
+  /** The addresses in `forget_hosts` and `CONN3X_FORGET_HOSTS`, each optionally followed by a colon and a port. */
+  readonly goneHosts: readonly string[];
+  readonly isHostForgotten: ForgottenHostCheck;
   /** The names of the declared `before` actions, in the form `CIRCUIT/BLOCK/ACTION`. */
   readonly maintenanceActions: ReadonlySet<string>;
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
@@ -44,7 +43,7 @@ export function readProviderSettings(
 ): ProviderSettings {
   const fields = config && getFields(config);
   const strict = fields?.get("strict_refresh")?.data;
-  const forgotten = [
+  const goneHosts = [
     ...listStrings(fields?.get("forget_hosts")),
     ...(environment.CONN3X_FORGET_HOSTS?.split(/[\s,]+/) ?? []),
   ];
@@ -53,11 +52,8 @@ export function readProviderSettings(
     circuitLogins: fields?.get("circuit_logins"),
     credentials: indexCredentials(fields?.get("credentials"), fields?.get("circuit_credentials")),
     loginFiles: indexLoginFiles(fields?.get("circuit_files")),
-    goneHosts: createGoneHostRules(fields?.get("circuit_hosts"), forgotten),
-    isHostForgotten: createForgottenHostCheck(
-      fields?.get("circuit_inventory"),
-      fields?.get("circuit_forgets"),
-    ),
+    goneHosts,
+    isHostForgotten: createForgottenHostCheck(fields?.get("circuit_hosts"), fields?.get("circuit_forgets")),
     maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
     sessions: new WeakMap(),

@@ -13,7 +13,7 @@ import { readResource } from "../read/read-resource.ts";
 import { readLocalTree } from "../read/scan-local-directory.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { getCurrentLogin } from "./current-login.ts";
-import { willBeForgotten } from "./forget-gone-host.ts";
+import { isDeclaredGone } from "./forget-gone-host.ts";
 import { isOnForgottenHost } from "./forget-removed-host.ts";
 import { toStrictRefreshError } from "./strict-refresh.ts";
 
@@ -51,7 +51,7 @@ function explainUnread(context: ProviderContext, request: ReadRequest, response:
   const failed = response.diagnostics.find(isHostLevelDiagnostic);
   const isStrict =
     context.configured.now.isRefreshStrict &&
-    !(failed && willBeForgotten(context, getSshBlock(request.current), failed));
+    !(failed && isDeclaredGone(context, getSshBlock(request.current)));
   const mayBeOutdated = isStored && failed !== undefined && failed.code !== "host-unreachable";
   const isRepeated =
     !isStrict && !request.isEnding && failed !== undefined && wasReported(context, request, failed);

@@ -48,7 +48,7 @@ resource "test_action" "web__run" {
   }
 }`;
 
-interface FleetSettings extends Partial<Pick<Circuit, "order" | "onFailure" | "onHostGone">> {
+interface FleetSettings extends Partial<Pick<Circuit, "order" | "onFailure">> {
   readonly batch?: string;
   readonly maxFailures?: string;
   readonly pause?: string;
@@ -80,7 +80,6 @@ function fleetOptions(
     rollout,
     order: "step",
     onFailure: "host",
-    onHostGone: "fail",
     ...settings,
   };
   return { configuration: { ...configuration, circuits: [circuit] } };
@@ -266,42 +265,29 @@ describe("a step", () => {
 });
 
 describe("a host that was removed from the circuit", () => {
-  const without = (onHostGone: Circuit["onHostGone"]) => {
+  const without = () => {
     const left = steps("one").replaceAll('["h1","h2","h3","h4"]', '["h1","h2","h3"]');
-    return fleetOptions({ onHostGone }, left);
+    return fleetOptions({}, left);
   };
 
-  test("causes a plan warning and an apply error with recovery options if it is unreachable", async () => {
+  test("causes a plan warning and an apply error with a next step if it is unreachable", async () => {
     await apply({});
     engine.hosts.down.add("h4");
-    const { diagnostics } = await engine.plan("", without("fail"));
+    const { diagnostics } = await engine.plan("", without());
     expect(diagnostics).toContainEqual(
-      expect.objectContaining({ severity: "warning", summary: "Removed host is unreachable" }),
+      expect.objectContaining({ severity: "warning", summary: "Failed to read a removed host" }),
     );
-    const outcome = await engine.apply("", without("fail"));
+    const outcome = await engine.apply("", without());
     expect(outcome.failed.length).toBeGreaterThan(0);
     const details = outcome.diagnostics.map(({ detail }) => detail).join("\n");
-    expect(details).toMatch(
-      /Make h4 reachable.*state rm.*removed block.*on_host_gone = "forget" in circuit web/,
-    );
+    expect(details).toMatch(/If h4 no longer exists.*CONN3X_FORGET_HOSTS/);
     engine.hosts.down.clear();
-    await engine.apply("", without("fail"));
+    await engine.apply("", without());
     expect(engine.hosts.files.has("h4:/a")).toBe(false);
-  });
-
-  test('is dropped from the state if it is unreachable and on_host_gone = "forget"', async () => {
-    await apply({});
-    engine.hosts.down.add("h4");
-    const { changes } = await engine.plan("", without("forget"));
-    expect(changes.filter(({ host }) => host === "h4").map(({ decision }) => decision.keeps)).toContain(
-      "host_gone",
-    );
-    expect(await engine.apply("", without("forget"))).toMatchObject({ failed: [], deleted: 1, kept: 2 });
-    expect(engine.hosts.files.has("h4:/a")).toBe(true);
   });
 
   test("is cleaned up normally if it is reachable", async () => {
     await apply({});
-    expect(await engine.apply("", without("forget"))).toMatchObject({ failed: [], deleted: 3, kept: 0 });
+    expect(await engine.apply("", without())).toMatchObject({ failed: [], deleted: 3, kept: 0 });
   });
 });

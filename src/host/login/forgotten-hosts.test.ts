@@ -6,16 +6,16 @@ const strings = (entries: Readonly<Record<string, string>>) =>
   objectValue(Object.fromEntries(Object.entries(entries).map(([name, text]) => [name, stringValue(text)])));
 
 test.for([
-  [{ address: "10.0.0.1", login: "web/web1" }, true, false],
-  [{ address: "10.0.0.2", login: "web/web2" }, false, true],
+  [{ address: "10.0.0.1", login: "web/web1" }, true, "no"],
+  [{ address: "10.0.0.2", login: "web/web2" }, false, "yes"],
   // The host stays in another circuit.
-  [{ address: "10.0.0.5", login: "web/db1" }, true, true],
+  [{ address: "10.0.0.5", login: "web/db1" }, true, "yes"],
   // The circuit does not set on_host_removed.
-  [{ address: "10.0.0.6", login: "db/db2" }, true, false],
+  [{ address: "10.0.0.6", login: "db/db2" }, true, "no"],
   // These instances were last applied without the setting.
-  [{ address: "10.0.0.2" }, true, true],
-  [{ address: "10.0.0.5" }, true, false],
-  [{ address: "10.0.0.2" }, false, false],
+  [{ address: "10.0.0.2" }, true, "yes"],
+  [{ address: "10.0.0.5" }, true, "no"],
+  [{ address: "10.0.0.2" }, false, "no"],
 ] as const)(
   "for the login %j, with all resources in circuits %s, returns %s",
   ([ssh, isCovered, expected]) => {

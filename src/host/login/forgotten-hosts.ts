@@ -7,31 +7,49 @@ import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import { allCircuitsKey } from "./gone-hosts.ts";
 import { parseEntryName } from "./login-secrets-map-key.ts";
 
 /**
- * Creates a function that checks whether a stored `ssh` block belongs to a host that was removed from a circuit with
+ * The key of `circuit_hosts` that is present if every resource belongs to a listed circuit. The setting then also covers
+ * instances that were last applied without it, and therefore have no `login`.
+ */
+export const allCircuitsKey = "*";
+
+/**
+ * Checks whether a stored `ssh` block belongs to a host that was removed from a circuit with
  * `on_host_removed = "forget"`. It must not be called for delegated steps, which connect to another host.
  *
- * @param inventory the provider's `circuit_inventory` setting
- * @param forgets the provider's `circuit_forgets` setting
+ * @returns `possibly` if the provider's configuration cannot list the hosts of the circuit
+ */
+export type ForgottenHostCheck = (ssh: Value | undefined) => "yes" | "possibly" | "no";
+
+/**
+ * Creates the check from the provider's configuration.
+ *
+ * @param circuitHosts the `circuit_hosts` setting. It maps circuit names to the addresses of their hosts by name, or to
+ *   null if the provider's configuration cannot depend on the hosts.
+ * @param forgets the `circuit_forgets` setting
  */
 export function createForgottenHostCheck(
-  inventory: Value | undefined,
+  circuitHosts: Value | undefined,
   forgets: Value | undefined,
-): (ssh: Value | undefined) => boolean {
-  const [listed, forgetting] = [inventory && toPlain(inventory), forgets && toPlain(forgets)];
-  if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting)) return () => false;
+): ForgottenHostCheck {
+  const [listed, forgetting] = [circuitHosts && toPlain(circuitHosts), forgets && toPlain(forgets)];
+  if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting)) return () => "no";
   const addresses = new Set<Plain | undefined>(
     Object.values(listed).flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [])),
   );
   return (ssh) => {
     const { circuit, host } = parseEntryName(getStringAt(ssh, at("login")) ?? "");
     // An instance that was last applied without the setting has no `login`, so only its address identifies the host.
-    if (host === undefined)
-      return Object.hasOwn(listed, allCircuitsKey) && !addresses.has(getStringAt(ssh, at("address")));
-    const hosts = forgetting.includes(circuit) ? listed[circuit] : undefined;
-    return hosts !== undefined && isPlainObject(hosts) && !Object.hasOwn(hosts, host);
+    if (host === undefined) {
+      if (!Object.hasOwn(listed, allCircuitsKey) || addresses.has(getStringAt(ssh, at("address"))))
+        return "no";
+      return Object.values(listed).every(isPlainObject) ? "yes" : "possibly";
+    }
+    if (!forgetting.includes(circuit)) return "no";
+    const hosts = listed[circuit] ?? null;
+    if (!isPlainObject(hosts)) return "possibly";
+    return Object.hasOwn(hosts, host) ? "no" : "yes";
   };
 }

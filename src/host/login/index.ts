@@ -70,7 +70,6 @@ export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.
 // Merging of SSH settings, and identification of the host that they connect to.
 export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
 export { compareHostIds, hasUnknownIdentity, mayBeClone } from "./host-id.ts";
-export { allCircuitsKey, createGoneHostRules, type GoneHostRules } from "./gone-hosts.ts";
 export {
   copyLoginFiles,
   indexLoginFiles,
@@ -80,4 +79,4 @@ export {
 } from "./login-files.ts";
 export { getHostIdentity } from "./host-identity.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
-export { createForgottenHostCheck } from "./forgotten-hosts.ts";
+export { allCircuitsKey, createForgottenHostCheck, type ForgottenHostCheck } from "./forgotten-hosts.ts";

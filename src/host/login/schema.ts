@@ -306,7 +306,7 @@ export const sshBlock: BlockSchema = {
       optional: true,
       hostEffect: false,
       description:
-        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. It also identifies the host for `on_host_gone` and `on_host_removed`. Conn3x sets it when it compiles a circuit.",
+        "The key of the entry in the provider's `circuit_logins` that contains the secrets for this login, in the form `CIRCUIT/HOST` or `CIRCUIT/HOST/STEP`. It also identifies the host for `on_host_removed`. Conn3x sets it when it compiles a circuit.",
     }),
   },
   blocks: { bastion: bastionBlock },
@@ -334,12 +334,7 @@ export const providerBlock: BlockSchema = {
     circuit_hosts: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       description:
-        'The addresses of the current hosts of each circuit that sets `on_host_gone = "forget"`. Conn3x generates this map when it compiles circuits.',
-    }),
-    circuit_inventory: ofType(mapOf(mapOf(stringType)), {
-      optional: true,
-      description:
-        'The addresses of the current hosts of each circuit. Conn3x generates this map if a circuit sets `on_host_removed = "forget"`.',
+        'The addresses of the current hosts of each circuit, or null if they depend on a resource. Conn3x generates this map if a circuit sets `on_host_removed = "forget"`.',
     }),
     circuit_forgets: ofType(listOf(stringType), {
       optional: true,

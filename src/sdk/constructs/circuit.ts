@@ -52,11 +52,6 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
   order?: "step" | "host";
   /** The effect of a failure. `host` (the default) stops only the host that failed, and `stop` stops all hosts. */
   on_failure?: "host" | "stop";
-  /**
-   * Whether to fail (the default) or just drop a host from the state if it was removed from `hosts` and is unreachable
-   * for cleanup.
-   */
-  on_host_gone?: "fail" | "forget";
   /** Whether to destroy the objects of a host that was removed from `hosts` (the default), or to leave the host untouched. */
   on_host_removed?: "destroy" | "forget";
   /**

@@ -3,7 +3,7 @@
  * between the engines"), and state locking. "Standalone" means that the engine runs the built provider without the
  * `conn3x` CLI.
  */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
@@ -115,32 +115,6 @@ ${file("after")}`);
       expect(ours.output).not.toContain("no effect");
       expect(ours.status, ours.output).toBe(0);
       expect(await lab.hosts[0]!.must("cat /srv/tried /srv/after; rm /srv/tried")).toBe("tried\ntried\nx");
-      expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
-    });
-
-    test("conn3x -engine removes a deleted, unreachable host from the state", async () => {
-      const forgetting = `  on_host_gone = "forget"\n${file("first")}${file("second")}`;
-      write(forgetting);
-      const made = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);
-      expect(made.status, made.output).toBe(0);
-      write(forgetting, "web3");
-      const path = join(directory, "main.circuit.hcl");
-      const without = readFileSync(path, "utf8").replace(/, web3 = "[^"]*"/, "");
-      writeFileSync(path, without);
-      await lab.hosts[1]!.cut();
-      try {
-        const planned = await conn3x(directory, "plan", `-engine=${engine.program}`);
-        expect(planned.output).toContain("Unreachable host will be removed from the state");
-        expect(planned.output).not.toContain("no effect");
-        const applied = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);
-        expect(applied.status, applied.output).toBe(0);
-        expect(applied.output).toMatch(/Apply complete! .* 2 left on the host/);
-      } finally {
-        await lab.hosts[1]!.mend();
-      }
-      expect(await lab.hosts[1]!.must("cat /srv/first /srv/second; rm /srv/first /srv/second")).toBe("xx");
-      const plan = await conn3x(directory, "plan", "-detailed-exitcode", `-engine=${engine.program}`);
-      expect(plan.status, plan.output).toBe(0);
       expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
     });
 

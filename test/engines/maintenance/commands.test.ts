@@ -55,7 +55,7 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     await apply(circuit("shop", ["web1"], body));
     await stopHost();
     const { output } = await apply(circuit("shop", [], body));
-    expect(output).not.toContain("Removed host is unreachable");
+    expect(output).not.toContain("Failed to read a removed host");
     expect(await run(0, "state", "list")).toBe("");
   });
 

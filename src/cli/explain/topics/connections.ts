@@ -202,9 +202,9 @@ export const connections: ExplanationTopic = {
       ],
       fix: [
         "If the outage is temporary, apply when the host is reachable again. If the host no longer exists, set the environment variable `CONN3X_FORGET_HOSTS` to its address and apply again.",
-        "Conn3x can also drop a removed host from the state automatically if the host is unreachable. To enable the feature, add this argument to the circuit:",
+        "If your machines are usually deleted first, Conn3x can forget every removed host without connecting to it. To do so, add this argument to the circuit:",
       ],
-      example: hcl('on_host_gone = "forget"'),
+      example: hcl('on_host_removed = "forget"'),
     },
   ],
 };

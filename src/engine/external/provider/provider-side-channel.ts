@@ -53,8 +53,6 @@ export interface ProviderSideChannel {
   decision(type: string, prior: Value, planned: Value): Decision | undefined;
   /** Checks whether the provider failed to read a stored or planned object from its host. */
   wasUnread(type: string, object: Value): boolean;
-  /** Checks whether the read of a stored object failed in this process because its host did not respond. */
-  wasUnreachable(type: string, stored: Value): boolean;
   /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
   retryRead(change: PlannedChange): Promise<ReadResponse> | undefined;
   /** Calls `Provider.listDeliveredFiles`. Returns undefined if no instance was planned in this process. */
@@ -154,7 +152,6 @@ export function createProviderLog(
   const entries = new Map<string, RecordedPlanDecision[]>();
   const unread = new Set(saved.unread);
   const read = new Set(saved.read);
-  const unreachable = new Set<string>();
   const failedReads = new Map<string, () => Promise<ReadResponse>>();
   const kept = new Set<string>();
   const toKeep = new Map(saved.keeps);
@@ -213,8 +210,6 @@ export function createProviderLog(
           realNames.set(objectKey(request.type, response.state), response.realNames);
         if (response.differences !== undefined)
           differences.set(objectKey(request.type, response.state), response.differences);
-        if (response.isHostUnreachable) unreachable.add(key);
-        else unreachable.delete(key);
         if (response.unread) {
           unread.add(key);
           failedReads.set(key, () => provider.readResource(request));
@@ -280,7 +275,6 @@ export function createProviderLog(
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),
-    wasUnreachable: (type, stored) => unreachable.has(objectKey(type, stored)),
     retryRead: ({ type, before }) => failedReads.get(objectKey(type, unmarkDeep(before).value))?.(),
     wasRead: (type, stored) => read.has(objectKey(type, stored)),
     isHostDiagnostic: (diagnostic) => hostDiagnostics.has(diagnosticKey(diagnostic)),

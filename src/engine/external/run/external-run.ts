@@ -38,7 +38,7 @@ import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createImportSource, type ImportSshLookupInput } from "../state/import-ssh-settings.ts";
 import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
-import { handleGoneHosts } from "../state/removed-hosts.ts";
+import { warnAboutRemovedHosts } from "../state/removed-hosts.ts";
 import { keepRetainedObjects, withoutForgottenHosts } from "../state/retained-instances.ts";
 import { applyRollout } from "./apply-rollout.ts";
 import {
@@ -192,7 +192,7 @@ async function checkAndNarrowPlan(
   const excluded = everything?.changes.filter(({ address }) => !selected.has(address));
   const retained = keepRetainedObjects({ ...fullPlan, changes }, loaded, log);
   const reachable = options.refresh
-    ? handleGoneHosts(retained, loaded, log, (change) => isHostListed(loaded, change))
+    ? warnAboutRemovedHosts(retained, (change) => isHostListed(loaded, change))
     : retained;
   const { plan: whole, errors } = await reviewEnginePlan(
     options.adopts ? withOnboarding(reachable, known) : reachable,

@@ -57,7 +57,6 @@ const circuit = (name: string, batch: string | undefined, maxFailures?: string):
         },
   order: "step",
   onFailure: "host",
-  onHostGone: "fail",
 });
 const configured = (...circuits: readonly Circuit[]): Configuration => ({ ...resources, circuits });
 

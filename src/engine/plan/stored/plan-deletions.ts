@@ -5,7 +5,6 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../di
 import type { Decision, KeepOnHostReason, Reason } from "../../../revision/plan-decision.ts";
 import { isNull } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
-import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { PlannedChange } from "../../plan.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
@@ -112,8 +111,7 @@ function removalReason(
 
 /**
  * Changes a planned deletion so that it only removes the instance from the state and does not touch the host. This
- * applies if a `removed` block sets `destroy = false`, or if a removed host is unreachable and
- * `on_host_gone = "forget"` is set.
+ * applies if a `removed` block sets `destroy = false`. Otherwise, it warns if a removed host could not be read.
  */
 function forgetIfRequested(
   planning: PlannerWorkingState,
@@ -124,11 +122,9 @@ function forgetIfRequested(
   const { loaded } = planning;
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
   if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
-  if (!planning.refresh || !isOnGoneHost(instance) || isHostListed(loaded, instance.subject)) return instance;
-  const isUnreachable = instance.existing?.isHostUnreachable === true;
-  const forgets = isUnreachable && forgetsGoneHosts(loaded, instance.subject);
-  problems.report(goneHostWarning(instance.subject, isUnreachable, forgets));
-  return forgets ? withKeptObject(instance, "host_gone") : instance;
+  if (planning.refresh && isOnGoneHost(instance) && !isHostListed(loaded, instance.subject))
+    problems.report(goneHostWarning(instance.subject));
+  return instance;
 }
 
 /** Checks whether the engine removes an instance from the state itself, so that the provider cannot connect to its host. */
@@ -161,57 +157,16 @@ export const isChangeOnGoneHost = ({
   keeps === undefined &&
   reasons.some(({ kind }) => kind === "host_removed" || kind === "removed");
 
-/**
- * Checks whether the enclosing `circuit` block sets `on_host_gone = "forget"`, which drops the objects of a removed,
- * unreachable host from the state instead of destroying them.
- */
-export const forgetsGoneHosts = (
-  { circuits }: Pick<LoadedConfiguration, "circuits">,
-  { circuit }: InstanceIdentity,
-): boolean => circuit !== undefined && circuits.get(circuit)?.circuit.onHostGone === "forget";
+/** Returns the next step for a removed host whose objects cannot be destroyed. It also works for a deleted circuit. */
+export const goneHostAdvice = ({ host }: InstanceIdentity): string =>
+  `If ${host} no longer exists, set the environment variable CONN3X_FORGET_HOSTS to its address and apply again. Otherwise, restore access to it first.`;
 
-/**
- * Returns the warning for an object that cannot be read from a host that was removed from the configuration.
- * @param isUnreachable whether the read failed because the host did not respond
- * @param forgets whether `on_host_gone = "forget"` is set
- */
-export const goneHostWarning = (
-  subject: InstanceIdentity,
-  isUnreachable: boolean,
-  forgets: boolean,
-): Diagnostic =>
-  forgets
-    ? forgottenHostWarning(subject)
-    : (isUnreachable ? unreachableHostWarning : unreadObjectWarning)(subject);
-
-/**
- * Returns advice for the user when a host was removed from the configuration but cannot be reached to destroy its
- * objects.
- */
-export const goneHostAdvice = ({ host, circuit }: InstanceIdentity): string =>
-  `Make ${host} reachable and apply again. If the host no longer exists, remove its objects from the state: run "conn3x state rm '${circuit}/*' -limit ${host}", add a removed block that sets destroy = false, set CONN3X_FORGET_HOSTS to its address, or set on_host_gone = "forget" in circuit ${circuit}.`;
-
-const unreachableHostWarning = (subject: InstanceIdentity): Diagnostic =>
-  warningDiagnostic(
-    "removed-host-unreachable",
-    "Removed host is unreachable",
-    `${subject.host} is no longer in the configuration and is unreachable. Its objects cannot be destroyed, so the apply will fail. ${goneHostAdvice(subject)}`,
-    { host: subject.host! },
-  );
-
-const unreadObjectWarning = ({ host, circuit }: InstanceIdentity): Diagnostic =>
+/** Returns the warning for an object that cannot be read from a host that was removed from the configuration. */
+export const goneHostWarning = (subject: InstanceIdentity): Diagnostic =>
   warningDiagnostic(
     "removed-host-unreachable",
     "Failed to read a removed host",
-    `${host} is no longer in the configuration, and some of its objects could not be read, so the apply may fail to destroy them. on_host_gone only applies to a host that does not respond. Fix the cause of the failed read and apply again. To leave the objects on the host, run "conn3x state rm '${circuit}/*' -limit ${host}".`,
-    { host: host! },
-  );
-
-const forgottenHostWarning = (subject: InstanceIdentity): Diagnostic =>
-  warningDiagnostic(
-    "host-forgotten",
-    "Unreachable host will be removed from the state",
-    `${subject.host} is no longer in the configuration and is unreachable. Because on_host_gone = "forget" is set, its objects will be removed from the state without being destroyed.`,
+    `${subject.host} is no longer in the configuration, and the apply is likely to fail to destroy its objects. ${goneHostAdvice(subject)}`,
     { host: subject.host! },
   );
 
