@@ -19,7 +19,7 @@ locals {
 }
 
 circuit "firewall" {
-  keep_on_removal = var.keep_on_removal
+  on_remove = var.on_remove
 
   step "package" {
     package {
@@ -36,7 +36,7 @@ circuit "firewall" {
       source   = each.value.source
     }
     # Revoke the rule even if it was adopted, as it is when the module is removed and added again.
-    on_remove = var.keep_on_removal ? "delete" : null
+    on_remove = var.on_remove == "keep" ? "delete" : null
   }
 
   step "block" {
@@ -46,7 +46,7 @@ circuit "firewall" {
       source  = each.key
       action  = "deny"
     }
-    on_remove = var.keep_on_removal ? "delete" : null
+    on_remove = var.on_remove == "keep" ? "delete" : null
   }
 
   step "deny_the_rest" {

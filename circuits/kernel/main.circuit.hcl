@@ -4,9 +4,9 @@ locals {
 }
 
 circuit "kernel" {
-  keep_on_removal = var.keep_on_removal
+  on_remove = var.on_remove
 
-  # keep_on_removal requires a first step without for_each.
+  # on_remove requires a first step without for_each.
   step "managed" {
     assert {
       condition = true

@@ -27,9 +27,9 @@ locals {
 }
 
 circuit "sshd" {
-  keep_on_removal = var.keep_on_removal
+  on_remove = var.on_remove
 
-  # keep_on_removal requires a first step without for_each.
+  # on_remove requires a first step without for_each.
   step "managed" {
     assert {
       condition = true
@@ -45,7 +45,7 @@ circuit "sshd" {
       settings = each.value.settings
     }
     # Revoke the exception even if it was adopted, as it is when the module is removed and added again.
-    on_remove = var.keep_on_removal ? "delete" : null
+    on_remove = var.on_remove == "keep" ? "delete" : null
   }
 
   step "hardening" {

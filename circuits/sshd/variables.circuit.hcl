@@ -70,9 +70,14 @@ variable "matches" {
   nullable = false
 }
 
-variable "keep_on_removal" {
-  description = "Whether the SSH server settings stay in place when the module or the host is removed. If false, Conn3x restores the distribution's settings. Apply a change of this variable before the removal."
-  type        = bool
-  default     = true
+variable "on_remove" {
+  description = "With \"keep\", the SSH server settings stay in place when the module or the host is removed. With \"delete\", Conn3x restores the distribution's settings. Apply a change of this variable before the removal."
+  type        = string
+  default     = "keep"
   nullable    = false
+
+  validation {
+    condition     = contains(["keep", "delete"], var.on_remove)
+    error_message = "The value must be \"keep\" or \"delete\"."
+  }
 }

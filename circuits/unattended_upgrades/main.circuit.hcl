@@ -1,5 +1,5 @@
 circuit "unattended_upgrades" {
-  keep_on_removal = var.keep_on_removal
+  on_remove = var.on_remove
 
   step "supported" {
     assert {

@@ -57,9 +57,14 @@ variable "reboot_windows" {
   }
 }
 
-variable "keep_on_removal" {
-  description = "Whether automatic upgrades and reboots stay configured when the module or the host is removed. If false, Conn3x deletes their configuration. Apply a change of this variable before the removal."
-  type        = bool
-  default     = true
+variable "on_remove" {
+  description = "With \"keep\", automatic upgrades and reboots stay configured when the module or the host is removed. With \"delete\", Conn3x deletes their configuration. Apply a change of this variable before the removal."
+  type        = string
+  default     = "keep"
   nullable    = false
+
+  validation {
+    condition     = contains(["keep", "delete"], var.on_remove)
+    error_message = "The value must be \"keep\" or \"delete\"."
+  }
 }

@@ -11,15 +11,10 @@ const unexpectedLabel = (type: string): Pick<ErrorCase, "summary" | "detail"> =>
 });
 
 const cases: Readonly<Record<string, ErrorCase>> = {
-  "rejects keep_on_removal that refers to more than variables": {
-    text: step("").replace("  step", '  keep_on_removal = «path.module == "."»\n  step'),
-    summary: 'Invalid use of "keep_on_removal"',
-    detail: "only to input variables",
-  },
-  "rejects keep_on_removal if the first step has for_each": {
-    text: step('for_each = toset(["a"])').replace("  step", "  keep_on_removal = «true»\n  step"),
-    summary: 'Invalid use of "keep_on_removal"',
-    detail: "Add a step before it",
+  "rejects on_remove in a circuit with hosts": {
+    text: step("").replace("  step", '  on_remove = «"keep"»\n  step'),
+    summary: 'Invalid use of "on_remove"',
+    detail: "Set it in the steps",
   },
   "rejects a variable name that is reserved in module blocks": {
     text: variable("type = string", '«"source"»'),

@@ -118,8 +118,8 @@ export type KeepOnHostReason =
   | "host_gone"
   /** The host was removed from `hosts`, and `on_host_removed` is set to "forget". */
   | "host_removed"
-  /** The step, its module or its host was removed, and the circuit sets `keep_on_removal`. */
-  | "keep_on_removal"
+  /** The step, its module or its host was removed, and the module sets `on_remove = "keep"`. */
+  | "module_kept"
   /** The host's `host_id` has changed, so the object is on a machine that is no longer managed. */
   | "host_replaced"
   /** A `removed` block removes the resource from the state without destroying it. */

@@ -11,7 +11,7 @@ const step = (name: string, kind: string, ...settings: readonly string[]): strin
 const erase = 'on_remove = "delete"';
 const container = `{ image = "localhost/web:1", networks = ["backend"], volumes = ["uploads:/data"] }`;
 const firewall = (settings = "") =>
-  `module "firewall" {\nsource = "conn3x//firewall"\nkeep_on_removal = false\n${settings}\n}\n`;
+  `module "firewall" {\nsource = "conn3x//firewall"\non_remove = "delete"\n${settings}\n}\n`;
 
 const steps = [
   step("volumes", "lvm", 'name = "data"', 'devices = ["/dev/lab/a"]', 'volumes = { files = "320M" }', erase),

@@ -314,7 +314,7 @@ export const diagnosticCodes: readonly string[] = [
   "invalid-index",
   "invalid-jinja-template",
   "invalid-json",
-  "invalid-keep-on-removal",
+  "invalid-on-remove",
   "invalid-keyword",
   "invalid-localhost-address",
   "invalid-login-settings",

@@ -137,7 +137,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   not_empty: "the directory is not empty",
   host_gone: "the host no longer exists",
   host_removed: 'on_host_removed is "forget"',
-  keep_on_removal: "keep_on_removal is set",
+  module_kept: 'its module has on_remove = "keep"',
   host_replaced: "it is on the previous machine",
   forgotten: 'a "removed" block keeps it',
 };

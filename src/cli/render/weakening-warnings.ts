@@ -17,12 +17,12 @@ const causes = {
   step: {
     summary: "Removing steps weakens the security of hosts",
     advice:
-      'To leave these settings in place, restore the steps, apply them with on_remove = "keep" (keep_on_removal = true for a ready-made circuit), and then remove them.',
+      'To leave these settings in place, restore the steps, apply them with on_remove = "keep", and then remove them.',
   },
   destroy: {
     summary: "Destroying weakens the security of hosts",
     advice:
-      'If the hosts keep running, first apply these steps with on_remove = "keep" (keep_on_removal = true for a ready-made circuit). Otherwise, shut the hosts down afterwards.',
+      'If the hosts keep running, first apply these steps with on_remove = "keep". Otherwise, shut the hosts down afterwards.',
   },
 } as const;
 

@@ -26,7 +26,7 @@ const optionalArguments = [
   "ssh",
   "depends_on",
   "allow_findings",
-  "keep_on_removal",
+  "on_remove",
   ...fleetAttributes,
   ...trustSettings,
 ];
@@ -74,7 +74,7 @@ export function declareCircuit(
     ssh: declareSsh(attributes, ofType("ssh"), "a circuit", report),
     dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
     fleet: declareFleet(content, report),
-    keepOnRemoval: attributes.get("keep_on_removal")?.expression,
+    onRemove: attributes.get("on_remove")?.expression,
     moves: ofType("moved").flatMap((moved) => declareCircuitMove(moved, report) ?? []),
     locals: ofType("locals").flatMap((locals) => declareLocals(locals, report)),
     steps: removeDuplicateNames(steps, "step", report),

@@ -30,8 +30,8 @@ export interface CircuitDeclaration {
   /** The elements of the circuit's `depends_on` argument. */
   readonly dependsOn: readonly Expression[];
   readonly fleet: HostExecutionSettings;
-  /** The value of `keep_on_removal`. */
-  readonly keepOnRemoval?: Expression | undefined;
+  /** The value of `on_remove`, which applies to the removal of the whole module. */
+  readonly onRemove?: Expression | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly moves: readonly CircuitMovedBlock[];
   /** The values in the circuit's own `locals` blocks. */

@@ -48,7 +48,7 @@ import { declareFacts, lowerFacts, sharesFacts } from "./facts.ts";
 import { lowerMaintenance } from "./maintenance.ts";
 import { usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
-import { checkKeepOnRemoval } from "./removal-settings.ts";
+import { checkModuleOnRemove } from "./removal-settings.ts";
 import { createHostScope } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { lowerHandler, lowerStep } from "./step-or-handler.ts";
@@ -131,7 +131,7 @@ export function lowerCircuit(
   checkCircuitLogin(circuit.ssh, loginScope, report);
   checkNotifications(circuit, report);
   checkLateNotifications(circuit, report);
-  checkKeepOnRemoval(circuit, report);
+  checkModuleOnRemove(circuit, report);
   const moves = checkMoves(circuit, circuits, report);
   const before = resolveCircuitDependencies(circuit, circuits, report);
   const factsResource = facts.range === undefined ? undefined : lowerFacts(facts.range, before, context);

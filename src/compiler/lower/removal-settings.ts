@@ -8,7 +8,7 @@ import { findReferences } from "../../lang/eval/references.ts";
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { callVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
-import { isKnownString } from "../hosts/literal-expressions.ts";
+import { isKnownString, literalString } from "../hosts/literal-expressions.ts";
 import { resolveExpression } from "./resolve-references.ts";
 import type { CircuitNameScope } from "./scope.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
@@ -31,47 +31,52 @@ export const buildCallPath = (build: SyntaxNodeBuilder): Expression =>
   build.path("var", callVariable, "path");
 
 /**
- * Builds the `removal_scopes` setting of a step in a circuit with `keep_on_removal`. The first step also lists every
+ * Builds the `removal_scopes` setting of a step in a module with `on_remove`. The first step also lists every
  * step with `for_each`, so that the list remains when such a step loses its last key. See `RemovalScopes`.
  */
 export function buildRemovalScopes(step: StepDeclaration, scope: CircuitNameScope): Attribute | undefined {
-  const { keepOnRemoval, steps, name, isCalled } = scope.circuit;
+  const { onRemove, steps, name, isCalled } = scope.circuit;
   const isFirst = step.name === steps[0]?.name;
   const hasObject = step.kind?.schema.attributes.on_remove !== undefined;
-  if (keepOnRemoval === undefined || !(isFirst || hasObject)) return undefined;
-  const build = buildAt(keepOnRemoval);
+  if (onRemove === undefined || !isCalled || !(isFirst || hasObject)) return undefined;
+  const build = buildAt(onRemove);
   const listed = isFirst ? steps.filter(({ forEach }) => forEach !== undefined) : [];
   const scopes = [step, ...listed].map((one) =>
-    build.template(
-      ...(isCalled ? [buildCallPath(build)] : []),
-      `${name}/${one.name}/`,
-      scope.hostName(build),
-    ),
+    build.template(buildCallPath(build), `${name}/${one.name}/`, scope.hostName(build)),
+  );
+  // Only null and "delete" delete, so that a misspelt variable cannot destroy anything.
+  const value = build.call(
+    "coalesce",
+    resolveExpression(onRemove, scope, () => undefined),
+    build.string("delete"),
   );
   return build.attribute(
     "removal_scopes",
-    build.conditional(
-      resolveExpression(keepOnRemoval, scope, () => undefined),
-      build.tuple(scopes),
-      build.nullValue(),
-    ),
+    build.conditional(build.equal(value, build.string("delete")), build.nullValue(), build.tuple(scopes)),
   );
 }
 
-/** Checks that a circuit with `keep_on_removal` can tell the removal of a `for_each` key from other removals. */
-export function checkKeepOnRemoval(
-  { keepOnRemoval, steps }: CircuitDeclaration,
+/** Checks that a module with `on_remove` can tell the removal of a `for_each` key from other removals. */
+export function checkModuleOnRemove(
+  { onRemove, steps, isCalled }: CircuitDeclaration,
   report: DiagnosticCallback,
 ): void {
-  if (keepOnRemoval === undefined) return;
+  if (onRemove === undefined) return;
   const reportInvalid = (detail: string) =>
     report(
-      errorDiagnostic("invalid-keep-on-removal", 'Invalid use of "keep_on_removal"', detail, {
-        range: keepOnRemoval,
+      errorDiagnostic("invalid-on-remove", 'Invalid use of "on_remove"', detail, {
+        range: onRemove,
       }),
     );
-  if (findReferences(keepOnRemoval).some(({ root }) => root !== "var"))
-    reportInvalid("The value must be true, false or an expression that refers only to input variables.");
+  if (!isCalled) {
+    reportInvalid(
+      "Only a circuit that is called as a module can set on_remove. Set it in the steps instead.",
+    );
+    return;
+  }
+  const isKeyword = ["keep", "delete", undefined].includes(literalString(onRemove));
+  if (!isKeyword || findReferences(onRemove).some(({ root }) => root !== "var"))
+    reportInvalid('The value must be "keep", "delete" or an expression that refers only to input variables.');
   const [first] = steps;
   if (first !== undefined && (first.forEach !== undefined || first.runOnce))
     reportInvalid(

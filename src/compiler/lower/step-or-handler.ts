@@ -73,7 +73,7 @@ const misplacedAdvice = {
   later_edits:
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
-  removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "keep_on_removal".',
+  removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "on_remove".',
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
 };

@@ -57,8 +57,8 @@ export class EngineWalk {
    * Returns the reason why a destroy must leave its object alone, if the planned objects show one. With
    * `create_before_destroy`, OpenTofu plans the destroy on a replaced machine after the objects on the new machine.
    */
-  findKeepReason({ type, prior }: StoredObject): "keep_on_removal" | "host_replaced" | undefined {
-    if (this.#removalScopes.keeps(prior)) return "keep_on_removal";
+  findKeepReason({ type, prior }: StoredObject): "module_kept" | "host_replaced" | undefined {
+    if (this.#removalScopes.keeps(prior)) return "module_kept";
     const id = getStringAt(prior, at("ssh", "host_id"));
     const isReplaced = id !== undefined && this.#hostIds.get(getHostName(type, prior))?.has(id) === false;
     return isReplaced ? "host_replaced" : undefined;

@@ -51,9 +51,9 @@ async function planRemoval(context: ProviderContext, request: PlanRequest): Prom
     );
   const keeps = context.engine === "embedded" ? undefined : context.walk.findKeepReason(request);
   // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
-  if (keeps === "keep_on_removal")
+  if (keeps === "module_kept")
     return planResource(context, {
-      ...(context.engine === "standalone" ? abandon(context, request, "keep_on_removal") : request),
+      ...(context.engine === "standalone" ? abandon(context, request, "module_kept") : request),
       forgets: true,
     });
   if (keeps === "host_replaced") return planResource(context, abandon(context, request, "host_replaced"));

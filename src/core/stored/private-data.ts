@@ -20,7 +20,7 @@ import { type EditedFileRecords, editedFilesFromJson, editedFilesToJson } from "
 import { type KnownChangeRecords, knownChangeRecordsFromJson } from "./known-change-records.ts";
 import type { MachineId } from "./machine-id.ts";
 
-const abandonReasons = ["host_gone", "host_removed", "host_replaced", "keep_on_removal"] as const;
+const abandonReasons = ["host_gone", "host_removed", "host_replaced", "module_kept"] as const;
 
 /**
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were

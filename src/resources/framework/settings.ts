@@ -80,7 +80,7 @@ export function buildHostResourceSchema(
         optional: true,
         hostEffect: false,
         description:
-          "The steps for which this instance shows that they are still configured, starting with its own step. Conn3x sets it when it compiles a circuit with `keep_on_removal`.",
+          "The steps for which this instance shows that they are still configured, starting with its own step. Conn3x sets it when it compiles a module with `on_remove`.",
       }),
       ssh_settings: sshSettingsAttribute,
       id: string({ computed: true, description: "The identifier of the object on its host." }),

@@ -55,10 +55,10 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
   /** Whether to destroy the objects of a host that was removed from `hosts` (the default), or to leave the host untouched. */
   on_host_removed?: "destroy" | "forget";
   /**
-   * Whether objects stay on their host when their step, module or host is removed. Removing a `for_each` key still
-   * deletes its object. Defaults to false.
+   * For a circuit that is called as a module, `keep` leaves its objects in place when the module is removed from a host.
+   * With `delete` (the default), and for a removed `for_each` key or a false `when`, each step's `on_remove` decides.
    */
-  keep_on_removal?: Input<boolean>;
+  on_remove?: Input<"delete" | "keep">;
   /** Whether to fail (the default) or skip a host in `hosts` if it is unreachable. */
   on_unreachable?: "fail" | "skip";
   /**

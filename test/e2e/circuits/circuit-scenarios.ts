@@ -26,7 +26,7 @@ export interface CircuitScenario {
   readonly drift: string;
   readonly upgrade: CallEdits;
   readonly upgraded: HostChecks;
-  /** Whether the circuit keeps its settings by default. `removed` then describes `keep_on_removal = false`. */
+  /** Whether the circuit keeps its settings by default. `removed` then describes `on_remove = "delete"`. */
   readonly keepsSettings?: boolean;
   readonly removed: HostChecks;
 }
@@ -176,7 +176,7 @@ export function defineUpgradeAndRemovalTests({ stories, configure, checkAll, pla
     const hardening = Object.entries(stories).filter(([, { keepsSettings }]) => keepsSettings);
     const edits = Object.entries(stories).map(([name, { upgrade, keepsSettings }]) => [
       name,
-      { ...upgrade, ...(keepsSettings && { source: "keep_on_removal = false\nsource" }) },
+      { ...upgrade, ...(keepsSettings && { source: 'on_remove = "delete"\nsource' }) },
     ]);
     if (hardening.length > 0) await configure(Object.fromEntries(edits)).apply();
     await configure({}, []).apply();

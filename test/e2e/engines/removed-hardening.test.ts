@@ -53,7 +53,7 @@ describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
     async (runner) => {
       const [kept, removed] = lab.hosts;
       const project = createProject(runner);
-      const steps = hardening("keep_on_removal = false");
+      const steps = hardening('on_remove = "delete"');
       await project.configure(renderCircuit(lab.lab, { kept, removed }), { steps });
       if (runner.isPlain) await project.run(["get"]);
       await project.converge();

@@ -13,16 +13,12 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
   const countLogins = (host: LabHost) =>
     host.must("journalctl --sync; journalctl -u ssh -o cat | grep -c 'for deploy'");
 
-  for (const [moment, runners] of [
-    ["before", listRunners("plain")],
-    ["when", listRunners("embedded", "plain", "module", "cli")],
-  ] as const)
-    test.each(runners)(
-      `forgets a host without connecting if on_host_removed is set ${moment} it is removed ($title)`,
-      async (runner) => {
-        const [kept, removed] = lab.hosts;
-        const project = createProject(runner);
-        const steps = `${standardSteps}
+  test.each(listRunners("embedded", "plain", "module", "cli"))(
+    "drains a forgotten host without connecting to it ($title)",
+    async (runner) => {
+      const [kept, removed] = lab.hosts;
+      const project = createProject(runner);
+      const steps = `${standardSteps}
               step "member" {
                 run_on = { address = "${kept.address}" }
                 file {
@@ -31,7 +27,7 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                 }
               }
             `;
-        const maintenance = `
+      const maintenance = `
               maintenance "pool" {
                 before "drain" {
                   run_on = { address = "${kept.address}" }
@@ -44,20 +40,17 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
                   command { run = "true" }
                 }
               }`;
-        await project.configure(
-          renderCircuit(lab.lab, { kept, removed }, (moment === "before" ? forget : "") + maintenance),
-          { steps },
-        );
-        await project.converge();
-        const logins = await countLogins(removed);
-        await project.configure(renderCircuit(lab.lab, { kept }, forget + maintenance), { steps });
-        expect((await project.converge()).output).toContain("will be forgotten");
-        expect(await countLogins(removed)).toBe(logins);
-        expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
-        expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
-        expect((await project.run(["state", "list"])).output).not.toContain("removed");
-      },
-    );
+      await project.configure(renderCircuit(lab.lab, { kept, removed }, maintenance), { steps });
+      await project.converge();
+      const logins = await countLogins(removed);
+      await project.configure(renderCircuit(lab.lab, { kept }, forget + maintenance), { steps });
+      expect((await project.converge()).output).toContain("will be forgotten");
+      expect(await countLogins(removed)).toBe(logins);
+      expect(await removed.must("cat /srv/app/config; id -un app")).toBe("workers = 4\napp\n");
+      expect(await kept.must("ls /srv/member-*; cat /srv/drained")).toBe("/srv/member-kept\nremoved\n");
+      expect((await project.run(["state", "list"])).output).not.toContain("removed");
+    },
+  );
 
   test.each(listRunners("embedded", "plain", "cli"))(
     "adopts a forgotten host again, and destroys only the listed hosts ($title)",

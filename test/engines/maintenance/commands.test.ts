@@ -44,14 +44,11 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     expect(takeLog()).toEqual(web1("mute", "drain", "build", "healthy", "ready"));
   });
 
-  test.each([
-    ['on_remove = "keep"', "", 'on_remove = "keep"'],
-    ["keep_on_removal", "keep_on_removal = true", ""],
-  ])("removes an unreachable host without predicting a failure, given %s", async (_, inCircuit, inStep) => {
+  test("removes an unreachable host without predicting a failure if its objects are kept", async () => {
     const { apply, run } = createProject(runner);
-    const body = `${inCircuit}
+    const body = `
       step "build" {\n${command("build")}\n}
-      step "data" {\n${inStep}\nfile {\npath = "${inRoot("data")}"\ncontent = host.facts.hostname\n}\n}`;
+      step "data" {\non_remove = "keep"\nfile {\npath = "${inRoot("data")}"\ncontent = host.facts.hostname\n}\n}`;
     await apply(circuit("shop", ["web1"], body));
     await stopHost();
     const { output } = await apply(circuit("shop", [], body));

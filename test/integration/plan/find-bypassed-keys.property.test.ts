@@ -38,12 +38,7 @@ const configuration = fc.record({
   }),
   steps: fc.subarray(Object.values(steps)),
   extras: fc.subarray(Object.values(extras)),
-  setting: fc.constantFrom(
-    "",
-    'rollout {\nbatch = "25%"\n}\n',
-    "keep_on_removal = true\n",
-    'on_host_removed = "forget"\n',
-  ),
+  setting: fc.constantFrom("", 'rollout {\nbatch = "25%"\n}\n', 'on_host_removed = "forget"\n'),
   v: fc.constantFrom("a", "b"),
 });
 

@@ -1,4 +1,4 @@
-/** @module Applies `on_host_removed = "forget"` and `keep_on_removal` when Conn3x runs OpenTofu or Terraform. */
+/** @module Applies `on_host_removed = "forget"` and a module's `on_remove` when Conn3x runs OpenTofu or Terraform. */
 
 import { keepObject, type Provider, providerSchema } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";

@@ -129,7 +129,7 @@ function forgetIfRequested(
 
 /** Checks whether the engine removes an instance from the state itself, so that the provider cannot connect to its host. */
 export const isLeftUntouched = ({ keeps }: Pick<Decision, "keeps">): boolean =>
-  keeps === "host_gone" || keeps === "host_removed" || keeps === "keep_on_removal" || keeps === "forgotten";
+  keeps === "host_gone" || keeps === "host_removed" || keeps === "module_kept" || keeps === "forgotten";
 
 const withKeptObject = (instance: PlannedInstance, keeps: KeepOnHostReason): PlannedInstance => ({
   ...instance,

@@ -1,5 +1,5 @@
 /**
- * @module Selects the instances that `on_host_removed = "forget"` and `keep_on_removal` remove from the state without
+ * @module Selects the instances that `on_host_removed = "forget"` and a module's `on_remove` remove from the state without
  * destroying their objects, for plans from both the embedded engine and OpenTofu.
  */
 
@@ -74,20 +74,20 @@ export function findRetainedInstances<T>(
   instances: readonly T[],
   describe: (instance: T) => StoredInstance,
   planned: Iterable<Pick<StoredInstance, "subject" | "object">>,
-): ReadonlyMap<T, "host_removed" | "keep_on_removal"> {
+): ReadonlyMap<T, "host_removed" | "module_kept"> {
   const forgotten = findForgottenInstances(loaded, instances, describe);
   const scopes = new Map<string | undefined, RemovalScopes>();
   const getScopes = ({ circuit }: CircuitHost): RemovalScopes =>
     scopes.get(circuit) ?? scopes.set(circuit, new RemovalScopes()).get(circuit)!;
   for (const { subject, object } of planned) getScopes(subject).record(object);
-  const retained = new Map<T, "host_removed" | "keep_on_removal">();
+  const retained = new Map<T, "host_removed" | "module_kept">();
   for (const instance of instances) {
     const { subject, object, reason } = describe(instance);
     if (reason === undefined) continue;
     if (forgotten.has(instance)) retained.set(instance, "host_removed");
     // A partial run may not plan the step that lists the scope, so the reason is checked as well.
     else if (reason.kind !== "deposed" && !reason.keyRemoved && getScopes(subject).keeps(object))
-      retained.set(instance, "keep_on_removal");
+      retained.set(instance, "module_kept");
   }
   return retained;
 }
@@ -95,10 +95,8 @@ export function findRetainedInstances<T>(
 const toKey = ({ circuit, host }: CircuitHost): string => `${circuit} ${host}`;
 
 /**
- * Checks whether a result of {@link findRetainedInstances} replaces the provider's decision. `keep_on_removal` only
+ * Checks whether a result of {@link findRetainedInstances} replaces the provider's decision. A module's `on_remove` only
  * concerns objects that would be deleted, and does not suppress actions that run on deletion.
  */
-export const overridesDecision = (
-  setting: "host_removed" | "keep_on_removal",
-  { keeps }: Decision,
-): boolean => setting === "host_removed" || keeps === undefined;
+export const overridesDecision = (setting: "host_removed" | "module_kept", { keeps }: Decision): boolean =>
+  setting === "host_removed" || keeps === undefined;

@@ -1,4 +1,4 @@
-/** Tests `keep_on_removal` in a module that is called more than once, under every engine. The host is local. */
+/** Tests `on_remove` in a module that is called more than once, under every engine. The host is local. */
 import { readdirSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { bundleProgram, type Program } from "../support/program.ts";
@@ -15,7 +15,7 @@ const open = providerWorkspaces();
 const modules = {
   "keeper/main.circuit.hcl": `variable "names" { type = set(string) }
 circuit "keeper" {
-  keep_on_removal = true
+  on_remove = "keep"
   step "first" {
     assert { condition = true }
   }
