@@ -92,7 +92,7 @@ export function describeReasons({
     ({ settings = [], ...reason }) =>
       describeReason({ ...reason, paths: settings.map((name) => at(name)) }, describeTriggers) ??
       (reason.kind === "create"
-        ? "it is new"
+        ? "the step is new"
         : reason.kind === "destroy"
           ? "destroy was requested"
           : reason.kind),
