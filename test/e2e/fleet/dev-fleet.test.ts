@@ -173,7 +173,7 @@ describeLab("conn3x dev-fleet", () => {
     );
 
     test(
-      "reports a server that dies and stops the others, and its workers require encryption",
+      "restarts a dead worker, stops after a server dies, and its workers require encryption",
       longTest,
       async () => {
         const home = createHome();
@@ -188,6 +188,11 @@ describeLab("conn3x dev-fleet", () => {
             status: 1,
             output: expect.stringContaining(advice),
           });
+        const log = join(home, ".local/state/conn3x/dev-fleet/worker-1.log");
+        const listStarts = () => readFileSync(log, "utf8").match(/(?<="identity":")\d+/g)!;
+        process.kill(Number(listStarts()[0]), "SIGKILL");
+        await expect.poll(listStarts, patiently).toHaveLength(2);
+        expect(fleet.readOutput()).toContain("worker-1 has ended with SIGKILL, and is being restarted");
         process.kill(
           listProcesses(home).find(({ command }) => command.includes("start-dev"))!.pid,
           "SIGKILL",

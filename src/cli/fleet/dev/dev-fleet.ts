@@ -35,7 +35,7 @@ export async function runDevFleet({ options, terminal }: CommandContext<DevFleet
       process.on(signal, () => (stop.signal.aborted ? force : stop).abort());
     terminal.out(`Starting PostgreSQL, Temporal and two workers in ${fleet.directory.path}.\n`);
     const ended = Promise.race([fleet.supervisor.failure, once(stop.signal, "abort")]);
-    await Promise.race([ended, startAll(fleet)]);
+    await Promise.race([ended, startAll(fleet, (message) => terminal.err(`${message}\n`))]);
     if (!stop.signal.aborted) terminal.out(formatInstructions(fleet));
     await ended;
     terminal.out(
@@ -82,12 +82,12 @@ async function checkPort(port: number, option: string): Promise<void> {
   await once(server.close(), "close");
 }
 
-async function startAll(fleet: DevFleet): Promise<void> {
+async function startAll(fleet: DevFleet, onRestart: (message: string) => void): Promise<void> {
   // PostgreSQL comes first, because its lock keeps a second command out of the directory.
   await startPostgres(fleet);
   await createSigningKey(fleet);
   await startTemporal(fleet);
-  await startWorkers(fleet);
+  await startWorkers(fleet, onRestart);
 }
 
 /** Describes a process that does not read the user's settings for another installation of the program. */
@@ -157,7 +157,10 @@ function startTemporal(fleet: DevFleet): Promise<void> {
   return supervisor.start([{ ...spec, env }], ({ output }) => output.length > 0);
 }
 
-async function startWorkers({ directory, supervisor, zones, port }: DevFleet): Promise<void> {
+async function startWorkers(
+  { directory, supervisor, zones, port }: DevFleet,
+  onRestart: (message: string) => void,
+): Promise<void> {
   const cwd = directory.locate("worker");
   makeDirectory(cwd);
   directory.writeFile("worker/main.circuit.hcl", formatBlocks(port));
@@ -174,8 +177,10 @@ async function startWorkers({ directory, supervisor, zones, port }: DevFleet): P
   });
   await supervisor.run(describe("init", ["init", "-reconfigure"]));
   const args = ["worker", "-allowed-signers=../allowed_signers", ...zones.map((zone) => `-zone=${zone}`)];
-  await supervisor.start([describe("worker-1", args), describe("worker-2", args)], ({ output }) =>
-    output.some((line) => line.includes(JSON.stringify(workerStartedMessage))),
+  await supervisor.start(
+    [describe("worker-1", args), describe("worker-2", args)],
+    ({ output }) => output.some((line) => line.includes(JSON.stringify(workerStartedMessage))),
+    onRestart,
   );
 }
 

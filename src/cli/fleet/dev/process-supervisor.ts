@@ -1,4 +1,4 @@
-/** @module Starts the processes of `conn3x dev-fleet`, notices when one of them ends, and stops them all. */
+/** @module Starts the processes of `conn3x dev-fleet`, restarts or reports those that end, and stops them all. */
 import { once } from "node:events";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -25,22 +25,28 @@ export interface StartingProcess {
 
 interface SupervisedProcess extends StartingProcess {
   /** Resolves with the exit code, and with the error to report if the exit was not expected. */
-  readonly ended: Promise<{ readonly status: unknown; readonly error: BackendError }>;
+  readonly ended: Promise<{
+    readonly status: unknown;
+    readonly reason: string;
+    readonly error: BackendError;
+  }>;
   stop(force: AbortSignal): Promise<void>;
 }
 
 /** The time in milliseconds that a process has to exit before it is killed. */
 const stopTimeoutMs = 30_000;
 
+const restartDelayMs = 1000;
+
 const maxQuotedLines = 10;
 
 /** Each process has its own group, so that Ctrl-C does not reach it. A watchdog kills that group if Conn3x is killed. */
 export class ProcessSupervisor {
-  /** Rejects with a `BackendError` as soon as a server ends. */
+  /** Rejects with a `BackendError` as soon as a server ends and is not restarted. */
   readonly failure: Promise<never>;
   readonly #logDirectory: string;
   /** The processes of each call, in the order of their start. */
-  readonly #groups: (readonly SupervisedProcess[])[] = [];
+  readonly #groups: SupervisedProcess[][] = [];
   #fail!: (error: BackendError) => void;
   #isStopping = false;
 
@@ -57,11 +63,35 @@ export class ProcessSupervisor {
     if (status !== 0) throw error;
   }
 
-  /** Starts servers, and waits until they are ready. The caller must also wait for {@link failure}. */
-  async start(specs: readonly ProcessSpec[], isReady: (server: StartingProcess) => boolean): Promise<void> {
+  /**
+   * Starts servers, and waits until they are ready. The caller must also wait for {@link failure}.
+   * @param onRestart enables restarts, and receives a message for each. A server that ends before it is ready is not
+   *   restarted, because it would fail again.
+   */
+  async start(
+    specs: readonly ProcessSpec[],
+    isReady: (server: StartingProcess) => boolean,
+    onRestart?: (message: string) => void,
+  ): Promise<void> {
     const servers = this.#launch(specs);
-    for (const { ended } of servers) void ended.then(({ error }) => this.#fail(error));
-    while (!this.#isStopping && !servers.every(isReady)) await delay(100);
+    const supervise = async (spec: ProcessSpec, position: number): Promise<void> => {
+      const server = servers[position]!;
+      let hasStarted = false;
+      void server.ended.then(async ({ reason, error }) => {
+        if (this.#isStopping || !hasStarted || onRestart === undefined) return this.#fail(error);
+        const log = this.#getLogPath(spec);
+        onRestart(
+          `The process ${spec.name} has ended with ${reason}, and is being restarted. Its log is ${log}.`,
+        );
+        await delay(restartDelayMs);
+        if (this.#isStopping) return;
+        servers[position] = launch(spec, log);
+        await supervise(spec, position);
+      });
+      while (!this.#isStopping && !isReady(server)) await delay(100);
+      hasStarted = true;
+    };
+    await Promise.all(specs.map(supervise));
   }
 
   /**
@@ -73,9 +103,13 @@ export class ProcessSupervisor {
     for (const group of this.#groups.toReversed()) await Promise.all(group.map((one) => one.stop(force)));
   }
 
-  #launch(specs: readonly ProcessSpec[]): readonly SupervisedProcess[] {
+  #getLogPath({ name }: ProcessSpec): string {
+    return join(this.#logDirectory, `${name}.log`);
+  }
+
+  #launch(specs: readonly ProcessSpec[]): SupervisedProcess[] {
     if (this.#isStopping) throw new Error("Cannot start a process while the others are being stopped");
-    const group = specs.map((spec) => launch(spec, join(this.#logDirectory, `${spec.name}.log`)));
+    const group = specs.map((spec) => launch(spec, this.#getLogPath(spec)));
     this.#groups.push(group);
     return group;
   }
@@ -103,6 +137,7 @@ function launch(
       const detail = `The process ${name} has ended with ${reason}, so all others are stopped. The data is kept. Correct the cause, and run this command again.${quoted && ` These are the last lines of ${log}:\n${quoted}`}`;
       return {
         status,
+        reason,
         error: new BackendError("dev-fleet-process-ended", "Process of the local fleet has ended", detail),
       };
     });
