@@ -346,7 +346,7 @@ export const commandSet: CommandRegistry = {
   ],
   groups,
   sections: {
-    "Main commands": ["init", "validate", "plan", "apply", "destroy", "drift", "procedure", "run"],
+    "Main commands": ["init", "validate", "plan", "apply", "destroy", "drift", "status", "procedure", "run"],
     "State commands": [
       "show",
       "output",
@@ -357,7 +357,7 @@ export const commandSet: CommandRegistry = {
       "workspace",
       "force-unlock",
     ],
-    "Fleet commands": ["status", "runs", "schedules", "shards", "worker", "dev-fleet"],
+    "Fleet commands": ["runs", "schedules", "shards", "worker", "dev-fleet"],
   },
   globals: globalOptions,
 };

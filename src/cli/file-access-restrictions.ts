@@ -130,7 +130,7 @@ function listNamedPaths(
   const value = (name: string) => declared(name)?.value(name);
   const { TF_DATA_DIR: dataDirectory } = process.env;
   const statePath = value("state");
-  // The commands that are allowed with `-untrusted` record no runs.
+  // The commands that are allowed with `-untrusted` record no runs while they are restricted.
   const histories = untrustedCommands.includes(command)
     ? []
     : [statePath && historyPath(statePath), process.env.CONN3X_HISTORY_DIR];

@@ -3,7 +3,7 @@
  * Load this module only with `import()`, or from a command that is loaded in that way.
  */
 
-export { checkProcedureZones } from "./shards/fleet-hosts.ts";
+export { checkProcedureZones, loadFleetHosts } from "./shards/fleet-hosts.ts";
 export { BackendError } from "../engine/state/state-backend.ts";
 export { createCheckActivities, storeCheckFailure, verifyCheck } from "./check/check-activities.ts";
 export type { ShardFailures, ZoneCheckActivities } from "./check/check-protocol.ts";
@@ -15,7 +15,6 @@ export {
   type Schedule,
   type ScheduleTiming,
 } from "./check/check-store.ts";
-export { countHosts, type Finding, findingStates } from "./check/check-summary.ts";
 export { finishCheck } from "./check/finish-check.ts";
 export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
 export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";

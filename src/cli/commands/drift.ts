@@ -20,6 +20,7 @@ import type {
 import { readConfiguration } from "../configuration/configuration.ts";
 import { getFleetOptions, getSelectionNames, toProject } from "../engine-requests.ts";
 import { readMaintenanceWarnings } from "../history/open-maintenance-store.ts";
+import { recordDrift } from "../history/record-drift.ts";
 import { toRedactedJson } from "../json/value-json.ts";
 import {
   type DriftedInstance,
@@ -71,6 +72,7 @@ async function showDrift(
   return withSessions(use, async (connections) => {
     concealVariables(connections.sessions, configuration, variables);
     const fleet = getFleetOptions(options, terminal, { ...createWarningHandler(report), ...opened.pool });
+    const started = new Date();
     const found = await engine.detectDrift({
       project,
       connections,
@@ -91,6 +93,7 @@ async function showDrift(
       terminal.json(`${formatDriftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
+    await recordDrift(context, project, { id: connections.sessions.attribution!.id, started, plan });
     if (hasErrors(plan.diagnostics)) return 1;
     if (drifted.length > 0 || findPendingInstances(plan.changes).length > 0) return 2;
     return wereAllHostsReached(plan) ? 0 : 3;

@@ -17,11 +17,11 @@ import { type BooleanOptionSpec, parseDuration } from "../command-line/option.ts
 import { getSelectionNames } from "../engine-requests.ts";
 import { readHistoryPolicy } from "../history/describe-run.ts";
 import { formatLocalTime, renderTable } from "../history/record-text.ts";
+import { scheduleJson } from "../status/status-json.ts";
+import { formatSelection, formatTiming } from "../status/status-text.ts";
 import { checkCron } from "./check-cron.ts";
 import { withDirectoryStorage, withTemporal } from "./fleet-directory.ts";
 import type { ScheduleSetOption } from "./schedule-options.ts";
-import { scheduleJson } from "./status-json.ts";
-import { formatSelection, formatTiming } from "./status-text.ts";
 
 export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>): Promise<ExitCode> {
   const { options, terminal, args } = context;
@@ -79,7 +79,6 @@ export const runSchedulesList = (context: CommandContext<BooleanOptionSpec<"json
         const { terminal, options } = context;
         const entries = [];
         for (const { name, schedule, progress, isOutdated } of await readFleetStatus(storage)) {
-          if (schedule === undefined) continue;
           const found = await new TemporalSchedule(temporal, storage.workspace, name).describe();
           const state = getScheduleState(found, isOutdated);
           const next = found?.isPaused ? undefined : found?.next?.toISOString();

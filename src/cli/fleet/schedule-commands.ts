@@ -1,14 +1,13 @@
-/** @module Declares `conn3x status` and the `conn3x schedules` subcommands. */
+/** @module Declares the `conn3x schedules` subcommands. */
 import { type CommandDefinition, command } from "../command.ts";
 import { json, variableOptions } from "../command-line/shared-options.ts";
-import { setOptions, statusOptions } from "./schedule-options.ts";
+import { setOptions } from "./schedule-options.ts";
 
 const scheduleName = {
   name: "NAME",
   description: "Name of the schedule",
   required: true,
   check(text: string) {
-    if (text === "manual") return 'must not be "manual", which names the result of conn3x drift';
     return /^[a-z0-9][a-z0-9_-]{0,62}$/.test(text)
       ? undefined
       : `must consist of at most 63 lower-case letters, digits, - and _, not "${text}"`;
@@ -16,14 +15,6 @@ const scheduleName = {
 };
 
 export const scheduleCommands: readonly CommandDefinition[] = [
-  command({
-    name: "status",
-    summary: "Show the drifted, pending, unreachable and failed hosts from the latest checks of a fleet",
-    description:
-      "This command reads only the backend. It contacts no host, and works while Temporal is unavailable. The exit code is 0 whatever the checks have found.",
-    options: statusOptions,
-    load: async () => (await import("./show-status.ts")).runStatus,
-  }),
   command({
     name: "schedules set",
     summary: "Create or replace a schedule of drift checks, and start its first check",

@@ -1,18 +1,6 @@
-/** @module Declares the options of `conn3x schedules set` and `conn3x status`. */
-import {
-  checkDuration,
-  type OptionSpec,
-  oneOf,
-  parseDuration,
-  type SingleValueOptionSpec,
-} from "../command-line/option.ts";
-import {
-  flag,
-  htmlOutOption,
-  json,
-  selectionOptions,
-  variableOptions,
-} from "../command-line/shared-options.ts";
+/** @module Declares the options of `conn3x schedules set`. */
+import { checkDuration, type OptionSpec, parseDuration } from "../command-line/option.ts";
+import { flag, selectionOptions, variableOptions } from "../command-line/shared-options.ts";
 
 const checkSeconds = (text: string): string | undefined =>
   checkDuration(text) ?? (parseDuration(text)! >= 1000 ? undefined : `must be at least 1s, not "${text}"`);
@@ -53,21 +41,3 @@ export const setOptions = [
 ] as const satisfies readonly OptionSpec[];
 
 export type ScheduleSetOption = (typeof setOptions)[number];
-
-const statusFormat: SingleValueOptionSpec<"format"> = {
-  kind: "value",
-  name: "format",
-  value: "text|html",
-  check: oneOf("text", "html"),
-  description: "Output format: text (default) or an HTML page",
-};
-
-export const statusOptions = [
-  statusFormat,
-  htmlOutOption,
-  flag("expand", "List all findings and name every host"),
-  ...variableOptions,
-  json,
-] as const satisfies readonly OptionSpec[];
-
-export type StatusOption = (typeof statusOptions)[number];

@@ -1,8 +1,9 @@
-/** @module Declares the `conn3x history` subcommands, which read the records of earlier runs. */
+/** @module Declares `conn3x status` and the `conn3x history` subcommands, which read the records of earlier runs. */
 import { validateLimit } from "../../engine/index.ts";
 import { type CommandDefinition, command } from "../command.ts";
 import { checkPositiveInteger, type OptionSpec, oneOf } from "../command-line/option.ts";
 import { engine, flag, json, state, variableOptions } from "../command-line/shared-options.ts";
+import { statusOptions } from "../status/status-options.ts";
 import { checkTimeArgument } from "./time-argument.ts";
 
 const filterOptions = [
@@ -26,6 +27,14 @@ const filterOptions = [
 const locationOptions = [state, engine("Engine that manages the state"), ...variableOptions] as const;
 
 export const historyCommands: readonly CommandDefinition[] = [
+  command({
+    name: "status",
+    summary: "Show the state, last apply and last drift check of each host",
+    description:
+      'This command reads the history, and the results of the schedules in a fleet. It contacts no host, so run "conn3x drift" for a current result. The exit code is 0 whatever the states of the hosts are.',
+    options: statusOptions,
+    load: async () => (await import("../status/show-status.ts")).runStatus,
+  }),
   command({
     name: "history list",
     summary: "List the recorded runs, newest first",

@@ -43,7 +43,7 @@ export interface RunRecord {
   readonly changes: readonly ChangeGroup[] | undefined;
 }
 
-class UnreadableRecordError extends Error {
+export class UnreadableRecordError extends Error {
   constructor(readonly record: UnreadableRecord) {
     super(record.key);
   }
@@ -93,7 +93,8 @@ export async function readRun(
   }
 }
 
-async function readPart<Part extends RecordPart>(
+/** @throws UnreadableRecordError or BackendError */
+export async function readPart<Part extends RecordPart>(
   store: HistoryStore,
   key: string,
   part: Part,

@@ -77,7 +77,11 @@ const validators: Readonly<Record<RecordPart, Validator>> = {
     results: (json) => isJsonObject(json) && Object.values(asObject(json)).every(Number.isInteger),
     errors: isStrings,
   }),
-  index: objectWith({ hosts: isStrings, steps: isStrings }),
+  index: objectWith({
+    hosts: isStrings,
+    steps: isStrings,
+    coverage: optional(objectWith({ hosts: isStrings, scope: isString })),
+  }),
   maintenance: listOf(objectWith({ circuit: isString, block: isString, host: isString })),
   changes: listOf(
     objectWith({

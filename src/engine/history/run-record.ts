@@ -17,7 +17,7 @@ export type RunApproval = "prompt" | "auto-approve" | "saved-plan" | "api" | "si
  * - `ignored`: the change failed, but its step sets `ignore_errors`.
  * - `skipped`: the change was not started, because of an earlier failure or an interrupt.
  * - `unknown`: the change had not finished when the record was last saved.
- * - `drifted`, `pending` and `unreachable`: the findings of a scheduled drift check, which changes nothing.
+ * - `drifted`, `pending` and `unreachable`: the findings of a drift check, which changes nothing.
  */
 export type ChangeResult =
   | "succeeded"
@@ -88,6 +88,14 @@ export type ChangeGroup = Omit<RecordedChange, "host"> & { readonly hosts: reado
 export interface RunIndex {
   readonly hosts: readonly string[];
   readonly steps: readonly string[];
+  readonly coverage?: CheckCoverage | undefined;
+}
+
+/** The hosts of a drift check, including those without findings. */
+export interface CheckCoverage {
+  readonly hosts: readonly string[];
+  /** Identifies the options that have selected the steps. It is empty if all steps were checked. */
+  readonly scope: string;
 }
 
 /** Checks whether a change may have started. Only such changes are counted and searched in a list of runs. */

@@ -11,12 +11,14 @@ import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
 import { listSecretVariableStrings } from "../static-evaluation.ts";
+import type { RecordedCheck } from "./check-summary.ts";
 import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
 import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
 import {
   type ChangeGroup,
+  type CheckCoverage,
   groupChanges,
   mayHaveStarted,
   type RecordedChange,
@@ -129,6 +131,32 @@ async function startSaving(
   };
 }
 
+/**
+ * Records a drift check that has ended, and deletes the records that have expired.
+ * @throws BackendError or a system error
+ */
+export async function recordCheck(
+  run: RunDescription,
+  started: Date,
+  { changes, coverage }: RecordedCheck,
+  diagnostics: readonly Diagnostic[],
+): Promise<void> {
+  if (run.settings.enabled === false) return;
+  const errors = listErrorTitles(diagnostics, run.project);
+  const end: RunEnd = {
+    status: errors.length === 0 ? "succeeded" : "failed",
+    finished: new Date().toISOString(),
+    errors,
+  };
+  const store = await openHistory(run);
+  try {
+    await saveRecord(store, { ...(await describeRun(run, started)), ...end }, changes, coverage);
+    await withTimeout(removeExpiredRecords(store, run.settings.retention_days, started));
+  } finally {
+    await withTimeout(store.close());
+  }
+}
+
 type RunEnd = Pick<RunSummary, "status" | "finished" | "errors">;
 
 async function describeRun(run: RunDescription, started: Date) {
@@ -153,9 +181,11 @@ export async function saveRecord(
   store: HistoryStore,
   header: RecordHeader,
   groups: readonly ChangeGroup[],
+  coverage?: CheckCoverage,
 ): Promise<void> {
   const key = formatRecordKey(header.id, new Date(header.started));
-  for (const [part, text] of formatRecord(header, groups)) await withTimeout(store.write(key, part, text));
+  for (const [part, text] of formatRecord(header, groups, coverage))
+    await withTimeout(store.write(key, part, text));
 }
 
 /** Returns the summary of the run with this ID, or undefined if it has no readable record. */
@@ -180,6 +210,7 @@ type RecordedProject = Pick<RunDescription["project"], "configuration" | "variab
 function formatRecord(
   header: RecordHeader,
   groups: readonly ChangeGroup[],
+  coverage?: CheckCoverage,
 ): readonly (readonly [RecordPart, string])[] {
   const started = groups.filter(mayHaveStarted);
   const hosts = [...new Set(started.flatMap((group) => group.hosts))];
@@ -187,7 +218,7 @@ function formatRecord(
   for (const group of groups)
     results[group.result] = (results[group.result] ?? 0) + (group.hosts.length || 1);
   return [
-    ["index", formatPart("index", { hosts, steps: [...new Set(started.map(({ step }) => step))] })],
+    ["index", formatPart("index", { hosts, steps: [...new Set(started.map(({ step }) => step))], coverage })],
     ["changes", formatPart("changes", groups)],
     ["summary", formatPart("summary", { ...header, hosts: hosts.length, results })],
   ];

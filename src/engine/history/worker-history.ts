@@ -8,6 +8,7 @@ import type { EventSink } from "../event.ts";
 import { ApplyEventRecorder } from "../json/apply-results.ts";
 import { type Plan, planHasChanges } from "../plan.ts";
 import { getApplyOperation, listAppliedChanges } from "./apply-recorder.ts";
+import type { RecordedCheck } from "./check-summary.ts";
 import type { HistoryStore } from "./history-store.ts";
 import {
   type ChangeGroup,
@@ -74,7 +75,7 @@ export class WorkerHistory {
   /** Records a scheduled drift check, and deletes the records that have expired. */
   async recordCheck(
     check: RunOrigin & Required<Pick<RunSummary, "operation" | "finished" | "errors">>,
-    findings: readonly ChangeGroup[],
+    { changes, coverage }: RecordedCheck,
     retentionDays: number | undefined,
   ): Promise<void> {
     const { operation, finished, errors } = check;
@@ -82,7 +83,8 @@ export class WorkerHistory {
     await saveRecord(
       this.#store,
       { ...createHeader(check, operation, "none"), status, finished, errors },
-      findings,
+      changes,
+      coverage,
     );
     await removeExpiredRecords(this.#store, retentionDays, new Date());
   }

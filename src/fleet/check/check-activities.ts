@@ -1,5 +1,11 @@
 /** @module The activities of a scheduled check that execute its bundle on the workers of a zone. */
 
+import {
+  type CheckError,
+  type CheckSummary,
+  summarizeDrift,
+  summarizeErrors,
+} from "../../engine/history/index.ts";
 import type { ActivityContext } from "../run/activity-context.ts";
 import { runCombinePlans } from "../run/combine-plans-activity.ts";
 import { createActivityContext, type RunActivityOptions } from "../run/create-run-activities.ts";
@@ -12,7 +18,6 @@ import { extractBundle, type OpenedBundle, readVerified, verifyBundle } from "..
 import { TrustError } from "../trust/trust-error.ts";
 import type { ZoneCheckActivities } from "./check-protocol.ts";
 import { CheckStore } from "./check-store.ts";
-import { type CheckError, type CheckSummary, summarizeDrift, summarizeErrors } from "./check-summary.ts";
 
 /**
  * Checks that a reference from Temporal names the running check of a schedule, and that the schedule's bundle is trusted.

@@ -1,12 +1,12 @@
 /** @module Stores the schedules of a workspace and the results of their checks in the backend. */
 import { isDeepStrictEqual } from "node:util";
+import type { CheckSummary, FindingState } from "../../engine/history/index.ts";
 import type { RunFilterOptions } from "../../engine/index.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import type { ApplyMarker } from "../run/apply-marker.ts";
 import type { HistoryPolicy } from "../run/run-request.ts";
 import type { Shard } from "../shard.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
-import type { CheckSummary, FindingState } from "./check-summary.ts";
 
 /** The times of the checks. An interval is in milliseconds, and a cron expression uses UTC unless it names a zone. */
 export type ScheduleTiming = { readonly every: number } | { readonly cron: string };
@@ -78,9 +78,6 @@ interface ObjectTypes {
   readonly progress: CheckProgress;
   readonly notified: NotifiedHosts;
 }
-
-/** The name under which `conn3x drift` stores its result. */
-export const manualCheckName = "manual";
 
 const formatVersion = 1;
 

@@ -4,14 +4,13 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { text as readText } from "node:stream/consumers";
 import { expect, onTestFinished, test, vi } from "vitest";
-import type { HistoryStore } from "../../engine/history/index.ts";
+import type { CheckSummary, FindingState, HistoryStore } from "../../engine/history/index.ts";
 import { markApplyEnd, markApplyStage } from "../run/apply-marker.ts";
 import { updateShardMap } from "../shards/shard-map.ts";
 import { workflowQueue } from "../temporal/workflow-contract.ts";
 import { connectMemoryStorage, createMemoryData } from "../testing/memory-storage.ts";
 import { getSummaryKey } from "./check-activities.ts";
 import { CheckStore } from "./check-store.ts";
-import type { CheckSummary, FindingState } from "./check-summary.ts";
 import { finishCheck } from "./finish-check.ts";
 import { formatFleetMetrics } from "./fleet-metrics.ts";
 import { readFleetStatus } from "./fleet-status.ts";
@@ -126,14 +125,6 @@ test("keeps the drift of a host until a check has read the host again", async ()
   expect(await readStatus()).toEqual({ drifted: ["a"], codes: ["zone-without-worker"] });
   await check([]);
   expect(await readStatus()).toEqual({ drifted: [], codes: [] });
-});
-
-test("does not let a forged activity delete the manual result", async () => {
-  const { storage, objects } = await prepare();
-  await objects.write("checks/result/manual", "result");
-  const run = { id: "forged", workspace: "default", version: "", bundle: "", schedule: "manual" };
-  await finishCheck({ storage, history: {} as HistoryStore, webhook: undefined, warn() {} }, run, []);
-  expect(await objects.read("checks/result/manual")).toBeDefined();
 });
 
 test("reports a schedule whose checks have stopped", async () => {

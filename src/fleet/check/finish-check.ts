@@ -2,27 +2,23 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type HistoryStore, WorkerHistory } from "../../engine/history/index.ts";
+import {
+  type CheckSummary,
+  type HistoryStore,
+  listHosts,
+  mergeSummaries,
+  summarizeErrors,
+  toRecordedCheck,
+  WorkerHistory,
+  withLastKnownDrift,
+} from "../../engine/history/index.ts";
 import { readApplyMarker } from "../run/apply-marker.ts";
 import type { RunReference } from "../run/protocol.ts";
 import type { Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { combinedSummaryName, getSummaryKey } from "./check-activities.ts";
 import type { ShardFailures } from "./check-protocol.ts";
-import {
-  type CheckResult,
-  CheckStore,
-  manualCheckName,
-  type RunningCheck,
-  type Schedule,
-} from "./check-store.ts";
-import {
-  type CheckSummary,
-  listHosts,
-  mergeSummaries,
-  summarizeErrors,
-  withLastKnownDrift,
-} from "./check-summary.ts";
+import { type CheckResult, CheckStore, type RunningCheck, type Schedule } from "./check-store.ts";
 import { notifyWebhook } from "./notify-webhook.ts";
 import { markSkipped, selectCheckShards } from "./start-check.ts";
 
@@ -42,8 +38,7 @@ export async function finishCheck(
 ): Promise<void> {
   const store = new CheckStore(storage.objects, run.schedule!);
   const [schedule, running] = await Promise.all([store.read("schedule"), store.read("running")]);
-  // Temporal supplies the name, which must not be enough to delete the manual result.
-  if (schedule === undefined) return store.name === manualCheckName ? undefined : store.removeAll();
+  if (schedule === undefined) return store.removeAll();
   if (running?.id !== run.id) return;
   if (await overlapsChange(storage, schedule, running)) {
     await markSkipped(store);
@@ -153,18 +148,13 @@ function recordCheck(
   history: HistoryStore,
   workspace: string,
   schedule: Schedule,
-  { id, started, finished, findings, errors }: CheckResult,
+  result: CheckResult,
 ): Promise<void> {
+  const { id, started, finished, errors } = result;
   const check = {
     ...{ id, started, finished, workspace, user: schedule.user, operation: `drift ${schedule.name}` },
     errors: [...new Set(errors.map(({ summary }) => summary))],
   };
-  const groups = findings.map(({ state, circuit, step, reason, hosts }) => ({
-    step: step ?? (circuit || "-"),
-    hosts,
-    action: "check",
-    result: state,
-    error: reason,
-  }));
-  return new WorkerHistory(history).recordCheck(check, groups, schedule.history?.retentionDays);
+  const recorded = toRecordedCheck(result, schedule.selection);
+  return new WorkerHistory(history).recordCheck(check, recorded, schedule.history?.retentionDays);
 }

@@ -1,6 +1,7 @@
 /** @module Formats the status of the scheduled checks as OpenMetrics. Every worker reads the same values from the backend. */
+
+import { countHosts, findingStates } from "../../engine/history/index.ts";
 import { formatFamily, formatLabels } from "../worker/worker-metrics.ts";
-import { countHosts, findingStates } from "./check-summary.ts";
 import type { CheckStatus } from "./fleet-status.ts";
 
 /** The status of each workspace by name. It is undefined for a workspace, or for the whole backend, that could not be read. */
@@ -9,9 +10,7 @@ export type WorkspaceStatuses = ReadonlyMap<string, readonly CheckStatus[] | und
 /** Returns the lines of the metric families. Ages are relative to `now`, in milliseconds since the epoch. */
 export function formatFleetMetrics(workspaces: WorkspaceStatuses, now: number): readonly string[] {
   const checks = [...(workspaces ?? [])].flatMap(([workspace, statuses = []]) =>
-    statuses.flatMap(({ schedule, ...status }) =>
-      schedule === undefined ? [] : { ...status, schedule, labels: { workspace, schedule: status.name } },
-    ),
+    statuses.map((status) => ({ ...status, labels: { workspace, schedule: status.name } })),
   );
   const circuits = checks.flatMap(({ labels, result }) =>
     (result?.circuits ?? []).map(({ circuit }) => ({

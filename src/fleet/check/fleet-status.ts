@@ -10,16 +10,14 @@ import {
   type CheckProgress,
   type CheckResult,
   CheckStore,
-  manualCheckName,
   readSchedules,
   type Schedule,
-  selectsWholeFleet,
 } from "./check-store.ts";
 
-/** The status of one schedule, or of the last `conn3x drift`. */
+/** The status of one schedule. */
 export interface CheckStatus {
   readonly name: string;
-  readonly schedule: Schedule | undefined;
+  readonly schedule: Schedule;
   /** It is undefined until the first check has ended. */
   readonly result: CheckResult | undefined;
   readonly progress: CheckProgress;
@@ -35,7 +33,7 @@ export interface CheckStatus {
 const gracePeriod = 600_000;
 
 /**
- * Returns the status of each schedule. The last manual check is included unless a schedule has checked the whole fleet since.
+ * Returns the status of each schedule.
  * @throws BackendError
  */
 export async function readFleetStatus(storage: FleetStorage): Promise<readonly CheckStatus[]> {
@@ -43,17 +41,18 @@ export async function readFleetStatus(storage: FleetStorage): Promise<readonly C
   const schedules = await readSchedules(objects);
   const apply = await readApplyMarker(objects);
   const shards = indexByHost(schedules.length === 0 ? [] : await readShards(storage));
-  const read = async (name: string, schedule?: Schedule): Promise<CheckStatus> => {
+  const read = async (schedule: Schedule): Promise<CheckStatus> => {
+    const { name } = schedule;
     const store = new CheckStore(objects, name);
     const [result, progress = {}] = await Promise.all([store.read("result"), store.read("progress")]);
-    const outdated = schedule && checkOutdated(schedule, apply, shards);
+    const outdated = checkOutdated(schedule, apply, shards);
     const isOlderThanApply =
       result !== undefined && (isApplyRunning(apply) || !isDeepStrictEqual(result.apply, apply));
     const diagnostics = [
       ...(result?.errors ?? []).map((error) => ({ ...error, severity: "error" }) as const),
       ...(outdated ? [outdated] : []),
       ...(isOlderThanApply ? [olderThanApplyWarning(apply, schedule)] : []),
-      ...(schedule ? checkProgress(schedule, progress) : []),
+      ...checkProgress(schedule, progress),
     ];
     return {
       name,
@@ -65,13 +64,7 @@ export async function readFleetStatus(storage: FleetStorage): Promise<readonly C
       diagnostics,
     };
   };
-  const statuses = await Promise.all(schedules.map((schedule) => read(schedule.name, schedule)));
-  const manual = await read(manualCheckName);
-  const isSuperseded = statuses.some(
-    ({ schedule, result }) =>
-      selectsWholeFleet(schedule!.selection) && (result?.started ?? "") > (manual.result?.started ?? ""),
-  );
-  return manual.result === undefined || isSuperseded ? statuses : [...statuses, manual];
+  return Promise.all(schedules.map(read));
 }
 
 function checkOutdated(
@@ -95,11 +88,11 @@ function checkOutdated(
   return moved && warn(`The host ${moved[0]} has moved to another zone.`);
 }
 
-function olderThanApplyWarning(apply: ApplyMarker | undefined, schedule: Schedule | undefined): Diagnostic {
+function olderThanApplyWarning(apply: ApplyMarker | undefined, schedule: Schedule): Diagnostic {
   const event = apply?.isFinished
     ? "has made changes since this check started"
     : "is running or was interrupted";
-  const command = schedule === undefined ? "conn3x drift" : `conn3x schedules trigger ${schedule.name}`;
+  const command = `conn3x schedules trigger ${schedule.name}`;
   return warningDiagnostic(
     "status-older-than-apply",
     "Result is older than the last apply",

@@ -3,12 +3,12 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { countHosts, type FindingState, findingStates, listHosts } from "../../engine/history/index.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { sendHttpRequest } from "../../platform/http/http-client.ts";
 import { HttpError } from "../../platform/http/http-error.ts";
 import type { CheckResult, CheckStore, NotifiedHosts } from "./check-store.ts";
-import { countHosts, type FindingState, findingStates, listHosts } from "./check-summary.ts";
 
 /** The time limit of each attempt and the delays before the retries, in milliseconds. */
 const timeLimit = 10_000;

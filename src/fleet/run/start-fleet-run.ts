@@ -8,17 +8,12 @@ import { createFailedRun } from "../../engine/run.ts";
 import { defaultParallelism } from "../../engine/run-options.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
-import { isExecutionForbidden } from "../../platform/process/start.ts";
-import { selectsWholeFleet } from "../check/check-store.ts";
 import { finishApply, prepareRenewals } from "../check/renew-schedules.ts";
-import { storeManualCheck } from "../check/store-manual-check.ts";
 import { selectShards } from "../shards/select-shards.ts";
-import { collectDiagnostics } from "../shards/shard-session.ts";
 import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { openFleetStorage } from "../storage/open-fleet-storage.ts";
 import { reserveShards } from "./activity-context.ts";
-import { readApplyMarker } from "./apply-marker.ts";
 import { followRun } from "./follow-run.ts";
 import { startLocalRun } from "./local-run.ts";
 import type { RunStatus } from "./protocol.ts";
@@ -116,7 +111,6 @@ async function startOnShards(
   const { objects } = storage;
   const started = new Date(request.planTime);
   const isLocal = fleet.isLocal === true || project.configuration.fleet!.temporal === undefined;
-  const lastApply = request.isDriftCheck && (await readApplyMarker(objects));
   let handle: RunHandle;
   let renewalWarnings: readonly Diagnostic[] = [];
   try {
@@ -160,12 +154,6 @@ async function startOnShards(
     forceSignal,
     onApplyFinished,
   });
-  const isWholeCheck = request.isDriftCheck && selectsWholeFleet(request.selection);
-  if (isWholeCheck && run.plan !== undefined && !signal?.aborted && !isExecutionForbidden()) {
-    const check = { id: request.id, started: request.planTime, apply: lastApply };
-    // The report is complete even if the status cannot be updated, and the status shows the age of its result.
-    await collectDiagnostics(() => storeManualCheck(objects, check, project, run.plan!));
-  }
   return {
     ...run,
     async apply() {

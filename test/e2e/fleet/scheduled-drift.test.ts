@@ -136,10 +136,11 @@ describeLab("scheduled drift checks", () => {
         const unsigned = { env: { CONN3X_SIGNING_KEY: "" } };
         expect(await run("apply -auto-approve -local", 0, unsigned)).toContain("Failed to renew a schedule");
         await run("drift -local");
-        expect(JSON.parse(await run("status -json")).checks).toMatchObject([
-          { outdated: true, result: { manual: false, findings: [{ reason: "deleted" }] } },
-          { name: "manual", result: { manual: true, findings: [] } },
-        ]);
+        expect(JSON.parse(await run("status -json"))).toMatchObject({
+          checks: [{ outdated: true, result: { findings: [{ reason: "deleted" }] } }],
+          hosts: [{ state: "ok" }, { state: "ok" }],
+          recent_checks: [{ drifted: 1 }, { ok: 2 }, { drifted: 1 }, { ok: 2 }].map((counts) => ({ counts })),
+        });
         expect(await run("shards merge", 1)).toContain('Run "conn3x schedules delete renewed"');
         expect(await run("schedules list")).toContain('renewed at "@yearly" outdated');
         await run("schedules delete renewed");

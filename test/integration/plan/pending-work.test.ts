@@ -3,8 +3,8 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { renderDrift } from "../../../src/cli/render/drift.ts";
 import { plainStyle } from "../../../src/cli/render/report.ts";
+import { countHosts, summarizeDrift } from "../../../src/engine/history/check-summary.ts";
 import { planHasChanges } from "../../../src/engine/index.ts";
-import { countHosts, summarizeDrift } from "../../../src/fleet/check/check-summary.ts";
 import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";
 

@@ -16,7 +16,7 @@ const resultClasses: ReadonlyMap<string, string> = new Map([
   ["ignored", "yellow"],
   ["unknown", "yellow"],
   ["drifted", "yellow"],
-  ["pending", "yellow"],
+  ["pending", "cyan"],
   ["unreachable", "magenta"],
 ]);
 

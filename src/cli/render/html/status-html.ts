@@ -1,46 +1,91 @@
-/** @module Renders the status of a fleet as a self-contained HTML page, which has the style of a plan and no script. */
-import type { CheckResult } from "../../../fleet/index.ts";
-import { type CheckStatus, countHosts, type Finding } from "../../../fleet/index.ts";
+/** @module Renders the status of a workspace as a self-contained HTML page, which has the style of a plan and no script. */
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { countHosts, type Finding, type HostState, type HostStatus } from "../../../engine/history/index.ts";
+import type { CheckResult, CheckStatus } from "../../../fleet/index.ts";
+import { groupBy } from "../../../values/group-by.ts";
 import {
   countColumns,
+  describeHosts,
   describeResult,
   describeTimes,
   formatCircuit,
   formatSubject,
   noChecksText,
-} from "../../fleet/status-text.ts";
+} from "../../status/status-text.ts";
+import type { WorkspaceStatus } from "../../status/workspace-status.ts";
+import { checksChartHtml } from "./checks-chart-html.ts";
 import { formatUtcTime, hostsHtml, staticPageHtml } from "./record-html.ts";
 import { escapeHtml } from "./report-html.ts";
 
-const stateClasses = {
+const stateClasses: Readonly<Record<HostState, string>> = {
   ok: "green",
   drifted: "yellow",
-  pending: "yellow",
+  pending: "cyan",
   unreachable: "magenta",
   failed: "red",
-} as const;
+  unknown: "plain",
+  destroyed: "plain",
+};
 
 /** The limits for each check, which keep the page below about a megabyte. */
 const maxFindings = 500;
 const maxHostNames = 50_000;
 
-export function statusHtml(workspace: string, checks: readonly CheckStatus[], now: Date): string {
+/** With more hosts than this, those that differ only in their names share a row. */
+const maxSeparateHosts = 200;
+const maxProblemsPerHost = 3;
+
+export function statusHtml(status: WorkspaceStatus, now: Date): string {
+  const { workspace, hosts, recentChecks, schedules, diagnostics } = status;
   const title = `Conn3x status of the workspace ${workspace}`;
-  const header = `<h1>${escapeHtml(title)}</h1>\n<time>${formatUtcTime(now.toISOString())}</time>`;
-  const empty = `<p class="notice plain">${escapeHtml(noChecksText)}</p>`;
-  return staticPageHtml(title, header, checks.map(checkHtml).join("\n") || empty);
+  const header = `<h1>${escapeHtml(title)}</h1>
+<time>${formatUtcTime(now.toISOString())}</time>
+<p id="summary"><strong>${escapeHtml(describeHosts(hosts))}</strong></p>`;
+  const chart =
+    recentChecks.length === 0
+      ? `<p class="notice plain">${escapeHtml(noChecksText)}</p>`
+      : checksChartHtml(recentChecks);
+  const parts = [
+    ...diagnostics.map(noticeHtml),
+    `<section><h2>Recent drift checks</h2>${chart}</section>`,
+    ...schedules.map(checkHtml),
+    `<section><h2>Hosts</h2>${hostTableHtml(hosts)}</section>`,
+  ];
+  return staticPageHtml(title, header, parts.join("\n"));
 }
+
+function hostTableHtml(hosts: readonly HostStatus[]): string {
+  const groups = groupBy(hosts, ({ name, ...rest }) =>
+    hosts.length > maxSeparateHosts ? JSON.stringify(rest) : name,
+  );
+  const rows = [...groups.values()].map((group) => {
+    const { state, lastApply, lastCheck, problems } = group[0]!;
+    const causes = problems
+      .slice(0, maxProblemsPerHost)
+      .map(({ step, reason }) => `<p><code>${escapeHtml(step)}</code>: ${escapeHtml(reason)}</p>`);
+    const omitted = problems.length - causes.length;
+    return [
+      hostsHtml(group.map(({ name }) => name)),
+      `<span class="result ${stateClasses[state]}">${state}</span>`,
+      lastApply
+        ? `${formatUtcTime(lastApply.started)}<br><small>${lastApply.result}, run ${escapeHtml(lastApply.id)}</small>`
+        : "-",
+      lastCheck ? formatUtcTime(lastCheck.started) : "-",
+      causes.join("") + (omitted > 0 ? `<small>and ${omitted} more</small>` : ""),
+    ];
+  });
+  return tableHtml("hosts", ["Host", "State", "Last apply", "Last check", "Cause"], rows);
+}
+
+const noticeHtml = ({ severity, summary, detail }: Diagnostic): string =>
+  `<p class="notice ${severity === "error" ? "red" : "yellow"}"><strong>${escapeHtml(summary)}.</strong> ${escapeHtml(detail)}</p>`;
 
 function checkHtml(check: CheckStatus): string {
   const { name, result, diagnostics } = check;
-  const notices = diagnostics.map(
-    ({ severity, summary, detail }) =>
-      `<p class="notice ${severity === "error" ? "red" : "yellow"}"><strong>${escapeHtml(summary)}.</strong> ${escapeHtml(detail)}</p>`,
-  );
   return `<section class="check">
-<h2>${escapeHtml(`${name}: ${describeResult(check)}`)}</h2>
+<h2>${escapeHtml(`Schedule ${name}: ${describeResult(check)}`)}</h2>
 <p class="note">${escapeHtml(describeTimes(check, (time) => `at ${formatUtcTime(time)}`))}</p>
-${notices.join("\n")}
+${diagnostics.map(noticeHtml).join("\n")}
 ${result === undefined ? "" : circuitsHtml(result) + findingsHtml(result.findings)}
 </section>`;
 }

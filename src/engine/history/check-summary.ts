@@ -2,13 +2,15 @@
 
 import { isHostLevelDiagnostic } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { HostInMaintenance } from "../../engine/apply-outcome.ts";
-import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { getDriftType, getPendingWork } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatPath } from "../../values/path.ts";
 import { compareText } from "../../values/set-order.ts";
 import { stepPath } from "../../values/step-name.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
+import type { RunFilterOptions } from "../select/selection-options.ts";
+import type { ChangeGroup, CheckCoverage } from "./run-record.ts";
 
 /** The states in which a host needs attention. A `failed` host could not be checked for another reason than its login. */
 export const findingStates = ["drifted", "pending", "unreachable", "failed"] as const;
@@ -185,5 +187,30 @@ export function countHosts({ circuits, findings }: CheckSummary, circuit?: strin
     pending: countState("pending"),
     unreachable: countState("unreachable"),
     failed: countState("failed"),
+  };
+}
+
+/** The findings and the coverage of a check, as the history stores them. */
+export interface RecordedCheck {
+  readonly changes: readonly ChangeGroup[];
+  readonly coverage: CheckCoverage;
+}
+
+export function toRecordedCheck(
+  { circuits, findings }: CheckSummary,
+  selection: RunFilterOptions,
+): RecordedCheck {
+  const stepFilters = Object.entries(selection).filter(
+    ([name, value]) => name !== "limit" && value?.length > 0,
+  );
+  return {
+    changes: findings.map(({ state, circuit, step, reason, hosts }) => ({
+      step: step ?? (circuit || "-"),
+      hosts,
+      action: "check",
+      result: state,
+      error: reason,
+    })),
+    coverage: { hosts: listHosts(circuits), scope: stepFilters.join(" ") },
   };
 }

@@ -1,17 +1,18 @@
 /** Renders the status of a fleet of 10,000 hosts, with hostile text. */
 import pico from "picocolors";
 import { expect, test } from "vitest";
-import type { CheckStatus } from "../../fleet/index.ts";
+import type { CheckStatus, Schedule } from "../../fleet/index.ts";
 import { statusHtml } from "../render/html/status-html.ts";
-import { renderCheck } from "./status-text.ts";
+import { renderStatus } from "./status-text.ts";
+import type { WorkspaceStatus } from "./workspace-status.ts";
 
 const hosts = Array.from({ length: 10_000 }, (_, i) => `web${i}`);
 const hostile = "<img src=x onerror=alert(1)>\x1b[2J";
 const now = new Date("2027-01-04T10:00:00Z");
 
 const check: CheckStatus = {
-  name: "manual",
-  schedule: undefined,
+  name: "hourly",
+  schedule: { timing: { every: 3_600_000 }, selection: {} } as Schedule,
   progress: {},
   isOutdated: false,
   isOlderThanApply: false,
@@ -32,17 +33,34 @@ const check: CheckStatus = {
   },
 };
 
-test("fits on two screens, counts each host once, and contains no escape sequence", () => {
-  const text = renderCheck(check, now, { colors: pico.createColors(false), width: 120, isExpanded: false });
-  expect(text).toMatch(/^manual: 9999 drifted of 10000 hosts\.\nChecked 45m ago/);
+const run = { id: hostile, started: "2027-01-04T09:00:00Z" };
+const status: WorkspaceStatus = {
+  workspace: hostile,
+  schedules: [check],
+  diagnostics: [],
+  recentChecks: [{ ...run, counts: { failed: 10_000 } }],
+  hosts: [hostile, ...hosts.slice(1)].map((name) => ({
+    name,
+    state: "failed",
+    lastApply: { ...run, result: "failed" },
+    lastCheck: run,
+    problems: [{ state: "failed", step: hostile, reason: hostile }],
+  })),
+};
+
+test("fits on three screens, counts each host once, and contains no escape sequence", () => {
+  const text = renderStatus(status, now, { colors: pico.createColors(false), width: 120, isExpanded: false });
+  expect(text).toMatch(/^10000 hosts: 10000 failed\./);
+  expect(text).toMatch(/\nhourly: 9999 drifted of 10000 hosts\.\nChecked 45m ago/);
   expect(text).toContain("Showing 20 of 1000 findings");
-  expect(text.split("\n").length).toBeLessThan(40);
+  expect(text.split("\n").length).toBeLessThan(70);
   expect(text).not.toContain("\x1b");
 });
 
 test("keeps the page below a megabyte, and escapes its text", () => {
-  const page = statusHtml(hostile, [check], now);
+  const page = statusHtml(status, now);
   expect(page.length).toBeLessThan(1_000_000);
   expect(page).toContain("Some findings or host names are omitted");
+  expect(page).toContain("web9999");
   expect(page).not.toContain("<img");
 });

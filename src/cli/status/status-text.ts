@@ -1,49 +1,96 @@
-/** @module Renders the status of a fleet for the terminal, and provides the wording that the other formats share. */
+/** @module Renders the status of a workspace for the terminal, and provides the wording that the other formats share. */
 
 import type { Colors } from "picocolors/types";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeLine, wrapToString } from "../../diagnostics/terminal-text.ts";
-import type { RunFilterOptions } from "../../engine/index.ts";
 import {
-  type CheckResult,
-  type CheckStatus,
   countHosts,
   type Finding,
   findingStates,
-  type ScheduleTiming,
-} from "../../fleet/index.ts";
+  type HostStatus,
+  hostStates,
+} from "../../engine/history/index.ts";
+import type { RunFilterOptions } from "../../engine/index.ts";
+import type { CheckResult, CheckStatus, ScheduleTiming } from "../../fleet/index.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { renderTable } from "../history/record-text.ts";
 import { formatHostCount } from "../render/unrefreshed-hosts.ts";
+import type { WorkspaceStatus } from "./workspace-status.ts";
 
-export const noChecksText =
-  'No drift check has been recorded. Run "conn3x drift", or create a schedule with "conn3x schedules set NAME -every=1h".';
+export const noChecksText = 'No drift check has been recorded. To check the hosts, run "conn3x drift".';
 
 export const countColumns = ["hosts", "ok", ...findingStates] as const;
 
 const maxFindings = 20;
+const maxHosts = 20;
 
-/** Renders one schedule with its latest result. Unless it is expanded, its length does not depend on the number of hosts. */
-export function renderCheck(
-  check: CheckStatus,
-  now: Date,
-  {
-    colors,
-    width,
-    isExpanded,
-  }: { readonly colors: Colors; readonly width: number; readonly isExpanded: boolean },
-): string {
-  const { name, result, diagnostics } = check;
+interface StatusStyle {
+  readonly colors: Colors;
+  readonly width: number;
+  readonly isExpanded: boolean;
+}
+
+/** Renders the hosts and the schedules. Unless it is expanded, the length does not depend on the number of hosts. */
+export function renderStatus(status: WorkspaceStatus, now: Date, style: StatusStyle): string {
+  const { colors, width, isExpanded } = style;
   const wrap = (text: string): string => `${wrapToString(text, width)}\n`;
-  const parts = [
-    wrap(colors.bold(`${name}: ${describeResult(check)}`)) +
-      wrap(describeTimes(check, (time) => formatAge(time, now))),
-    ...diagnostics.map(({ severity, summary, detail }) => {
-      const label = severity === "error" ? colors.red("Error:") : colors.yellow("Warning:");
-      return wrap(`${label} ${sanitizeLine(`${summary}. ${detail.replace(/\s+/g, " ")}`)}`);
-    }),
-    ...(result === undefined ? [] : renderTables(result, isExpanded)),
-  ];
-  return parts.join("\n");
+  const renderDiagnostic = ({ severity, summary, detail }: Diagnostic): string => {
+    const label = severity === "error" ? colors.red("Error:") : colors.yellow("Warning:");
+    return wrap(`${label} ${sanitizeLine(`${summary}. ${detail.replace(/\s+/g, " ")}`)}`);
+  };
+  return [
+    wrap(colors.bold(describeHosts(status.hosts))),
+    ...status.diagnostics.map(renderDiagnostic),
+    ...renderHosts(status.hosts, now, style),
+    ...(status.recentChecks.length === 0 ? [wrap(noChecksText)] : []),
+    ...status.schedules.flatMap((check) => [
+      wrap(colors.bold(sanitizeLine(`${check.name}: ${describeResult(check)}`))) +
+        wrap(sanitizeLine(describeTimes(check, (time) => formatAge(time, now)))),
+      ...check.diagnostics.map(renderDiagnostic),
+      ...(check.result === undefined ? [] : renderTables(check.result, isExpanded)),
+    ]),
+  ].join("\n");
+}
+
+/** Returns a sentence such as `3 hosts: 1 failed, 2 ok.` */
+export function describeHosts(hosts: readonly HostStatus[]): string {
+  const groups = groupBy(hosts, ({ state }) => state);
+  const counts = hostStates.flatMap((state) =>
+    groups.has(state) ? `${groups.get(state)!.length} ${state}` : [],
+  );
+  return hosts.length === 0
+    ? "No hosts were found."
+    : `${formatHostCount(hosts.length)}: ${counts.join(", ")}.`;
+}
+
+function renderHosts(
+  hosts: readonly HostStatus[],
+  now: Date,
+  { width, isExpanded }: StatusStyle,
+): readonly string[] {
+  if (hosts.length === 0) return [];
+  const shown = isExpanded ? hosts : hosts.slice(0, maxHosts);
+  const rows = shown.map(({ name, state, lastApply, lastCheck }) => [
+    name,
+    state,
+    lastApply ? `${formatAge(lastApply.started, now)}, ${lastApply.result}` : "-",
+    lastApply?.id ?? "-",
+    lastCheck ? formatAge(lastCheck.started, now) : "-",
+  ]);
+  const problems = shown.flatMap(({ name, problems }) => problems.map((problem) => ({ name, ...problem })));
+  const causes = [...groupBy(problems, ({ step, reason }) => `${step} ${reason}`).values()].map((group) => {
+    const names = group.map(({ name }) => name);
+    const line = `${group[0]!.step} on ${isExpanded ? names.join(", ") : formatNameList(names)}: ${group[0]!.reason}`;
+    return `${wrapToString(sanitizeLine(line), width - 2).replaceAll("\n", "\n  ")}\n`;
+  });
+  const listed = isExpanded ? causes : causes.slice(0, maxFindings);
+  const isShortened = shown.length < hosts.length || listed.length < causes.length;
+  return [
+    renderTable([["HOST", "STATE", "LAST APPLY", "RUN", "LAST CHECK"], ...rows]),
+    listed.join(""),
+    isShortened ? "Some hosts or causes are not shown. Use -expand to list all.\n" : "",
+  ].filter((part) => part !== "");
 }
 
 function renderTables(result: CheckResult, isExpanded: boolean): readonly string[] {
@@ -97,12 +144,11 @@ export function describeTimes(
     lastSuccess === undefined
       ? "No check has succeeded."
       : `The last success was ${formatTime(lastSuccess)}.`;
-  const selection = schedule && formatSelection(schedule.selection);
+  const selection = formatSelection(schedule.selection);
   return [
-    result &&
-      `Checked ${formatTime(result.finished)} by ${schedule === undefined ? "conn3x drift" : `run ${result.id}`}.`,
+    result && `Checked ${formatTime(result.finished)} by run ${result.id}.`,
     result && result.errors.length > 0 && success,
-    schedule && `Scheduled ${formatTiming(schedule.timing)}${selection && ` with ${selection}`}.`,
+    `Scheduled ${formatTiming(schedule.timing)}${selection && ` with ${selection}`}.`,
   ]
     .filter((sentence) => sentence)
     .join(" ");

@@ -1,0 +1,43 @@
+/** Derives the state of one host from sequences of runs. */
+import { expect, test } from "vitest";
+import { HostStatusBuilder } from "./host-status-builder.ts";
+import type { ChangeResult, RunSummary } from "./run-record.ts";
+
+/** Each run has the form `OPERATION[:SCOPE] STEP=RESULT…`, and the oldest comes first. */
+function deriveStatus(runs: readonly string[]) {
+  const builder = new HostStatusBuilder(["web1"]);
+  const hosts = ["web1", "removed"];
+  for (const run of runs.toReversed()) {
+    const [command, ...results] = run.split(" ");
+    const [operation, scope = ""] = command!.split(":");
+    const changes = results
+      .map((text) => text.split("="))
+      .map(([step, result]) => ({ step: step!, result: result as ChangeResult, action: "", hosts }));
+    const summary = { id: run, started: "", operation } as RunSummary;
+    if (operation === "drift") builder.addCheck(summary, { changes, coverage: { hosts, scope } });
+    else builder.addApply(summary, changes);
+  }
+  return builder
+    .build()
+    .hosts.map(({ state, problems }) => [state, ...problems.map(({ step }) => step)].join(" "));
+}
+
+test.each([
+  [[], "unknown"],
+  [["apply a=skipped b=failed"], "failed b"],
+  [["apply a=succeeded b=unknown"], "pending b"],
+  [["apply a=failed", "apply a=succeeded b=ignored"], "ok"],
+  [["apply a=failed", "drift"], "ok a"],
+  [["apply a=failed", "drift:b"], "failed a"],
+  [["drift a=drifted b=drifted", "apply a=succeeded"], "drifted b"],
+  [["apply a=succeeded", "drift a=drifted"], "drifted a"],
+  [["drift a=drifted", "drift:b"], "drifted a"],
+  [["drift a=drifted", "drift:a a=drifted"], "drifted a"],
+  [["drift:a a=drifted", "drift:a"], "ok"],
+  [["drift:a a=drifted", "drift"], "ok"],
+  [["drift web=unreachable", "apply a=succeeded"], "ok"],
+  [["drift a=drifted", "destroy a=succeeded"], "destroyed"],
+  [["drift a=<forged>"], "failed a"],
+])("reports a host after %j as %s", (runs, expected) => {
+  expect(deriveStatus(runs)).toEqual([expected]);
+});
