@@ -93,7 +93,7 @@ async function showDrift(
       terminal.json(`${formatDriftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else terminal.out(renderDrift(plan, { ...terminal, expand: options.flag("expand") }));
     publish(() => planReport(plan));
-    await recordDrift(context, project, { id: connections.sessions.attribution!.id, started, plan });
+    await recordDrift(context, project, { id: connections.runId, started, plan });
     if (hasErrors(plan.diagnostics)) return 1;
     if (drifted.length > 0 || findPendingInstances(plan.changes).length > 0) return 2;
     return wereAllHostsReached(plan) ? 0 : 3;
