@@ -18,7 +18,7 @@ export {
 export { finishCheck } from "./check/finish-check.ts";
 export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
 export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";
-export { readWebhookUrl } from "./check/notify-webhook.ts";
+export { readWebhookUrl } from "./webhook.ts";
 export { finishApply } from "./check/renew-schedules.ts";
 export { signSchedule } from "./check/sign-schedule.ts";
 export { startCheck } from "./check/start-check.ts";
@@ -29,7 +29,7 @@ export {
   type RunActivityOptions,
 } from "./run/create-run-activities.ts";
 export { followRun } from "./run/follow-run.ts";
-export type { Approval, RunStatus } from "./run/protocol.ts";
+export type { Approval, RunEvent, RunStatus } from "./run/protocol.ts";
 export { recordRun } from "./run/record-run-activity.ts";
 export type { RunHandle } from "./run/run-handle.ts";
 export { defaultZone, getShardWorkspace, type Shard } from "./shard.ts";
@@ -71,3 +71,4 @@ export { requireEncryption } from "./worker/require-encryption.ts";
 export { startRunProcess } from "./worker/run-process.ts";
 export { configureSdk, runWorker } from "./worker/run-worker.ts";
 export { createWorkerLog, logDiagnostic, type WorkerLog, workerStartedMessage } from "./worker/worker-log.ts";
+export { reportRun } from "./run/report-run.ts";

@@ -23,10 +23,12 @@ import {
   openBundle,
   type PlainDiagnostic,
   type RunActivityOptions,
+  type RunEvent,
   type RunStatus,
   readWebhookUrl,
   recordAcceptance,
   recordRun,
+  reportRun,
   requireAcceptance,
   type ShardFailures,
   startCheck,
@@ -131,6 +133,12 @@ class RunExecutor {
     // This request is not signed, so it must not end the reservations of a state command, whose ID has another form.
     if (name === "releaseReservation")
       return void (/^[\da-f]{12}$/.test(run.id) && (await storage.releaseReservations(run.id, task.shard)));
+    if (name === "reportRun") {
+      const url = readWebhookUrl(process.env);
+      return (
+        url && reportRun(url, storage.objects, run, (task as unknown as { readonly event: RunEvent }).event)
+      );
+    }
     this.#bundle ??= openBundle({ objects: storage.objects, run, allowedSigners, directory });
     const bundle = await this.#bundle;
     // Releasing needs no configuration, so a worker that has not seen the run does not compile it.

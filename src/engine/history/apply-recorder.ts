@@ -22,7 +22,7 @@ export type ApplyDescription = Omit<RunDescription, "operation"> & { readonly op
 
 const operations = { normal: "apply", destroy: "destroy", "refresh-only": "refresh" } as const;
 
-export const getApplyOperation = ({ mode, procedure }: Plan): string =>
+export const getApplyOperation = ({ mode, procedure }: Pick<Plan, "mode" | "procedure">): string =>
   procedure === undefined ? operations[mode] : `procedure ${procedure}`;
 
 /** Applies one plan and records it in the history. */

@@ -1,6 +1,11 @@
 /** @module The public interface of the run history: recording runs, and finding and reading their records. */
 export { describeProcedureMaintenance } from "../maintenance/procedure-maintenance.ts";
-export { type ApplyDescription, type ApplyRecorder, createApplyRecorder } from "./apply-recorder.ts";
+export {
+  type ApplyDescription,
+  type ApplyRecorder,
+  createApplyRecorder,
+  getApplyOperation,
+} from "./apply-recorder.ts";
 export {
   type CheckError,
   type CheckSummary,

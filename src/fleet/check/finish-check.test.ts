@@ -9,12 +9,12 @@ import { markApplyEnd, markApplyStage } from "../run/apply-marker.ts";
 import { updateShardMap } from "../shards/shard-map.ts";
 import { workflowQueue } from "../temporal/workflow-contract.ts";
 import { connectMemoryStorage, createMemoryData } from "../testing/memory-storage.ts";
+import { readWebhookUrl } from "../webhook.ts";
 import { getSummaryKey } from "./check-activities.ts";
 import { CheckStore } from "./check-store.ts";
 import { finishCheck } from "./finish-check.ts";
 import { formatFleetMetrics } from "./fleet-metrics.ts";
 import { readFleetStatus } from "./fleet-status.ts";
-import { readWebhookUrl } from "./notify-webhook.ts";
 import { startCheck } from "./start-check.ts";
 
 async function prepare(webhook?: URL, findingState: FindingState = "drifted") {

@@ -116,6 +116,9 @@ export interface RunStatus {
   readonly result?: "planned" | "applied" | "incomplete" | "failed" | "cancelled";
 }
 
+/** The events of a run that the webhook receives. */
+export type RunEvent = "failed" | "expired" | "awaiting_approval";
+
 /** The data from which an apply can continue between two stages. */
 export interface RunProgress {
   readonly approval: Approval;

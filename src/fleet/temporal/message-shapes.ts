@@ -50,6 +50,7 @@ const taskFields: Readonly<Record<ActivityName, Readonly<Record<string, Shape>>>
   releaseShard: { shard: text },
   releaseReservation: { shard: text },
   finishRun: { approval, result },
+  reportRun: { event: oneOf("failed", "expired", "awaiting_approval") },
   startCheck: {},
   checkShard: { shard: text, round: count },
   combineChecks: { round: count },

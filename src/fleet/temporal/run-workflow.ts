@@ -18,7 +18,14 @@ import {
   workflowInfo,
 } from "@temporalio/workflow";
 import { orchestrateRun } from "../run/orchestrate-run.ts";
-import type { Approval, RunActivities, RunEnvironment, RunProgress, ShardTask } from "../run/protocol.ts";
+import type {
+  Approval,
+  RunActivities,
+  RunEnvironment,
+  RunEvent,
+  RunProgress,
+  ShardTask,
+} from "../run/protocol.ts";
 import { listZones } from "../shard.ts";
 import {
   formatActivityId,
@@ -50,6 +57,9 @@ const releaseTimeout = "10 seconds";
 
 /** The time for which the client of an apply may record its end, before a worker does so. */
 const recordTimeout = "15 seconds";
+
+/** The time after which a missing approval is reported. By then, `-auto-approve` or a user at the prompt has usually sent it. */
+const approvalReportDelay = "30 seconds";
 
 /** Runs a plan or an apply. It fails if an activity has failed permanently, and reports the cause in its memo. */
 export async function conn3xRun(input: WorkflowInput): Promise<WorkflowStatus> {
@@ -107,7 +117,8 @@ class RunWorkflow implements RunEnvironment {
       } finally {
         this.#stopActivities();
         await condition(allHandlersFinished);
-        if (this.#status.phase === "finished") await this.#ensureRecord();
+        if (this.#status.phase === "finished")
+          await Promise.all([this.#ensureRecord(), this.#reportFailure()]);
       }
       if (this.#suspendedAt === undefined) return this.#status;
       // By default, the next execution gets the memo from this one's start, which lacks a later pause or cancellation.
@@ -131,6 +142,10 @@ class RunWorkflow implements RunEnvironment {
   async waitForApproval(): Promise<Approval | undefined> {
     this.#approval = undefined;
     const isDecided = () => this.#approval !== undefined || this.#status.isCancelled === true;
+    if (patched("report-runs"))
+      void condition(isDecided, approvalReportDelay).then((isInTime) =>
+        isInTime ? undefined : this.#notify("awaiting_approval"),
+      );
     if (!(await condition(isDecided, this.#input.approvalTimeout))) {
       this.report({ isExpired: true });
       this.#cancel();
@@ -199,6 +214,20 @@ class RunWorkflow implements RunEnvironment {
     const task = { run, approval, result: this.#status.result };
     // A problem with the history never fails a run. The worker logs it.
     await scheduleActivity("finishRun", [task], this.#getOptions(coordinatingZone)).catch(() => {});
+  }
+
+  async #reportFailure(): Promise<void> {
+    const { result, isExpired } = this.#status;
+    const hasFailed = isExpired || result === "failed" || result === "incomplete";
+    if (hasFailed && this.#input.operation === "apply" && patched("report-runs"))
+      await this.#notify(isExpired ? "expired" : "failed");
+  }
+
+  /** Calls the webhook. A failure does not affect the run, and the worker logs it. */
+  async #notify(event: RunEvent): Promise<void> {
+    const retry = { initialInterval: "30 seconds", maximumAttempts: 4 } as const;
+    const options = { ...activityOptions, taskQueue: workflowQueue, retry };
+    await scheduleActivity("reportRun", [{ run: this.#input.run, event }], options).catch(() => {});
   }
 
   /** Runs an activity on a worker of the zone, and returns `ifCancelled` if a cancellation prevents its result. */

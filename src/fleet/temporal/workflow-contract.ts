@@ -5,6 +5,7 @@
 import type {
   Approval,
   RunActivities,
+  RunEvent,
   RunInput,
   RunProgress,
   RunReference,
@@ -92,6 +93,8 @@ export interface ZoneActivities extends RunActivities {
 
 /** The activities on {@link workflowQueue}. */
 export interface SharedActivities {
+  /** Calls the webhook, if the worker has one. */
+  reportRun(task: { readonly run: RunReference; readonly event: RunEvent }): Promise<void>;
   /** Ends the reservation of a shard whose zone has not done so. */
   releaseReservation(task: { readonly run: RunReference; readonly shard: string }): Promise<void>;
 }

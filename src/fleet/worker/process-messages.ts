@@ -11,7 +11,12 @@ export type ActivityName = keyof (ZoneActivities &
   SharedCheckActivities);
 
 /** The activities that every worker serves. They are short, and load no bundle. */
-export const sharedActivities: readonly ActivityName[] = ["releaseReservation", "startCheck", "finishCheck"];
+export const sharedActivities: readonly ActivityName[] = [
+  "releaseReservation",
+  "reportRun",
+  "startCheck",
+  "finishCheck",
+];
 
 /** An activity and its argument. */
 export interface ActivityCall {

@@ -366,7 +366,9 @@ describe.skipIf(program === undefined)("the workflow of a run", () => {
       result: "failed",
       diagnostics: [{ code: "incompatible-worker-version", detail: expect.stringContaining("9.9.9") }],
     });
-    expect(run.listCalls("").sort()).toEqual(["releaseReservation a-1", "releaseReservation b-1"]);
+    await expect
+      .poll(() => run.listCalls("").sort(), { timeout: 20_000 })
+      .toEqual(["releaseReservation a-1", "releaseReservation b-1", "reportRun"]);
   });
 
   test("releases the shards after a cancellation with Temporal's CLI", async () => {

@@ -1,0 +1,59 @@
+/** @module Locates the webhook of a worker, and sends messages to it. */
+import { setTimeout as delay } from "node:timers/promises";
+import { systemErrorSentence } from "../diagnostics/system-error.ts";
+import { BackendError } from "../engine/state/state-backend.ts";
+import { readRegularSync } from "../platform/files/read-regular.ts";
+import { sendHttpRequest } from "../platform/http/http-client.ts";
+import { HttpError } from "../platform/http/http-error.ts";
+
+/** The time limit of each attempt and the delays before the retries, in milliseconds. */
+const timeLimit = 10_000;
+const retryDelays = [1000, 4000];
+
+/**
+ * Returns the URL in `CONN3X_WEBHOOK_URL`, or in the file that `CONN3X_WEBHOOK_URL_FILE` names.
+ * @throws BackendError, which never quotes the value
+ */
+export function readWebhookUrl(environment: NodeJS.ProcessEnv): URL | undefined {
+  const { CONN3X_WEBHOOK_URL: literal, CONN3X_WEBHOOK_URL_FILE: path } = environment;
+  if (!literal && !path) return undefined;
+  const fail = (detail: string) => new BackendError("invalid-webhook-url", "Invalid webhook URL", detail);
+  let text: string;
+  try {
+    text = (literal || readRegularSync(path!).toString()).trim();
+  } catch (error) {
+    throw fail(`The file in CONN3X_WEBHOOK_URL_FILE could not be read: ${systemErrorSentence(error)}`);
+  }
+  if (/^https?:\/\//.test(text) && URL.canParse(text)) return new URL(text);
+  const source = literal ? "CONN3X_WEBHOOK_URL" : "The file in CONN3X_WEBHOOK_URL_FILE";
+  throw fail(`${source} must contain one URL that starts with https:// or http://.`);
+}
+
+interface WebhookMessage extends Readonly<Record<string, unknown>> {
+  readonly event: "hosts_changed" | "run_failed" | "approval_waiting";
+  /** Slack and compatible services display this field, and ignore the others. */
+  readonly text: string;
+}
+
+/** Sends a message. Returns the reason for the last failure as a clause, or undefined after a success. */
+export async function postToWebhook(
+  url: URL,
+  message: WebhookMessage,
+  delays = retryDelays,
+): Promise<string | undefined> {
+  // Slack interprets angle brackets as links and mentions.
+  const text = message.text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  const body = Buffer.from(JSON.stringify({ ...message, text, format_version: "1.0" }));
+  const request = { method: "POST", url, headers: { "Content-Type": "application/json" }, body };
+  const failure = await sendHttpRequest(request, {
+    timeLimit,
+    maxResponseBytes: "discard",
+    followsRedirects: true,
+  }).then(
+    ({ status }) => (status >= 200 && status < 300 ? undefined : `the server returned HTTP status ${status}`),
+    (error: unknown) => (error instanceof HttpError ? error.message : "the request could not be sent"),
+  );
+  if (failure === undefined || delays.length === 0) return failure;
+  await delay(delays[0]);
+  return postToWebhook(url, message, delays.slice(1));
+}
