@@ -21,7 +21,7 @@ export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";
 export { readWebhookUrl } from "./webhook.ts";
 export { finishApply } from "./check/renew-schedules.ts";
 export { signSchedule } from "./check/sign-schedule.ts";
-export { startCheck } from "./check/start-check.ts";
+export { startScheduledRun } from "./check/start-scheduled-run.ts";
 export { fleetEngine } from "./fleet-engine.ts";
 export {
   createActivityContext,

@@ -1,6 +1,6 @@
 /** @module Implements the `conn3x schedules` subcommands. */
 
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import {
   BackendError,
   CheckStore,
@@ -14,6 +14,7 @@ import {
 } from "../../fleet/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import { type BooleanOptionSpec, parseDuration } from "../command-line/option.ts";
+import { selectProcedure } from "../configuration/procedures.ts";
 import { getSelectionNames } from "../engine-requests.ts";
 import { readHistoryPolicy } from "../history/describe-run.ts";
 import { formatLocalTime, renderTable } from "../history/record-text.ts";
@@ -34,7 +35,16 @@ export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>
   const timing: ScheduleTiming = cron === undefined ? { every: parseDuration(every!)! } : { cron };
   const selection = getSelectionNames(options);
   return withDirectoryStorage(context, async (storage, directory) => {
-    const project = { ...directory, variableOptions: [], statePath: undefined };
+    const procedure = options.value("procedure");
+    const selected =
+      procedure === undefined
+        ? directory
+        : { ...(await selectProcedure(directory, procedure)), root: directory };
+    if (hasErrors(selected.diagnostics)) {
+      terminal.report(selected.diagnostics);
+      return 1;
+    }
+    const project = { ...selected, variableOptions: [], statePath: undefined };
     const { schedule, archive } = await signSchedule(
       { storage, project, signingKey: options.value("signing-key"), history: readHistoryPolicy() },
       { name, timing, selection, queue: workflowQueue, created: new Date().toISOString() },
@@ -44,18 +54,23 @@ export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>
       async (temporal) => {
         const handle = new TemporalSchedule(temporal, storage.workspace, name);
         // Temporal comes first, because it validates the timing. It starts no check without the stored schedule.
-        await handle.set(timing, parseDuration(options.value("worker-timeout") ?? "2m")!);
+        await handle.set(schedule, parseDuration(options.value("worker-timeout") ?? "2m")!);
         const store = new CheckStore(storage.objects, name);
         const previous = await store.read("schedule");
-        if (previous && !hasSameSelection(previous.selection, selection))
+        if (
+          previous &&
+          (previous.procedure?.name !== procedure || !hasSameSelection(previous.selection, selection))
+        )
           await store.remove("result", "progress", "notified");
         // The webhook may have been removed, and then no check would clear its failure.
         const progress = await store.read("progress");
         if (progress !== undefined) await store.write("progress", { ...progress, webhookFailure: undefined });
         await store.replaceSchedule(schedule, archive);
-        await handle.trigger();
+        if (procedure === undefined) await handle.trigger();
         terminal.out(
-          `The schedule "${name}" checks for drift ${formatTiming(timing)}. Its first check starts now. To see the result, run: conn3x status\n`,
+          procedure !== undefined
+            ? `The schedule "${name}" runs the procedure "${procedure}" ${formatTiming(timing)}. To see its next time, run: conn3x schedules list\n`
+            : `The schedule "${name}" checks for drift ${formatTiming(timing)}. Its first check starts now. To see the result, run: conn3x status\n`,
         );
         return 0;
       },
@@ -92,13 +107,17 @@ export const runSchedulesList = (context: CommandContext<BooleanOptionSpec<"json
         const rows = entries.map(({ schedule, state, last, next }) => [
           ...[schedule.name, formatTiming(schedule.timing), state],
           ...[last, next].map((time) => (time === undefined ? "-" : formatLocalTime(time))),
+          schedule.procedure?.name ?? "-",
           formatSelection(schedule.selection) || "-",
         ]);
         if (options.flag("json")) terminal.json(`${JSON.stringify(json, undefined, 2)}\n`);
         else if (rows.length === 0) terminal.out(`The workspace "${storage.workspace}" has no schedules.\n`);
         else
           terminal.out(
-            renderTable([["NAME", "TIMES", "STATE", "LAST CHECK", "NEXT CHECK", "SELECTION"], ...rows]),
+            renderTable([
+              ["NAME", "TIMES", "STATE", "LAST RUN", "NEXT RUN", "PROCEDURE", "SELECTION"],
+              ...rows,
+            ]),
           );
         return 0;
       },
@@ -114,7 +133,7 @@ function getScheduleState(
   if (found.isPaused) return "paused";
   if (found.next === undefined) return "never due";
   if (isOutdated) return "outdated";
-  return found.isRunning ? "checking" : "active";
+  return found.isRunning ? "running" : "active";
 }
 
 export const runSchedulesTrigger = (context: CommandContext): Promise<ExitCode> =>
@@ -123,7 +142,7 @@ export const runSchedulesTrigger = (context: CommandContext): Promise<ExitCode> 
     if (!(await new TemporalSchedule(temporal, workspace, name).trigger()))
       throw notFoundError(name, workspace);
     context.terminal.out(
-      `Requested a check of the schedule "${name}". To see the result, run: conn3x status\n`,
+      `Requested a run of the schedule "${name}". To see the result, run: conn3x status\n`,
     );
     return 0;
   });

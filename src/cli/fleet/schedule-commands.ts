@@ -17,22 +17,22 @@ const scheduleName = {
 export const scheduleCommands: readonly CommandDefinition[] = [
   command({
     name: "schedules set",
-    summary: "Create or replace a schedule of drift checks, and start its first check",
+    summary: "Create or replace a schedule that checks for drift or runs a procedure",
     description:
-      "The command signs the configuration and its variables for drift checks only. Each later apply signs them again, so that the checks use the applied configuration. Set either -every or -cron.",
+      "The command signs the configuration and its variables for this schedule only. The first drift check starts at once, and each later apply signs the schedule again. A procedure first runs at its scheduled time, and keeps the signed configuration until the schedule is set again. Set either -every or -cron.",
     args: [scheduleName],
     options: setOptions,
     load: async () => (await import("./control-schedules.ts")).runSchedulesSet,
   }),
   command({
     name: "schedules list",
-    summary: "List the schedules of the current workspace with their last and next checks",
+    summary: "List the schedules of the current workspace with their last and next runs",
     options: [...variableOptions, json],
     load: async () => (await import("./control-schedules.ts")).runSchedulesList,
   }),
   command({
     name: "schedules trigger",
-    summary: "Start a check now, or as soon as the running one has ended",
+    summary: "Start the check or the procedure now, or as soon as the running one has ended",
     args: [scheduleName],
     options: [],
     load: async () => (await import("./control-schedules.ts")).runSchedulesTrigger,

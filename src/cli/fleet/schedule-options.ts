@@ -8,17 +8,23 @@ const checkSeconds = (text: string): string | undefined =>
 export const setOptions = [
   {
     kind: "value",
+    name: "procedure",
+    value: "NAME",
+    description: "Run this procedure instead of a drift check, without further approval",
+  },
+  {
+    kind: "value",
     name: "every",
     value: "DURATION",
     check: checkSeconds,
-    description: "Check at this interval, such as 30m or 6h",
+    description: "Run at this interval, such as 30m or 6h",
   },
   {
     kind: "value",
     name: "cron",
     value: "EXPRESSION",
     description:
-      'Check at these times in UTC, such as "0 6 * * MON-FRI". Start with CRON_TZ=ZONE for another time zone',
+      'Run at these times in UTC, such as "0 6 * * MON-FRI". Start with CRON_TZ=ZONE for another time zone',
   },
   {
     kind: "value",

@@ -31,7 +31,7 @@ import {
   reportRun,
   requireAcceptance,
   type ShardFailures,
-  startCheck,
+  startScheduledRun,
   storeCheckFailure,
   TrustError,
   verifyApproval,
@@ -154,7 +154,8 @@ class RunExecutor {
       // An apply without changes only saves the state. Each stage checks that again for the plan that it executes.
       const requiresSecondPerson = async () =>
         requireSecondApprover && (await loadActivities()).hasChanges(approval.plan, task.shard);
-      await verifyApproval({ approval, run, allowedSigners, author: bundle.author, requiresSecondPerson });
+      const { author, standingApproval } = bundle;
+      await verifyApproval({ approval, run, allowedSigners, author, standingApproval, requiresSecondPerson });
     }
     if (name === "verifyApproval")
       return recordAcceptance(storage.objects, bundle.request, approval, settings.zones);
@@ -168,11 +169,12 @@ class RunExecutor {
     return (await loadActivities())[name](task as never);
   }
 
-  /** Executes an activity of a scheduled check. This process never plans, applies or releases a shard. */
+  /** Executes an activity of a scheduled check. This process never applies a change. */
   async #dispatchCheck({ name, task }: ActivityCall): Promise<unknown> {
     const { run, settings, directory } = this.#start;
     const storage = await this.#storage;
-    if (name === "startCheck") return startCheck(storage, run.schedule!);
+    if (name === "startCheck")
+      return startScheduledRun({ storage, webhook: readWebhookUrl(process.env) }, task);
     if (name === "finishCheck") {
       const recipients = {
         storage,

@@ -4,7 +4,8 @@ import type { CheckResult, Schedule } from "../../fleet/index.ts";
 import { listSelectionArguments } from "./status-text.ts";
 import type { WorkspaceStatus } from "./workspace-status.ts";
 
-export const scheduleJson = ({ timing, selection, user, signed }: Schedule) => ({
+export const scheduleJson = ({ timing, selection, user, signed, procedure }: Schedule) => ({
+  procedure: procedure?.name ?? null,
   every_seconds: "every" in timing ? timing.every / 1000 : null,
   cron: "cron" in timing ? timing.cron : null,
   selection: listSelectionArguments(selection),
@@ -29,6 +30,7 @@ export const statusJson = (status: WorkspaceStatus): string =>
         schedule: scheduleJson(schedule),
         outdated: isOutdated,
         older_than_apply: isOlderThanApply,
+        last_run: progress.lastRun ? { ...progress.lastRun, trigger: undefined } : null,
         last_success: progress.lastSuccess ?? null,
         result: result === undefined ? null : resultJson(result),
         diagnostics,

@@ -120,8 +120,17 @@ export const formatCircuit = (circuit: string): string => circuit || "(unknown)"
 
 export const formatSubject = ({ step, circuit }: Finding): string => step ?? formatCircuit(circuit);
 
+const runStatusTexts = {
+  unfinished: "has not finished",
+  succeeded: "has succeeded",
+  failed: "has not succeeded",
+  skipped: "was skipped",
+};
+
 /** Returns a sentence such as `2 drifted, 1 unreachable of 40 hosts.` It never claims more than the check has shown. */
-export function describeResult({ result, isOlderThanApply }: CheckStatus): string {
+export function describeResult({ schedule, progress, result, isOlderThanApply }: CheckStatus): string {
+  if (schedule.procedure !== undefined)
+    return `The procedure "${schedule.procedure.name}" ${progress.lastRun ? runStatusTexts[progress.lastRun.status] : "has not run yet"}.`;
   if (result === undefined) return "No check has ended yet.";
   const counts = countHosts(result);
   const states = findingStates.filter((state) => counts[state] > 0);
@@ -139,7 +148,7 @@ export function describeTimes(
   { schedule, result, progress }: CheckStatus,
   formatTime: (time: string) => string,
 ): string {
-  const { lastSuccess } = progress;
+  const { lastSuccess, lastRun } = progress;
   const success =
     lastSuccess === undefined
       ? "No check has succeeded."
@@ -147,6 +156,8 @@ export function describeTimes(
   const selection = formatSelection(schedule.selection);
   return [
     result && `Checked ${formatTime(result.finished)} by run ${result.id}.`,
+    lastRun && `Run ${lastRun.id} ${lastRun.reason ? "was due" : "started"} ${formatTime(lastRun.started)}.`,
+    lastRun?.reason,
     result && result.errors.length > 0 && success,
     `Scheduled ${formatTiming(schedule.timing)}${selection && ` with ${selection}`}.`,
   ]

@@ -44,7 +44,7 @@ export async function verifyCheck(
     return new TrustError("bundle-not-trusted", "Bundle is not trusted", detail);
   });
   const { request, files } = verified.manifest;
-  if (request.schedule !== store.name || request.workspace !== workspace)
+  if (request.schedule !== store.name || request.workspace !== workspace || request.procedure !== undefined)
     throw new TrustError(
       "bundle-of-another-run",
       "Bundle belongs to another run",

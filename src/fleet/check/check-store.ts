@@ -31,6 +31,8 @@ export interface Schedule extends ScheduleSettings {
   readonly signed: string;
   /** The hosts that `-limit` selects in the bundle's configuration, with their zones. */
   readonly hosts: readonly (readonly [host: string, zone: string])[];
+  /** Set if the schedule runs a procedure instead of drift checks. `approval` is the signature that approves its runs. */
+  readonly procedure?: { readonly name: string; readonly approval: string };
   readonly rootZone: string;
   readonly history: HistoryPolicy | undefined;
   /** The ID of the last apply that the bundle's configuration reflects. */
@@ -63,6 +65,16 @@ export interface CheckProgress {
   readonly lastSuccess?: string;
   /** Set if the last check was skipped or discarded, because it overlapped a change. */
   readonly isSkipped?: boolean;
+  /** The latest run of a scheduled procedure. */
+  readonly lastRun?: {
+    readonly id: string;
+    readonly started: string;
+    /** The ID of the workflow execution that has started the run. */
+    readonly trigger: string;
+    readonly status: "unfinished" | "succeeded" | "failed" | "skipped";
+    /** The reason why it was skipped, as a sentence. */
+    readonly reason?: string;
+  };
   /** The reason why the webhook has not received the latest change. */
   readonly webhookFailure?: string | undefined;
 }

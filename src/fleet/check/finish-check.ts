@@ -39,6 +39,7 @@ export async function finishCheck(
   const store = new CheckStore(storage.objects, run.schedule!);
   const [schedule, running] = await Promise.all([store.read("schedule"), store.read("running")]);
   if (schedule === undefined) return store.removeAll();
+  if (schedule.procedure !== undefined) return finishProcedure(store, run.id, failures.length > 0);
   if (running?.id !== run.id) return;
   if (await overlapsChange(storage, schedule, running)) {
     await markSkipped(store);
@@ -63,6 +64,14 @@ export async function finishCheck(
   }
   if (schedule.history !== undefined) await recordCheck(history, storage.workspace, schedule, result);
   await store.removeWork();
+}
+
+/** Stores the outcome for the status. The run itself has written its history record and called the webhook. */
+async function finishProcedure(store: CheckStore, id: string, hasFailed: boolean): Promise<void> {
+  const { lastRun } = (await store.read("progress")) ?? {};
+  if (lastRun?.id !== id) return;
+  const status = hasFailed ? "failed" : "succeeded";
+  await store.write("progress", { lastCheck: new Date().toISOString(), lastRun: { ...lastRun, status } });
 }
 
 /** A check that overlaps an apply or a move compares hosts with a state that they do not have to match yet. */

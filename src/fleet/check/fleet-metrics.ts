@@ -10,7 +10,9 @@ export type WorkspaceStatuses = ReadonlyMap<string, readonly CheckStatus[] | und
 /** Returns the lines of the metric families. Ages are relative to `now`, in milliseconds since the epoch. */
 export function formatFleetMetrics(workspaces: WorkspaceStatuses, now: number): readonly string[] {
   const checks = [...(workspaces ?? [])].flatMap(([workspace, statuses = []]) =>
-    statuses.map((status) => ({ ...status, labels: { workspace, schedule: status.name } })),
+    statuses
+      .filter(({ schedule }) => schedule.procedure === undefined)
+      .map((status) => ({ ...status, labels: { workspace, schedule: status.name } })),
   );
   const circuits = checks.flatMap(({ labels, result }) =>
     (result?.circuits ?? []).map(({ circuit }) => ({

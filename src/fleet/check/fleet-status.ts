@@ -68,7 +68,7 @@ export async function readFleetStatus(storage: FleetStorage): Promise<readonly C
 }
 
 function checkOutdated(
-  { name, afterApply, hosts, queue }: Schedule,
+  { name, afterApply, hosts, queue, procedure }: Schedule,
   apply: ApplyMarker | undefined,
   shards: ReadonlyMap<string, Shard>,
 ): Diagnostic | undefined {
@@ -80,9 +80,13 @@ function checkOutdated(
     );
   if (queue !== workflowQueue)
     return warn("This version of Conn3x cannot run the checks that Temporal starts.");
+  const consequence =
+    procedure === undefined
+      ? "the checks can miss new hosts and steps, and report removed ones as drift"
+      : "the procedure still runs with the hosts and settings from before it";
   if (apply !== undefined && apply.run !== afterApply && !isApplyRunning(apply))
     return warn(
-      `The apply ${apply.run} ${apply.isFinished ? "did not renew the schedule" : "has not finished"}, so the checks can miss new hosts and steps, and report removed ones as drift.`,
+      `The apply ${apply.run} ${apply.isFinished ? "did not renew the schedule" : "has not finished"}, so ${consequence}.`,
     );
   const moved = hosts.find(([host, zone]) => (shards.get(host)?.zone ?? zone) !== zone);
   return moved && warn(`The host ${moved[0]} has moved to another zone.`);

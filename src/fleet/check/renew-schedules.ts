@@ -13,7 +13,7 @@ import { type ScheduleAuthor, type SignedSchedule, signSchedule } from "./sign-s
 const getRenewalPrefix = (run: string): string => `${getRunPrefix(run)}renewals/`;
 
 /**
- * Signs every schedule with the configuration of an apply. Call it before the plan, because the files may change while
+ * Signs every schedule of drift checks with the configuration of an apply. Call it before the plan, because the files may change while
  * the prompt is open. The new bundles are stored with the run, so that they take effect even if the client is killed.
  *
  * @returns a warning for each schedule that cannot be renewed
@@ -22,7 +22,8 @@ export async function prepareRenewals(author: ScheduleAuthor, run: string): Prom
   const { objects } = author.storage;
   const { result: schedules = [], diagnostics } = await collectDiagnostics(() => readSchedules(objects));
   const warnings = diagnostics.map((problem) => notRenewedWarning("The schedules were", problem));
-  for (const current of schedules) {
+  // The plan of an apply does not show procedures, so its approval must not extend to an edited one.
+  for (const current of schedules.filter(({ procedure }) => procedure === undefined)) {
     const { diagnostics: problems } = await collectDiagnostics(async () => {
       const renewal = await signSchedule(author, current);
       await objects.write(getRenewalPrefix(run) + current.name, JSON.stringify(renewal));

@@ -11,6 +11,7 @@ import { loadFleetLayout, prepareShards } from "../shards/select-shards.ts";
 import { ShardCommandError } from "../shards/shard-session.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { rethrowTrustError } from "../temporal/rethrow-trust-error.ts";
+import { signStandingApproval } from "../trust/approval.ts";
 import { createBundle } from "../trust/bundle.ts";
 import { loadSigner } from "../trust/signer.ts";
 import type { Schedule, ScheduleSettings } from "./check-store.ts";
@@ -30,7 +31,8 @@ export interface SignedSchedule {
 }
 
 /**
- * Signs a bundle that permits only the drift checks of one schedule in one workspace.
+ * Signs a bundle that permits only the drift checks of one schedule in one workspace. If the project is that of a
+ * procedure, the bundle permits the runs of that procedure instead, and the same key approves them.
  * @throws BackendError or ShardCommandError
  */
 export async function signSchedule(
@@ -50,11 +52,15 @@ export async function signSchedule(
   const { selected, problems } = layout.hosts.applyLimit(limit, [...layout.placements.keys()]);
   if (problems.length > 0) throw new ShardCommandError(...problems);
   const signed = new Date().toISOString();
-  // Each check replaces the ID, the time and the shards.
+  const { procedure } = project.configuration;
+  // Each run replaces the ID, the time and the shards.
   const request: FleetRunRequest = {
     ...createRunAttribution(),
-    ...{ workspace: storage.workspace, operation: "plan", isDriftCheck: true, schedule: name, selection },
-    ...{ mode: "refresh-only", refresh: true, replace: [], lockTimeout: 0, parallelism: defaultParallelism },
+    ...{ workspace: storage.workspace, schedule: name, selection },
+    ...(procedure === undefined
+      ? { operation: "plan", mode: "refresh-only", isDriftCheck: true }
+      : { operation: "apply", mode: "normal", procedure, history }),
+    ...{ refresh: true, replace: [], lockTimeout: 0, parallelism: defaultParallelism },
     ...{ planTime: signed, shards: [] },
   };
   const { bundle, digest, archive } = await createBundle({ project, request, version, signer }).catch(
@@ -64,10 +70,14 @@ export async function signSchedule(
   const schedule: Schedule = {
     ...{ name, timing, selection, queue, created, bundle, digest, signed, history },
     user: request.user,
-    hosts: selected.map((host) => [host, layout.placements.get(host)!.zone]),
+    hosts: selected
+      .filter((host) => layout.hosts.procedureHosts?.has(host) ?? true)
+      .map((host) => [host, layout.placements.get(host)!.zone]),
     rootZone: layout.rootZone,
     // The configuration of a running apply may be newer than this one.
     afterApply: isApplyRunning(apply) ? undefined : apply?.run,
   };
-  return { schedule, archive };
+  if (procedure === undefined) return { schedule, archive };
+  const approval = await signStandingApproval(signer, storage.workspace, digest).catch(rethrowTrustError);
+  return { schedule: { ...schedule, procedure: { name: procedure, approval } }, archive };
 }

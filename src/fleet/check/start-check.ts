@@ -1,4 +1,4 @@
-/** @module The activity that starts a scheduled check. */
+/** @module Starts a scheduled drift check. */
 import { version } from "../../core/index.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
 import { isApplyRunning, readApplyMarker } from "../run/apply-marker.ts";

@@ -24,6 +24,7 @@ import { listApprovalStages } from "./approval-stages.ts";
 import { findCleanupStart } from "./cleanup-stages.ts";
 import type { CombinedPlanResult, StageSummary } from "./protocol.ts";
 import type { BlobReference, ImportReferences, PlannedShard } from "./run-records.ts";
+import { isScheduledCheck } from "./run-request.ts";
 
 /** The number of rounds after which values that still change are an error. */
 const maxRounds = 12;
@@ -138,7 +139,7 @@ async function collectExports(
   source: ExportSource,
 ): Promise<void> {
   // A scheduled check continues without the shards that no worker has accepted.
-  const isLimited = (request.selection.limit ?? []).length > 0 || request.schedule !== undefined;
+  const isLimited = (request.selection.limit ?? []).length > 0 || isScheduledCheck(request);
   // Every run reserves the root shard, so no other run can change the shards that this one has not opened.
   const stored = isLimited ? await readShards(storage) : [];
   for (const id of new Set([...stored, ...request.shards].map((shard) => shard.id))) {

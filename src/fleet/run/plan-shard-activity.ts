@@ -10,6 +10,7 @@ import type { ShardLease } from "../storage/fleet-storage.ts";
 import { type ActivityContext, getShard, withLease, withShardOptions } from "./activity-context.ts";
 import type { ShardPlanResult } from "./protocol.ts";
 import type { PlannedShard } from "./run-records.ts";
+import { isScheduledCheck } from "./run-request.ts";
 
 /**
  * Plans a shard and stores the result. After the first round, it does so only if the shard's imports or the
@@ -66,7 +67,7 @@ export async function runPlanShard(
         reportLockConflict,
       );
   // The hosts of an abandoned check only seem to have failed, and another attempt may have stored the real result.
-  if (request.schedule !== undefined && context.signal?.aborted)
+  if (isScheduledCheck(request) && context.signal?.aborted)
     throw new BackendError(
       "check-not-current",
       "Check is no longer valid",

@@ -13,7 +13,7 @@ export interface FleetRunRequest {
   readonly operation: "plan" | "apply";
   /** Set if the plan compares the hosts with the last applied values, and takes no lease. */
   readonly isDriftCheck?: true;
-  /** The name of the schedule whose drift checks the bundle permits. Such a bundle permits no other run. */
+  /** The name of the schedule whose drift checks or procedure the bundle permits. Such a bundle permits no other run. */
   readonly schedule?: string;
   /** Set if workers record the apply in the backend's history when its client does not. */
   readonly history?: HistoryPolicy | undefined;
@@ -43,3 +43,6 @@ export interface HistoryPolicy {
   /** See `retention_days` in the history's settings. */
   readonly retentionDays?: number | undefined;
 }
+
+export const isScheduledCheck = ({ schedule, procedure }: FleetRunRequest): boolean =>
+  schedule !== undefined && procedure === undefined;

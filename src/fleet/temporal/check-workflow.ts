@@ -1,18 +1,33 @@
-/** @module The Temporal workflow of a scheduled drift check. It runs in a sandbox, and must be deterministic. */
+/** @module The Temporal workflow of a scheduled drift check or procedure. It runs in a sandbox, and must be deterministic. */
 
 import {
   ActivityFailure,
   type ActivityOptions,
   ApplicationFailure,
+  executeChild,
   isCancellation,
   proxyActivities,
   TimeoutFailure,
   workflowInfo,
 } from "@temporalio/workflow";
-import type { CheckInput, SharedCheckActivities, ZoneCheckActivities } from "../check/check-protocol.ts";
+import type {
+  CheckInput,
+  SharedCheckActivities,
+  StartedCheck,
+  ZoneCheckActivities,
+} from "../check/check-protocol.ts";
 import { mapLimited } from "../run/map-limited.ts";
 import { listZones, type ShardReference } from "../shard.ts";
-import { getZoneQueue } from "./workflow-contract.ts";
+import {
+  getZoneQueue,
+  maxHistoryEvents,
+  maxWaitMs,
+  type RunMemo,
+  type WorkflowInput,
+  type WorkflowStatus,
+  workflowIdPrefix,
+  workflowType,
+} from "./workflow-contract.ts";
 
 /** A check gives up sooner than an apply, because it blocks the next check, which repeats its work anyway. */
 const activityOptions: ActivityOptions = {
@@ -28,10 +43,20 @@ type ShardResult = Awaited<ReturnType<ZoneCheckActivities["checkShard"]>>;
 /** Checks every shard of a schedule, and stores the result. A shard that fails does not affect the others. */
 export async function conn3xCheck({ workspace, schedule, workerTimeout }: CheckInput): Promise<void> {
   const shared = proxyActivities<SharedCheckActivities>(activityOptions);
-  const id = workflowInfo().runId;
-  const started = await shared.startCheck({ run: { id, workspace, schedule, version: "", bundle: "" } });
+  const { runId: id, startTime } = workflowInfo();
+  const started = await shared.startCheck({
+    run: { id, workspace, schedule, version: "", bundle: "" },
+    due: startTime.getTime(),
+  });
   if (started === null) return;
-  const { run, shards } = started;
+  const { run, shards, standingApproval } = started;
+  if (standingApproval !== undefined) {
+    const result = await runProcedure({ run, shards, standingApproval });
+    return shared.finishCheck({
+      run: { ...run, schedule },
+      failures: result === "applied" ? [] : [["", result]],
+    });
+  }
   const inZone = (zone: string) =>
     proxyActivities<ZoneCheckActivities>({
       ...activityOptions,
@@ -64,6 +89,29 @@ export async function conn3xCheck({ workspace, schedule, workerTimeout }: CheckI
     if (status !== "incomplete") break;
   }
   await shared.finishCheck({ run, failures: [...failures] });
+}
+
+/** Executes an ordinary run, which `conn3x runs` can follow and control, and returns its result. */
+function runProcedure(started: Required<StartedCheck>): Promise<string> {
+  const { run, shards } = started;
+  const operation = "apply";
+  const input: WorkflowInput = {
+    ...started,
+    operation,
+    coordinatingZone: shards[0]!.zone,
+    approvalTimeout: maxWaitMs,
+    maxHistoryEvents,
+  };
+  return executeChild(workflowType, {
+    workflowId: workflowIdPrefix + run.id,
+    args: [input],
+    memo: { run, operation, zones: listZones(shards), startTime: new Date().toISOString() } satisfies RunMemo,
+    // A terminated run would leave its shards reserved and its hosts drained.
+    parentClosePolicy: "ABANDON",
+  }).then(
+    ({ result = "failed" }: WorkflowStatus) => result,
+    () => "failed",
+  );
 }
 
 /** Most checks need no values from other shards, so no process has to read their plans again. */

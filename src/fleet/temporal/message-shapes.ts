@@ -51,7 +51,7 @@ const taskFields: Readonly<Record<ActivityName, Readonly<Record<string, Shape>>>
   releaseReservation: { shard: text },
   finishRun: { approval, result },
   reportRun: { event: oneOf("failed", "expired", "awaiting_approval") },
-  startCheck: {},
+  startCheck: { due: optional(count) },
   checkShard: { shard: text, round: count },
   combineChecks: { round: count },
   finishCheck: { failures: listOf(listOf(text)) },

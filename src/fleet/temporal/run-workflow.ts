@@ -139,8 +139,11 @@ class RunWorkflow implements RunEnvironment {
     };
   }
 
-  async waitForApproval(): Promise<Approval | undefined> {
+  async waitForApproval(plan: string): Promise<Approval | undefined> {
     this.#approval = undefined;
+    const signature = this.#input.standingApproval;
+    // A zone that requires a second approver refuses this approval, and the run then waits like any other.
+    if (signature !== undefined) await this.#approve({ plan, signature }).catch(() => {});
     const isDecided = () => this.#approval !== undefined || this.#status.isCancelled === true;
     if (patched("report-runs"))
       void condition(isDecided, approvalReportDelay).then((isInTime) =>

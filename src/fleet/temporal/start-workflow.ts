@@ -4,6 +4,7 @@ import type { RunInput } from "../run/protocol.ts";
 import { listZones } from "../shard.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import {
+  maxHistoryEvents,
   maxWaitMs,
   type RunMemo,
   type WorkflowInput,
@@ -11,12 +12,6 @@ import {
   workflowQueue,
   workflowType,
 } from "./workflow-contract.ts";
-
-/**
- * The default of {@link WorkflowInput.maxHistoryEvents}. Temporal permits 51,200 events, but a worker that takes over a
- * run must replay all of them.
- */
-const maxHistoryEvents = 2000;
 
 /**
  * Starts a workflow, which waits for a worker if there is none.

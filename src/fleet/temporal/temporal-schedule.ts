@@ -1,7 +1,7 @@
 /** @module Creates and controls the Temporal schedule that starts the drift checks of one schedule. */
 import { BackendError } from "../../engine/state/state-backend.ts";
-import { type CheckInput, checkWorkflowType } from "../check/check-protocol.ts";
-import type { ScheduleTiming } from "../check/check-store.ts";
+import { type CheckInput, checkWorkflowType, maxProcedureDelay } from "../check/check-protocol.ts";
+import type { Schedule } from "../check/check-store.ts";
 import type { Client } from "./client-library.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import { workflowQueue } from "./workflow-contract.ts";
@@ -24,13 +24,13 @@ export class TemporalSchedule {
   }
 
   /** Creates or replaces the schedule, and resumes it if it was paused. */
-  async set(timing: ScheduleTiming, workerTimeout: number): Promise<void> {
+  async set({ timing, procedure }: Schedule, workerTimeout: number): Promise<void> {
     const args: [CheckInput] = [{ ...this.#target, workerTimeout }];
     const options = {
       spec: "every" in timing ? { intervals: [timing] } : { cronExpressions: [timing.cron] },
       action: { type: "startWorkflow", workflowType: checkWorkflowType, taskQueue: workflowQueue, args },
       // After an outage of Temporal, one missed check starts, and the others are skipped because they would overlap it.
-      policies: { overlap: "SKIP", catchupWindow: "1 day" },
+      policies: { overlap: "SKIP", catchupWindow: procedure === undefined ? "1 day" : maxProcedureDelay },
       state: {},
     } satisfies ReturnType<Parameters<ScheduleHandle["update"]>[0]>;
     try {

@@ -38,7 +38,15 @@ export const messageNames = {
 /** The time in milliseconds after which a run ends if it is not approved, or if no worker accepts an activity. */
 export const maxWaitMs = 24 * 3_600_000;
 
+/**
+ * The default of {@link WorkflowInput.maxHistoryEvents}. Temporal permits 51,200 events, but a worker that takes over a
+ * run must replay all of them.
+ */
+export const maxHistoryEvents = 2000;
+
 export interface WorkflowInput extends RunInput {
+  /** The signature with which a schedule approves its run. */
+  readonly standingApproval?: string;
   /** The time to wait for an approval, in milliseconds. */
   readonly approvalTimeout: number;
   /** The number of history events after which the workflow continues as new, at the next stage. */

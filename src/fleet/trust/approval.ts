@@ -10,6 +10,8 @@ export interface ApprovalVerification {
   readonly run: RunReference;
   /** The path of the `allowed_signers` file. */
   readonly allowedSigners: string;
+  /** The approval of the schedule that has started the run. It covers any plan of that run. */
+  readonly standingApproval?: string | undefined;
   /** The signer of the run's bundle. */
   readonly author: SignerIdentity;
   /** Whether the approver must share neither the key nor a principal with the author. A function is called only for a self-approval. */
@@ -20,6 +22,16 @@ const formatApproval = (
   { id, workspace, bundle }: RunReference,
   { plan, stage }: Omit<Approval, "signature">,
 ): string => `${JSON.stringify({ format: 1, run: id, workspace, bundle, plan, stage })}\n`;
+
+const formatStandingApproval = ({ workspace, bundle }: Pick<RunReference, "workspace" | "bundle">): string =>
+  `${JSON.stringify({ format: 1, standing: true, workspace, bundle })}\n`;
+
+/**
+ * Approves all runs of a schedule's bundle in advance, and returns the signature.
+ * @throws TrustError if the key cannot be used
+ */
+export const signStandingApproval = (signer: Signer, workspace: string, bundle: string): Promise<string> =>
+  signer.sign("approval", formatStandingApproval({ workspace, bundle }));
 
 /**
  * Approves one plan of one run.
@@ -49,11 +61,13 @@ export async function verifyApproval({
   run,
   allowedSigners,
   author,
+  standingApproval,
   requiresSecondPerson,
 }: ApprovalVerification): Promise<SignerIdentity> {
   const approver = await verifySignature({
     purpose: "approval",
-    message: formatApproval(run, approval),
+    message:
+      approval.signature === standingApproval ? formatStandingApproval(run) : formatApproval(run, approval),
     signature: approval.signature,
     allowedSigners,
   });

@@ -61,6 +61,8 @@ export interface BundleToOpen {
 export interface OpenedBundle {
   readonly request: FleetRunRequest;
   readonly author: SignerIdentity;
+  /** Set if a schedule has started the run. The signature has not been verified. */
+  readonly standingApproval?: string | undefined;
   /** The absolute path of the directory in which the run must be executed. */
   readonly configurationDirectory: string;
   /** The argument of `loadBundledProject`. */
@@ -73,6 +75,12 @@ export interface BundledInputs {
   readonly files: ExtractedFiles;
   /** An empty directory for the encrypted variables files. */
   readonly scratchDirectory: string;
+}
+
+/** The values that a worker has chosen for one run of a scheduled procedure. Without them, its bundle permits no run. */
+interface ScheduledRun extends Pick<FleetRunRequest, "id" | "shards" | "planTime"> {
+  readonly version: string;
+  readonly standingApproval: string;
 }
 
 const day = 86_400_000;
@@ -89,6 +97,35 @@ const computeDigest = (text: string): string => createHash("sha256").update(text
 const getBundleKey = (run: string, digest: string): string => `runs/${run}/bundle-${digest}`;
 /** Keys are not encrypted, so the digest of the archive would let a reader test guesses for its content. */
 const getArchiveKey = (run: string, bundle: string): string => `${getBundleKey(run, bundle)}.files`;
+const getScheduledRunKey = (run: string, bundle: string): string => `${getBundleKey(run, bundle)}.scheduled`;
+
+/**
+ * Copies the bundle of a schedule to a new run, which can then finish even if the schedule is deleted.
+ * @throws BackendError
+ */
+export async function storeScheduledBundle(
+  objects: ObjectStore,
+  { bundle, digest, archive }: Awaited<ReturnType<typeof createBundle>>,
+  run: ScheduledRun,
+): Promise<void> {
+  await objects.write(getArchiveKey(run.id, digest), archive);
+  await objects.write(getBundleKey(run.id, digest), bundle);
+  await objects.write(getScheduledRunKey(run.id, digest), JSON.stringify(run));
+}
+
+/** Completes the manifest of a scheduled procedure with the values of one run, and returns any other manifest unchanged. */
+async function resolveManifest(objects: ObjectStore, run: RunReference, signed: Manifest) {
+  const { request } = signed;
+  if (request.schedule === undefined) return { manifest: signed };
+  const stored = request.procedure && (await objects.read(getScheduledRunKey(run.id, run.bundle)));
+  if (!stored)
+    throw untrustedError("The bundle permits only the checks of a schedule, or the runs that it starts.");
+  const { id, shards, planTime, version, standingApproval }: ScheduledRun = JSON.parse(stored.text);
+  return {
+    manifest: { ...signed, version, created: planTime, request: { ...request, id, shards, planTime } },
+    standingApproval,
+  };
+}
 
 /**
  * Signs and stores everything that a worker needs for a run.
@@ -144,13 +181,10 @@ export async function openBundle({
   const verified = await verifyBundle(bundle, allowedSigners, (problem) =>
     untrustedError(`The bundle of run ${run.id} was refused. ${problem}`),
   );
-  const { manifest } = verified;
+  const { manifest, standingApproval } = await resolveManifest(objects, run, verified.manifest);
   checkManifest(manifest, run);
-  return extractBundle(
-    verified,
-    await readVerified(objects, getArchiveKey(run.id, run.bundle), manifest.files),
-    directory,
-  );
+  const archive = await readVerified(objects, getArchiveKey(run.id, run.bundle), manifest.files);
+  return { ...(await extractBundle({ ...verified, manifest }, archive, directory)), standingApproval };
 }
 
 interface VerifiedBundle {
@@ -204,7 +238,7 @@ export async function extractBundle(
  */
 export async function readBundledRequest(objects: ObjectStore, run: RunReference): Promise<FleetRunRequest> {
   const bundle = await readVerified(objects, getBundleKey(run.id, run.bundle), run.bundle);
-  return readManifest(bundle).request;
+  return (await resolveManifest(objects, run, readManifest(bundle))).manifest.request;
 }
 
 /** Checks whether two bundles have the same files and variables. Their signatures are not verified. */
@@ -213,7 +247,8 @@ export function haveSameInputs(first: string, second: string): boolean {
   return a.files === b.files && isDeepStrictEqual(a.variables, b.variables);
 }
 
-const readManifest = (bundle: string): Manifest =>
+/** Returns the manifest of a bundle without verifying its signature. */
+export const readManifest = (bundle: string): Manifest =>
   parseManifest(bundle.slice(bundle.indexOf(signatureEnd) + signatureEnd.length));
 
 const matches = (value: unknown, pattern: RegExp): boolean =>
@@ -252,8 +287,6 @@ function parseManifest(message: string): Manifest {
 }
 
 function checkManifest({ request, version, created }: Manifest, run: RunReference): void {
-  if (request.schedule !== undefined)
-    throw untrustedError("The bundle permits only the checks of a schedule.");
   if (request.id !== run.id || request.workspace !== run.workspace || version !== run.version)
     throw new TrustError(
       "bundle-of-another-run",

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
+import { startWebhook } from "./start-webhook.ts";
 import { createWorkerFixture, hasFleetServers, patiently, useFleetServers } from "./worker-fixture.ts";
 
 const secret = "correct-horse-battery";
@@ -95,6 +96,55 @@ describeLab("procedures on workers", () => {
       expect(await readCommands()).toEqual([complete, complete]);
       expect(await run("state pull")).not.toContain("patch");
     });
+
+    test(
+      "run on a schedule, and report a locked state, a waiting approval and a failure",
+      options,
+      async () => {
+        const [{ root, run, startWorker, getKey }, webhook] = await Promise.all([prepare(), startWebhook()]);
+        const env = { CONN3X_WEBHOOK_URL: webhook.url };
+        const readMessages = () => [...new Set(webhook.requests)].map((text) => JSON.parse(text));
+        const worker = await startWorker(["-concurrency=3"], env);
+        await run("schedules set weekly -procedure=patch -cron=@yearly");
+        expect(await run("status")).toContain('weekly: The procedure "patch" has not run yet.');
+        writeFileSync(
+          join(root, "client/upgrade/main.circuit.hcl"),
+          `circuit "upgrade" {${renderCommand("step", "broken", "; false")}\n}\n`,
+        );
+        await run("schedules set broken -procedure=patch -cron=@yearly");
+        await run("schedules trigger weekly");
+        await waitForGate();
+        await run("schedules trigger broken");
+        await expect
+          .poll(readMessages, patiently)
+          .toMatchObject([{ event: "run_failed", schedule: "broken" }]);
+        await openGates();
+        await expect
+          .poll(() => worker.log, patiently)
+          .toContainEqual(
+            expect.objectContaining({ message: "Activity completed", activity: "finishCheck" }),
+          );
+        expect(await readCommands()).toEqual([complete, complete]);
+        expect(await run("status")).toMatch(
+          /broken: .* was skipped.* locked the state.* weekly: .* has succeeded/,
+        );
+        expect(await run("history")).toMatch(/procedure patch succeeded 2/);
+
+        worker.process.kill("SIGTERM");
+        await worker.exited;
+        await startWorker(["-require-second-approver", "-concurrency=3"], env);
+        await run("schedules trigger broken");
+        await expect.poll(() => readMessages()[1], patiently).toMatchObject({ event: "approval_waiting" });
+        expect(await readCommands()).toEqual([complete, complete]);
+        const { id } = readMessages()[1];
+        await run(`runs approve -auto-approve -signing-key=${getKey("reviewer")} ${id}`, 1);
+        await expect
+          .poll(() => readMessages()[2], patiently)
+          .toMatchObject({ event: "run_failed", id, operation: "procedure patch" });
+        expect(await readCommands()).toEqual([`${complete} drain gate broken alert tidy`, complete]);
+        expect(webhook.requests.join()).not.toContain(secret);
+      },
+    );
 
     test("run the finally steps after a second person has approved and cancelled", options, async () => {
       const { run, startWorker, getKey } = await prepare();

@@ -1,14 +1,11 @@
 /** Runs scheduled drift checks through Temporal on real workers, with the state in PostgreSQL and two lab hosts. */
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { join } from "node:path";
-import { text as readText } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { decodeHistory } from "../../support/temporal.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
+import { startWebhook } from "./start-webhook.ts";
 import { createWorkerFixture, hasFleetServers, useFleetServers } from "./worker-fixture.ts";
 
 const secret = "correct-horse-battery";
@@ -18,17 +15,6 @@ const slowly = { timeout: 200_000, interval: 2000 };
 
 const renderFile = (name: string): string =>
   `step "${name}" {\nfile {\npath = "/srv/${name}"\ncontent = "${secret}"\n}\n}\n`;
-
-/** Starts a webhook that refuses its first request. */
-async function startWebhook() {
-  const requests: string[] = [];
-  const server = createServer(async (request, response) => {
-    response.writeHead(requests.push(await readText(request)) === 1 ? 500 : 200).end();
-  });
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  onTestFinished(() => void server.close());
-  return { requests, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook-token` };
-}
 
 describeLab("scheduled drift checks", () => {
   describe.skipIf(!hasFleetServers)("with two shards", () => {
