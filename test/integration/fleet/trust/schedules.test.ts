@@ -3,11 +3,13 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { selectProcedure } from "../../../../src/cli/configuration/procedures.ts";
 import { verifyCheck } from "../../../../src/fleet/check/check-activities.ts";
 import { CheckStore } from "../../../../src/fleet/check/check-store.ts";
 import { finishApply, prepareRenewals } from "../../../../src/fleet/check/renew-schedules.ts";
 import { signSchedule } from "../../../../src/fleet/check/sign-schedule.ts";
 import { startCheck } from "../../../../src/fleet/check/start-check.ts";
+import { startScheduledRun } from "../../../../src/fleet/check/start-scheduled-run.ts";
 import { markApplyStage } from "../../../../src/fleet/run/apply-marker.ts";
 import type { RunReference } from "../../../../src/fleet/run/protocol.ts";
 import { formatCircuit } from "../../../../src/fleet/testing/fleet-project.ts";
@@ -19,6 +21,8 @@ const { alice, allow, objects, stored } = fixture;
 const allowed = allow(`alice ${alice.publicKey}`);
 const directory = fixture.writeFiles({
   "main.circuit.hcl": `terraform {\nbackend "pg" {}\n}\nfleet {}\n${formatCircuit("web", '{ web1 = "10.0.1.5" }')}`,
+  "patch.circuit.hcl":
+    'procedure "patch" {\nhosts = circuit.web.hosts\nstep "a" {\ncommand {\nrun = "true"\n}\n}\n}\n',
 });
 const store = new CheckStore(objects, "daily");
 const settings = { name: "daily", timing: { every: 1000 }, selection: {}, queue: "queue", created: "" };
@@ -138,4 +142,30 @@ test("does not assume that a schedule which was set during an apply has that app
 test("ignores a key with an invalid name", async () => {
   stored.set("checks/schedule/a.b", "");
   expect(await prepareRenewals(await createAuthor(), whole.id)).toEqual([]);
+});
+
+test("permits a procedure only in the runs that a worker has started in time, and never renews it", async () => {
+  const author = await createAuthor();
+  const root = author.project;
+  const project = { ...root, ...(await selectProcedure({ ...root, diagnostics: [] }, "patch")), root };
+  const { schedule, archive } = await signSchedule({ ...author, project }, settings);
+  await store.replaceSchedule(schedule, archive);
+  const start = (due = Date.now()) => startScheduledRun({ storage, webhook: undefined }, { run, due });
+  expect(await start(Date.now() - 3_600_000)).toBeNull();
+  // A repeated activity must not be locked out by its first attempt.
+  await start();
+  const started = (await start())!.run;
+  expect((await fixture.open(started)).request).toMatchObject({ id: started.id, procedure: "patch" });
+
+  const forged = { ...started, id: "3f9a1c2b7d10" };
+  for (const [key, text] of [...stored]) stored.set(key.replace(started.id, forged.id), text);
+  expect(await getRefusal(fixture.open(forged))).toMatch(/^bundle-of-another-run/);
+  stored.delete(`runs/${started.id}/bundle-${started.bundle}.scheduled`);
+  expect(await getRefusal(fixture.open(started))).toMatch(/^bundle-not-trusted/);
+  expect(await verify((await startCheck(storage, "daily"))!.run)).toMatch(/^bundle-of-another-run/);
+
+  await prepareRenewals(author, whole.id);
+  await markApplyStage(objects, whole.id);
+  await finishApply(objects, whole, "applied");
+  expect((await store.read("schedule"))!.digest).toBe(schedule.digest);
 });
