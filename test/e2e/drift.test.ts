@@ -122,11 +122,13 @@ ${hostsText()}
       ),
     );
   const snapshotDirectory = () =>
-    listFilesBelow(directory).map((name) => {
-      const path = join(directory, name);
-      const { mtimeMs, ctimeMs, size } = statSync(path);
-      return [name, size, mtimeMs, ctimeMs, createHash("sha256").update(readFileSync(path)).digest("hex")];
-    });
+    listFilesBelow(directory)
+      .filter((name) => !name.startsWith("terraform.tfstate.history/"))
+      .map((name) => {
+        const path = join(directory, name);
+        const { mtimeMs, ctimeMs, size } = statSync(path);
+        return [name, size, mtimeMs, ctimeMs, createHash("sha256").update(readFileSync(path)).digest("hex")];
+      });
 
   async function drift(...args: string[]) {
     const [hosts, here] = [await snapshotHosts(), snapshotDirectory()];

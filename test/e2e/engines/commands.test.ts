@@ -17,9 +17,11 @@ const unblockPage = "umount /srv/page-a && rm /srv/page-a";
 describeLab("conn3x -engine, commands", () => {
   const lab = labHosts(2);
   const { directory, write, hosts, login, web, plain } = createWebFixture(lab);
-  /** Lists the files in the directory with their modification times. */
+  /** Lists the files in the directory with their modification times, except for the history. */
   const files = () =>
-    readdirSync(directory()).map((name) => `${name} ${statSync(join(directory(), name)).mtimeMs}`);
+    readdirSync(directory())
+      .filter((name) => name !== "terraform.tfstate.history")
+      .map((name) => `${name} ${statSync(join(directory(), name)).mtimeMs}`);
 
   describe.each(withTitles(findEngines()))("%s", (_, { program, name }) => {
     const engine = `-engine=${program}`;
@@ -60,7 +62,7 @@ describeLab("conn3x -engine, commands", () => {
       expect(stale.output).toContain("stale");
     });
 
-    test("drift prints the same report as the embedded engine and writes nothing", async () => {
+    test("drift prints the same report as the embedded engine and writes only the history", async () => {
       write(web());
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       const compare = async (status: number, ...options: readonly string[]) => {

@@ -186,7 +186,7 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))("
       expect(await run("output", "-raw secret")).toBe("s3cret");
       await run("state rm", "web/token");
       expect(await run("state list", "-engine=embedded")).not.toContain("token");
-      expect(await run("history", "-engine=embedded")).toMatch(/ state rm .*\n.* apply /);
+      expect(await run("history", "-engine=embedded")).toMatch(/ state rm .*\n(.* drift .*\n){2}.* apply /);
       await run("workspace new", "blue");
     },
   );

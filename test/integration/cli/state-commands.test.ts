@@ -228,13 +228,14 @@ describe("drift", () => {
     expect(await runSuccessfully("drift")).toBe("\nNo drift found in 4 instances on 1 host.\n");
   });
 
-  test("reports expected and actual values by host and step, and writes no files", async () => {
+  test("reports expected and actual values by host and step, and writes only the record that the status shows", async () => {
     chmodSync(site.path("srv/site/page"), 0o600);
     writeFileSync(site.path("srv/site/token"), "theirs");
-    const before = listFilesBelow(site.directory).map((name) => [
-      name,
-      readFileSync(join(site.directory, name)),
-    ]);
+    const readFiles = () =>
+      listFilesBelow(site.directory)
+        .filter((name) => !name.startsWith("terraform.tfstate.history/"))
+        .map((name) => [name, readFileSync(join(site.directory, name))]);
+    const before = readFiles();
     const { status, stdout } = await conn3x("drift");
     expect(status).toBe(2);
     expect(stdout).toMatch(
@@ -256,9 +257,12 @@ describe("drift", () => {
       changes: [{ path: "mode", owner: "configuration", expected: "0640", found: "0600" }],
     });
     expect(json.stdout).not.toMatch(/s3cret|theirs/);
-    expect(
-      listFilesBelow(site.directory).map((name) => [name, readFileSync(join(site.directory, name))]),
-    ).toEqual(before);
+    expect(readFiles()).toEqual(before);
+    const report = await runSuccessfully("status");
+    expect(report).toMatch(
+      /^1 host: 1 drifted\..*\nweb1 +drifted +\w+ ago, succeeded .*web\/page on web1: changed: mode/s,
+    );
+    expect(report).not.toMatch(/s3cret|theirs/);
   });
 
   test("keeps reporting drift after a refresh until an apply reverts it", async () => {
