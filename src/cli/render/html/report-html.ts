@@ -71,7 +71,7 @@ ${appendices.map((one) => `<section><h2>${escapeHtml(one.title)}</h2>${renderPre
  * page shows the plan as plain text.
  */
 const filterControlsHtml = `<form id="filters" role="search" hidden>
-<label>Search <input type="search" name="text" placeholder="path, command, line" aria-keyshortcuts="/"></label>
+<label>Search <input type="search" name="text" placeholder="path or text" aria-keyshortcuts="/"></label>
 <label>Host <input type="search" name="host" placeholder="web*, !web3" autocapitalize="none"></label>
 <label>Step <select name="step"><option value="">all</option></select></label>
 <label>Reason <select name="why"><option value="">all</option></select></label>

@@ -67,14 +67,14 @@ function hostTableHtml(hosts: readonly HostStatus[]): string {
     return [
       hostsHtml(group.map(({ name }) => name)),
       `<span class="result ${stateClasses[state]}">${state}</span>`,
+      causes.join("") + (omitted > 0 ? `<small>and ${omitted} more</small>` : ""),
       lastApply
         ? `${formatUtcTime(lastApply.started)}<br><small>${lastApply.result}, run ${escapeHtml(lastApply.id)}</small>`
         : "-",
       lastCheck ? formatUtcTime(lastCheck.started) : "-",
-      causes.join("") + (omitted > 0 ? `<small>and ${omitted} more</small>` : ""),
     ];
   });
-  return tableHtml("hosts", ["Host", "State", "Last apply", "Last check", "Cause"], rows);
+  return tableHtml("hosts", ["Host", "State", "Cause", "Last apply", "Last check"], rows);
 }
 
 const noticeHtml = ({ severity, summary, detail }: Diagnostic): string =>
