@@ -76,8 +76,8 @@ const filterControlsHtml = `<form id="filters" role="search" hidden>
 <label>Step <select name="step"><option value="">all</option></select></label>
 <label>Reason <select name="why"><option value="">all</option></select></label>
 <div class="options"><span id="states" role="group" aria-label="Filter by status"></span>
-<label><input type="checkbox" name="changes" checked> Show changes only</label>
-<label><input type="checkbox" name="fold"> Group identical hosts</label></div>
+<span class="options"><label><input type="checkbox" name="changes" checked> Show changes only</label>
+<label><input type="checkbox" name="fold"> Group identical hosts</label></span></div>
 </form>
 <p id="status" role="status"></p>`;
 
