@@ -8,7 +8,6 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
-import type { RolloutHostLists } from "../evaluate/hosts/host-schedule.ts";
 import { drainsRemovedHost } from "./actions.ts";
 import { type ChangeOnHost, findPendingAfterActions, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
@@ -25,7 +24,11 @@ export function findPriorityHosts<C extends ChangeOnHost>(
   changes: readonly C[],
   runsOnce: (change: C) => boolean,
   drainedElsewhere: readonly HostInMaintenance[],
-): Pick<RolloutHostLists, "leaving" | "priority" | "overridesFirst"> {
+): {
+  readonly leaving: readonly string[];
+  readonly priority: readonly string[];
+  readonly overridesFirst: boolean;
+} {
   const toHosts = (some: readonly ChangeOnHost[]) => some.flatMap(({ host }) => host ?? []);
   const runOnceChanges = changes.filter((change) => runsOnce(change) && isApplied(change));
   const pending = toHosts([...findPendingAfterActions(changes), ...selectUnfinishedRecords(changes)]);
