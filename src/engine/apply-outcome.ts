@@ -23,7 +23,7 @@ export interface ApplyOutcome {
   readonly unrecordedHandlers?: readonly string[];
   /** The hosts whose `after` actions are pending at the end of the run, if any, with one warning for each block. */
   readonly inMaintenance?: { readonly hosts: readonly string[]; readonly warnings: readonly Diagnostic[] };
-  /** The handlers that had been notified but had not yet run when a step failed on their host, if any. */
+  /** The handlers that had not yet run when a step failed on their host, and that may resolve the failure. */
   readonly pendingHandlers?: readonly PendingHandler[];
   /**
    * The addresses of instances that could not be refreshed during planning, but were refreshed after the apply and
@@ -61,4 +61,9 @@ export interface FailedInstance {
 export interface PendingHandler {
   readonly step: string;
   readonly handler: string;
+  /**
+   * The addresses of the later, unapplied steps that notify the handler, if it acts on the object of the failed step.
+   * They may repair that object, but the failure blocks them in every apply.
+   */
+  readonly repairs?: readonly string[];
 }

@@ -3,7 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { ApplyOutcome } from "../../engine/apply-outcome.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
-import { outcomeSummary, renderOutcome, renderPendingHandlerAdvice } from "./apply-outcome.ts";
+import { outcomeSummary, renderOutcome } from "./apply-outcome.ts";
+import { renderPendingHandlerAdvice } from "./pending-handler-advice.ts";
 import { type ChangeOptions, change, plan } from "./testing/plan-builders.ts";
 
 const colors = pico.createColors(false);
@@ -197,6 +198,16 @@ it.each([
   ).toBe(
     `\nStep "${formatMemberPath(failed)}" failed before handler "reload" had run. If the step needs the handler, add depends_on = ${advice}\n`,
   );
+});
+
+it("gives one quoted command that applies the repairing steps only on the failed hosts", () => {
+  const on = (host: string, member: string) => change({ host, member, decision: { action: "create" } });
+  const hosts = ["a", "b", "c"].map((host) => [on(host, "app"), on(host, 'site["x"]/conf')] as const);
+  const pendingHandlers = hosts
+    .slice(1)
+    .map(([app, conf]) => ({ step: app.address, handler: "", repairs: [conf.address] }));
+  const advice = renderPendingHandlerAdvice(plan(hosts.flat()), { ...emptyOutcome, pendingHandlers }, 30);
+  expect(advice.match(/conn3x.*/g)).toEqual([`conn3x apply -step='web/site["x"]/conf' -limit=b,c`]);
 });
 
 describe.each([

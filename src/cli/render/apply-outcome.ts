@@ -4,13 +4,7 @@ import type { Colors } from "picocolors/types";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
-import {
-  type ApplyOutcome,
-  type FailedInstance,
-  type Plan,
-  type PlannedChange,
-  parseStepPath,
-} from "../../engine/index.ts";
+import type { ApplyOutcome, FailedInstance, Plan, PlannedChange } from "../../engine/index.ts";
 import { type AppliedChangeResult, classifyEffect } from "../../engine/json/index.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { withKey } from "../../values/address.ts";
@@ -19,6 +13,7 @@ import { formatMemberPath } from "../../values/step-name.ts";
 import { type HostApplyResults, summarizeHostResults } from "./circuits/host-results.ts";
 import { formatResultCounts } from "./circuits/summary-counts.ts";
 import { describeSkippedHosts } from "./circuits/targeting-and-rollout-lines.ts";
+import { renderPendingHandlerAdvice } from "./pending-handler-advice.ts";
 import { collectHosts, describeUnreadAfterApply } from "./unrefreshed-hosts.ts";
 
 export interface ApplyOutcomeRenderOptions {
@@ -122,30 +117,6 @@ function ignoredText(results: readonly AppliedChangeResult[]): string {
     ([step, changes]) => `${step} on ${formatNameList([...collectHosts(changes)])}`,
   );
   return ` ${ignored.length} ${ignored.length === 1 ? "failure was" : "failures were"} ignored: ${sanitizeText(steps.join("; "))}.`;
-}
-
-/**
- * Suggests adding `depends_on` to steps that may have failed because a handler had not run yet. Each suggestion is
- * printed only once, even if the step failed on several hosts.
- */
-export function renderPendingHandlerAdvice(
-  { changes }: Plan,
-  { pendingHandlers: dueHandlers = [] }: ApplyOutcome,
-  width: number,
-): string {
-  if (dueHandlers.length === 0) return "";
-  const members = new Map(changes.map(({ address, member }) => [address, member]));
-  const advice = dueHandlers.map(({ step, handler }) => {
-    const [stepPath, handlerPath] = [parseStepPath(members.get(step)!), parseStepPath(members.get(handler)!)];
-    const { name } = handlerPath.at(-1)!;
-    // A step in a module cannot refer to a handler of the calling circuit, so `depends_on` belongs on the module block.
-    const where =
-      stepPath.length > handlerPath.length
-        ? `module "${stepPath[handlerPath.length - 1]!.name}"`
-        : "the step";
-    return `Step "${formatMemberPath(members.get(step)!)}" failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
-  });
-  return `\n${[...new Set(advice)].flatMap((text) => wrap(text, width)).join("\n")}\n`;
 }
 
 /**

@@ -9,7 +9,7 @@ import { renderDiagnostic } from "../../diagnostics/render.ts";
 import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import type { AppliedChangeResult } from "../../engine/json/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { outcomeSummary, renderMaintenanceNotice, renderPendingHandlerAdvice } from "./apply-outcome.ts";
+import { outcomeSummary, renderMaintenanceNotice } from "./apply-outcome.ts";
 import {
   createPlanListing,
   type DescribedInstanceList,
@@ -19,6 +19,7 @@ import { stateAppearances } from "./circuits/status-labels.ts";
 import { formatPlanCounts } from "./circuits/summary-counts.ts";
 import { renderRolloutOrder } from "./circuits/targeting-and-rollout-lines.ts";
 import { createDriftListing, driftSummary, findDriftedInstances } from "./drift.ts";
+import { renderPendingHandlerAdvice } from "./pending-handler-advice.ts";
 import {
   belongsToCircuit,
   isEmptyPlan,

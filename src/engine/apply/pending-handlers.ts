@@ -1,10 +1,12 @@
 /**
  * @module Detects steps that failed while a notified handler was still waiting to run. For example, a health check that
  * is ordered before the restart handler will fail on every apply until the user adds the handler to the check's
- * `depends_on`.
+ * `depends_on`. Likewise, a service that cannot start blocks the later step that corrects its configuration.
  */
 
 import { maintenanceRecordType } from "../../compiler/index.ts";
+import { isHostLevelDiagnostic, meetsHandlerNeed } from "../../core/index.ts";
+import { isIdle } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -28,6 +30,8 @@ export function withPendingHandlers(
   const failed = new Set(outcome.failed.map(({ address }) => address));
   const notDone = new Set(outcome.notDone);
   const onHosts = groupBy(changes, ({ host }) => host);
+  // No later step repairs a lost connection.
+  const lost = new Set(outcome.diagnostics.filter(isHostLevelDiagnostic).map(({ host }) => host));
   const pendingHandlers = changes
     .filter(
       ({ address, role, decision }) => failed.has(address) && role === "step" && decision.action !== "delete",
@@ -35,11 +39,36 @@ export function withPendingHandlers(
     .flatMap((step) => {
       const onHost = onHosts.get(step.host)!;
       const done = onHost.filter(({ address }) => !notDone.has(address) && !failed.has(address));
-      return onHost
-        .filter((handler) => notDone.has(handler.address) && wasPending(handler, step, done, loaded))
-        .map((handler): PendingHandler => ({ step: step.address, handler: handler.address }));
+      const blocked = onHost.filter(({ address }) => notDone.has(address));
+      return blocked.filter(isPlannedHandlerRun).flatMap((handler): readonly PendingHandler[] => {
+        const pending = { step: step.address, handler: handler.address };
+        const repairs = lost.has(step.host) ? [] : listRepairs(handler, step, blocked, loaded);
+        if (repairs.length > 0) return [{ ...pending, repairs }];
+        return wasPending(handler, step, done, loaded) ? [pending] : [];
+      });
     });
   return pendingHandlers.length === 0 ? outcome : { ...outcome, pendingHandlers };
+}
+
+const isPlannedHandlerRun = (change: PlannedChange): boolean =>
+  change.role === "handler" &&
+  (change.decision.action === "create" || change.decision.action === "replace") &&
+  getActionPhase(change) === undefined &&
+  change.type !== maintenanceRecordType &&
+  getPath(change.after, at("skipped"))?.data !== true;
+
+/** Returns the value of {@link PendingHandler.repairs}, which is empty if the handler acts on another object. */
+function listRepairs(
+  handler: PlannedChange,
+  step: PlannedChange,
+  blocked: readonly PlannedChange[],
+  { resources }: LoadedConfiguration,
+): readonly string[] {
+  if (!meetsHandlerNeed(step, handler)) return [];
+  const notifiers = resources.get(getResourceAddress(handler))?.notifiers ?? [];
+  return blocked
+    .filter((change) => notifiers.includes(getResourceAddress(change)) && !isIdle(change.decision))
+    .map(({ address }) => address);
 }
 
 /**
@@ -53,10 +82,7 @@ function wasPending(
   { resources }: LoadedConfiguration,
 ): boolean {
   const { action } = handler.decision;
-  if (getActionPhase(handler) !== undefined || handler.type === maintenanceRecordType) return false;
-  if (handler.role !== "handler" || handler.circuit !== step.circuit) return false;
-  if ((action !== "create" && action !== "replace") || getPath(handler.after, at("skipped"))?.data === true)
-    return false;
+  if (handler.circuit !== step.circuit) return false;
   const [handlerResource, stepResource] = [
     resources.get(getResourceAddress(handler)),
     resources.get(getResourceAddress(step)),
