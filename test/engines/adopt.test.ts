@@ -125,7 +125,7 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
       ),
       "bare/other done/config faulty/config faulty/fault",
     );
-    const output = await run("apply -adopt -auto-approve");
+    const output = await run("apply -adopt -auto-approve -expand");
     expect(readFileSync(join(directory, "log"), "utf8").trim().split("\n").sort().join(" ")).toBe(
       "check-bare check-done check-faulty early-bare late-bare late-faulty reload-bare reload-faulty repair-faulty restart-bare",
     );

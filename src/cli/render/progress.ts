@@ -52,17 +52,21 @@ const completionLabels: Record<ApplyAction, string> = {
 /**
  * Returns the "Still ..." line for an operation that has been running for `elapsed` milliseconds, or undefined if the
  * operation is not shown.
+ * @param source the host that `progress` comes from, if the line covers several hosts
  */
 export function stillRunningLine(
   event: Extract<Event, { kind: "apply_start" }>,
   elapsed: number,
   options: ProgressOptions,
   progress?: StepProgress,
+  source?: string,
 ): string | undefined {
   const { live, effects } = options;
   if (live || isHidden(event, effects)) return undefined;
   const doing = describeStart(event, effects).replace("...", "").toLowerCase();
-  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}${progress === undefined ? "" : `: ${formatStepProgress(progress)}`}\n`;
+  const prefix = source === undefined ? "" : `[${sanitizeText(source)}] `;
+  const detail = progress === undefined ? "" : `: ${prefix}${formatStepProgress(progress)}`;
+  return `${subjectText(event, options)} Still ${doing} after ${formatElapsed(elapsed)}${detail}\n`;
 }
 
 /** Returns a running step's output line, or a text such as `Uploaded 1.5 MiB of 6.0 MiB (25%)`. */
@@ -86,9 +90,10 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
     case "apply_start":
       if (live || isHidden(event, effects)) return undefined;
       return `${subjectText(event, options)} ${describeStart(event, effects)}\n`;
-    case "apply_complete":
-      if (isHidden(event, effects)) return undefined;
-      return `${subjectText(event, options)} ${describeCompletion(event, effects)} after ${formatElapsed(event.elapsed)}\n`;
+    case "apply_complete": {
+      const result = describeResult(event, options);
+      return result && `${subjectText(event, options)} ${result} after ${formatElapsed(event.elapsed)}\n`;
+    }
     case "apply_errored":
       return `${subjectText(event, options)} ${colors.red("Failed")} after ${formatElapsed(event.elapsed)}\n`;
     case "apply_skipped":
@@ -130,11 +135,15 @@ function getEffectLabels(
   switch (effects?.get(event.subject.address)) {
     case "runs":
       return { beginning: "Running...", done: event.runs === false ? "Skipped (not needed)" : "Ran" };
-    case "taken_over":
+    case "removed":
+      return { beginning: startLabels.delete, done: completionLabels.delete };
     case "adopted":
       return { beginning: "Adopting...", done: "Adopted" };
+    case "taken_over":
     case "updated":
       return { beginning: "Updating...", done: "Updated" };
+    case "checked":
+      return { beginning: "Checking...", done: "Checked" };
     // Only a procedure applies a step that its plan shows as unchanged.
     case "none":
       return { beginning: "Checking...", done: "Applied" };
@@ -155,15 +164,18 @@ function describeStart(event: Extract<Event, { kind: "apply_start" }>, effects: 
   return event.kept === undefined ? startLabels[event.action] : forgetLabels[`${event.kept}`];
 }
 
-function describeCompletion(
+/** Returns the result of an operation, such as `Created`, or undefined if the operation is not shown. */
+export function describeResult(
   event: Extract<Event, { kind: "apply_complete" }>,
-  effects: ChangeEffectLookup,
-): string {
+  { effects }: ProgressOptions,
+): string | undefined {
+  if (isHidden(event, effects)) return undefined;
   const { subject, action, kept = false, unchanged = false } = event;
   if (kept) return "Removed from state (kept on the host)";
   if (unchanged) return "Finished without changes";
   const effect = effects?.get(subject.address);
-  if (event.skipped && effect !== "updated" && effect !== "replaced") return skippedLabel;
+  if (event.skipped && effect !== "updated" && effect !== "replaced" && effect !== "removed")
+    return skippedLabel;
   if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
   if (isHandlerRun(event)) return "Ran";
   if (event.skipReason !== undefined) return `Skipped (${event.skipReason})`;
@@ -171,19 +183,23 @@ function describeCompletion(
 }
 
 /**
- * Checks whether an event is the half of a handler's replacement that only updates the state. That is the deletion
- * (rule C9), except for a `before` action, which runs when it is deleted (rule C16).
+ * Checks whether an event is the half of a handler's or command's replacement that only updates the state. That is the
+ * deletion (rule C9), except for a `before` action, which runs when it is deleted (rule C16).
  */
 function isHidden(
   event: Extract<Event, { kind: "apply_start" | "apply_complete" }>,
   effects: ChangeEffectLookup,
 ): boolean {
   const { subject, action, runs } = event;
-  if (!isAction(subject)) return false;
+  if (!isAction(subject)) return action === "delete" && effects?.get(subject.address) === "runs";
   if (action === "delete") return runs !== true;
   if ("skipReason" in event) return false;
   return action === "create" && runs === false && effects?.get(subject.address) === "runs";
 }
+
+/** Checks whether a handler ran, or a command that was planned to be only recorded. */
+export const hasRun = (event: Extract<Event, { kind: "apply_complete" }>): boolean =>
+  event.runs ?? isHandlerRun(event);
 
 /** Checks whether an event runs a handler, as opposed to only updating its settings in the state. */
 const isHandlerRun = ({

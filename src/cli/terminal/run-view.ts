@@ -9,7 +9,7 @@ import {
   type Plan,
   planHasChanges,
 } from "../../engine/index.ts";
-import { ApplyEventRecorder, type ChangeEffect, classifyEffect } from "../../engine/json/index.ts";
+import { ApplyEventRecorder } from "../../engine/json/index.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext } from "../command.ts";
 import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
@@ -17,17 +17,12 @@ import type { PlanDisplayOption } from "../command-line/shared-options.ts";
 import { createUiLines } from "../json/ui-lines.ts";
 import { renderOutcome } from "../render/apply-outcome.ts";
 import { renderPlan } from "../render/plan.ts";
-import {
-  createRepeatedSkipDetector,
-  type ProgressOptions,
-  progressLine,
-  stillRunningLine,
-} from "../render/progress.ts";
 import { applyReport, planReport } from "../render/report.ts";
 import { outputText } from "../render/state.ts";
 import { listWeakeningWarnings } from "../render/weakening-warnings.ts";
 import { createReporter, type DeduplicatingDiagnosticReporter } from "./diagnostic-reporter.ts";
 import { openLiveDisplay } from "./progress-display.ts";
+import { ProgressLog } from "./progress-log.ts";
 import type { ReportBuilderRegistrar } from "./report-output.ts";
 import { reportStillRunning } from "./still-running-reporter.ts";
 import type { Terminal } from "./terminal.ts";
@@ -65,9 +60,6 @@ function openTextView(
   const compact = options.flag("compact-warnings");
   const report = createReporter(terminal, { compact });
   const record = new ApplyEventRecorder();
-  const effects = new Map<string, ChangeEffect>();
-  let progress: ProgressOptions = { ...terminal, effects, format: getPlanFormat(options) };
-  const isRepetition = createRepeatedSkipDetector();
   let reading = false;
   let followsDiagnostic = false;
   const print = (line: string | undefined): void => {
@@ -77,8 +69,9 @@ function openTextView(
     terminal.out(followsDiagnostic ? `\n${shown}` : shown);
     followsDiagnostic = false;
   };
-  const still = reportStillRunning((event, elapsed, latest) =>
-    print(stillRunningLine(event, elapsed, progress, latest)),
+  const log = new ProgressLog(
+    { ...terminal, format: getPlanFormat(options), expand: options.flag("expand") },
+    print,
   );
   return {
     report,
@@ -86,7 +79,7 @@ function openTextView(
     events(event) {
       record.event(event);
       live.events(event);
-      still.events(event);
+      log.event(event);
       if (event.kind === "diagnostic") {
         report([event.diagnostic]);
         followsDiagnostic = true;
@@ -96,8 +89,6 @@ function openTextView(
         reading = true;
         terminal.out("Reading the hosts...\n");
       }
-      if (isRepetition(event)) return;
-      print(progressLine(event, progress));
     },
     planned(plan) {
       publish(() => planReport(plan));
@@ -115,17 +106,11 @@ function openTextView(
     startApply(plan) {
       if (planHasChanges(plan)) terminal.out("\n");
       live.setPlan(plan);
-      progress = { ...progress, instances: plan.changes };
-      if (getPlanFormat(options) !== "circuits") return;
-      for (const change of plan.changes) {
-        const effect = classifyEffect(change);
-        // A new object has the default labels, and a first apply may create hundreds of thousands.
-        if (effect !== "new") effects.set(change.address, effect);
-      }
+      log.startApply(plan);
     },
     applied(plan, outcome) {
       live.close();
-      still.close();
+      log.close();
       const results = record.results(plan, outcome);
       publish(() => applyReport(plan, outcome, results));
       terminal.out(renderOutcome(plan, outcome, { ...terminal, results, format: getPlanFormat(options) }));
@@ -135,7 +120,7 @@ function openTextView(
     },
     close() {
       live.close();
-      still.close();
+      log.close();
     },
   };
 }

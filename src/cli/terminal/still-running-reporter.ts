@@ -13,7 +13,7 @@ export interface StillRunningReporter {
 }
 
 /** The time between reports, in milliseconds. It matches OpenTofu's interval. */
-const reportIntervalMs = 10_000;
+export const reportIntervalMs = 10_000;
 
 /**
  * Creates an event sink that calls `report` every ten seconds for each running operation, with the elapsed time in

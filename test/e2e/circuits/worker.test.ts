@@ -152,7 +152,7 @@ circuit "app" {
       // gzip ignores trailing zeros, so this is another archive with the same files.
       appendFileSync(join(root, `conn3x-worker-${release}.tar.gz`), Buffer.alloc(512));
       expect(await installer.apply()).toMatch(
-        /stop_for_upgrade on web1: Ran.*worker_package on web1: Updating/s,
+        /stop_for_upgrade on web1: Ran.*worker_package on web1: Updated/s,
       );
       const log = await lab.hosts[0].must(`journalctl -o cat _PID=${before}`);
       expect(log).toContain('"Worker stopped"');

@@ -104,7 +104,7 @@ const normalizeOutput = (output: string): readonly string[] =>
   maskRevisions(output)
     .trim()
     .replace(
-      /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on \S+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,
+      /^(?:Reading the hosts\.\.\.|\S+(?: \/ \S+)*(?: on [^:\n]+)?(?: \(old object\))?: (?:[\w ]+\.\.\.|.* after [\d.]+m?s.*|Not applied: .*))$/gm,
       "",
     )
     .split(/\n{2,}/)

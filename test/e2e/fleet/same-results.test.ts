@@ -274,7 +274,7 @@ describeLab("a sharded run", () => {
         circuit("lb", secret, "{ lb = local.hosts.lb }") +
           circuit("web", `depends_on = [circuit.lb]\n${edit}${own}${gate}`, "{ web1 = local.hosts.web1 }"),
       );
-      const applied = forBoth((twin) => start(twin, "apply -auto-approve").ended);
+      const applied = forBoth((twin) => start(twin, "apply -auto-approve -expand").ended);
       await Promise.race([applied, expect.poll(() => countAtGate(forBoth), patiently).toBe(2)]);
       const stored = dumpBackend();
       await inspect("touch /srv/open");

@@ -178,7 +178,7 @@ describeLab("scheduled drift checks", () => {
         await check("schedules set overlap -every=24h");
         const gate = 'step "gate" {\ncommand {\nrun = "until [ -e /srv/open ]; do sleep 0.2; done"\n}\n}\n';
         replace(renderFile("one"), renderFile("two") + gate);
-        await run("apply -auto-approve", -1, {
+        await run("apply -auto-approve -expand", -1, {
           watch: (output) => (/gate on \w+: Running/.test(output) ? "SIGKILL" : undefined),
         });
         await run("schedules trigger overlap");

@@ -97,7 +97,9 @@ export async function createTwins({ lab, postgres }: TwinServers) {
     return { child, printed, ended };
   }
 
-  const execute = (twin: Twin, commandLine: string) => start(twin, commandLine).ended;
+  // Without -expand, the hosts that share a progress line depend on the timing.
+  const execute = (twin: Twin, commandLine: string) =>
+    start(twin, commandLine.replace("-auto-approve", "$& -expand")).ended;
 
   /** Runs a command in both copies, and compares the results as {@link compareResults} does. */
   const run = async (commandLine: string, status = 0, from = ""): Promise<string> =>

@@ -161,7 +161,7 @@ describeLab("workers", () => {
       const { run, startWorker, listRuns } = await prepare();
       const worker = await startWorker(["-concurrency=2", "-no-exec"]);
       expect((await worker.request("/healthz")).status).toBe(200);
-      const killed = run(apply, -1, {
+      const killed = run(`${apply} -expand`, -1, {
         watch: (output) => (/gate on \w+: Running/.test(output) ? "SIGKILL" : undefined),
       });
       await waitForGates();

@@ -108,7 +108,7 @@ describe("the core workflow", () => {
   test("apply creates the objects and runs the handler", async () => {
     const { status, stdout, stderr } = await conn3x("apply", "-auto-approve");
     expect([status, stderr]).toEqual([0, ""]);
-    expect(stdout).toContain("web / page on web1: Creating...\n");
+    expect(stdout).not.toContain("Creating...");
     expect(stdout).toMatch(/^web \/ page on web1: Created after \d+\.\ds$/m);
     expect(stdout).toMatch(/^web \/ restart on web1: Ran after \d+\.\ds$/m);
     expect(stdout).toMatch(
@@ -192,7 +192,7 @@ describe("the core workflow", () => {
 describe("^C", () => {
   test("finishes running operations, starts no new ones, and saves a state from which the apply can resume", async () => {
     let sent = false;
-    const { status, stdout, stderr } = await program.run(["apply", "-auto-approve"], {
+    const { status, stdout, stderr } = await program.run(["apply", "-auto-approve", "-expand"], {
       cwd: directory,
       watch: (text) => {
         if (sent || !text.includes("web / site on web1: Creating...")) return undefined;
@@ -222,7 +222,7 @@ describe("objects that Conn3x did not create", () => {
       /site directory \S+ web1 will be removed from the state but left on the host \(Conn3x did not create it\)/,
     );
     expect(planned.stdout).toContain("1 to remove, 1 to leave on the host, 1 to forget.");
-    const { stdout } = await conn3x("destroy", "-auto-approve");
+    const { stdout } = await conn3x("destroy", "-auto-approve", "-expand");
     expect(stdout).toContain("web / site on web1: Removing from state...\n");
     expect(stdout).not.toContain("web / site on web1: Deleting...\n");
     expect(stdout).toMatch(/^web \/ site on web1: Removed from state \(kept on the host\) after/m);
@@ -247,7 +247,7 @@ describe("output that cannot be written", () => {
   const left = () => readdirSync(directory).filter((name) => /lock|journal/.test(name));
 
   test("stops an apply gracefully, like ^C, when standard output is closed", async () => {
-    const { status, stderr } = await program.run(["apply", "-auto-approve"], {
+    const { status, stderr } = await program.run(["apply", "-auto-approve", "-expand"], {
       cwd: directory,
       close: (stdout) => stdout.includes("web / site on web1: Creating..."),
     });
@@ -336,7 +336,7 @@ describe("demo", () => {
     const { status } = await program.run(["demo"], {
       env: { TMPDIR: temporary },
       watch: (stdout) => {
-        if (sent || !stdout.includes("Creating...")) return undefined;
+        if (sent || !stdout.includes("Created after")) return undefined;
         sent = true;
         return "SIGINT";
       },

@@ -219,7 +219,7 @@ describe("the order of steps", () => {
       isSent = true;
       return "SIGINT" as const;
     };
-    expect(await run({ watch })).toMatchObject({ status: 1 });
+    expect(await conn3x("procedure p -auto-approve -expand", { watch })).toMatchObject({ status: 1 });
     expect(readLog()).toBe("a:end");
   });
 });
@@ -318,7 +318,7 @@ describe("maintenance", () => {
       write(deployment(1) + patching(`${failsOnB} || { sleep 1; false; }`));
       const watch = (stdout: string) =>
         stdout.includes("/ s on b: Running") ? ("SIGKILL" as const) : undefined;
-      await run(fault === "fails" ? {} : { watch });
+      await conn3x("procedure p -auto-approve -expand", fault === "fails" ? {} : { watch });
       for (const command of ["plan", "drift", "drift -json"])
         expect((await conn3x(command)).text.replaceAll("\\", "")).toContain(notice);
       write(deployment(2) + patching());

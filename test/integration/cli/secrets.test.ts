@@ -189,7 +189,7 @@ test("X11: files left by a killed apply, -log and conn3x run contain no login se
   const slow = '  step "slow" {\n    command {\n      run = "sleep 5"\n    }\n  }\n';
   site.write(circuit(site, slow));
   let isKilled = false;
-  const killed = await program.run(["apply", "-auto-approve", "-v", "-log=logs"], {
+  const killed = await program.run(["apply", "-expand", "-auto-approve", "-v", "-log=logs"], {
     cwd: site.directory,
     env: environment,
     watch: (stdout) => {

@@ -161,7 +161,11 @@ test.runIf(postgres)(
     await run("init");
     const watch = (stdout: string) =>
       /slow.*Running/.test(stdout) && /token.*Created/.test(stdout) ? "SIGKILL" : undefined;
-    await program.run(["apply", "-auto-approve"], { cwd: directory, env: { TF_VAR_secret: secret }, watch });
+    await program.run(["apply", "-auto-approve", "-expand"], {
+      cwd: directory,
+      env: { TF_VAR_secret: secret },
+      watch,
+    });
     const dump = execFileSync(join(postgres!, "pg_dump"), [server.connection], { encoding: "utf8" });
     expect(dump).toContain('{"put":true,"encrypted":');
     expect([/HUSH|web1/.test(dump), findClearText()]).toEqual([false, []]);
