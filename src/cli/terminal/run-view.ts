@@ -2,13 +2,7 @@
 
 import { version } from "../../core/index.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
-import {
-  type ApplyOutcome,
-  type EventSink,
-  isComplete,
-  type Plan,
-  planHasChanges,
-} from "../../engine/index.ts";
+import { type ApplyOutcome, type EventSink, isComplete, type Plan } from "../../engine/index.ts";
 import { ApplyEventRecorder } from "../../engine/json/index.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext } from "../command.ts";
@@ -61,13 +55,13 @@ function openTextView(
   const report = createReporter(terminal, { compact });
   const record = new ApplyEventRecorder();
   let reading = false;
-  let followsDiagnostic = false;
+  let needsBlankLine = false;
   const print = (line: string | undefined): void => {
     if (line === undefined) return;
-    // A blank line separates a progress line from a preceding diagnostic.
+    // A blank line separates a progress line from the plan or a preceding diagnostic.
     const shown = plain.live ? wrapToString(line, plain.width) : line;
-    terminal.out(followsDiagnostic ? `\n${shown}` : shown);
-    followsDiagnostic = false;
+    terminal.out(needsBlankLine ? `\n${shown}` : shown);
+    needsBlankLine = false;
   };
   const log = new ProgressLog(
     { ...terminal, format: getPlanFormat(options), expand: options.flag("expand") },
@@ -82,7 +76,7 @@ function openTextView(
       log.event(event);
       if (event.kind === "diagnostic") {
         report([event.diagnostic]);
-        followsDiagnostic = true;
+        needsBlankLine = true;
       }
       // Print this message only once, because a line for every refreshed resource would flood the output.
       if (event.kind === "refresh_start" && !reading) {
@@ -104,7 +98,7 @@ function openTextView(
       report(listWeakeningWarnings(plan));
     },
     startApply(plan) {
-      if (planHasChanges(plan)) terminal.out("\n");
+      needsBlankLine = true;
       live.setPlan(plan);
       log.startApply(plan);
     },

@@ -19,7 +19,6 @@ describeLab("a service that cannot start without a later step", () => {
     const { run, directory } = createStepRunner(lab, handler);
     await run(steps, "apply -auto-approve", 1);
     const { output } = await conn3x(directory, "apply", "-auto-approve");
-    console.log(output);
     const command = /^ {2}conn3x (apply -step=\w+\/conf)$/m.exec(output)?.[1];
     expect(command, output).toBeDefined();
     await run(steps, `${command} -auto-approve`);
