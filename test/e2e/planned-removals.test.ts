@@ -34,7 +34,7 @@ const cases: readonly Case[] = [
     name: "link_by_link",
     setupScript: "ln -s other x",
     step: link(""),
-    expectedText: 'also removes a symbolic link to "other" at this path',
+    expectedText: 'also replaces a symbolic link to "other" at this path',
   },
   { name: "same_link", setupScript: "ln -s t x", step: link(""), expectedText: undefined },
   { name: "nothing", setupScript: ":", step: link("force = true"), expectedText: undefined },

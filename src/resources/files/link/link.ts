@@ -98,7 +98,7 @@ export const linkKind = defineStep({
     check: warnAboutConflictingEntry,
     sideEffects: ({ planned, facts }) =>
       willChange(planned, facts) && getReplaceableType(planned, facts) !== "nothing"
-        ? { text: [`removes ${describeEntry(facts)} at this path`] }
+        ? { text: [`${facts.kind === "link" ? "replaces" : "removes"} ${describeEntry(facts)} at this path`] }
         : undefined,
   },
   apply: setLink,
