@@ -2,6 +2,7 @@
 
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { displayWidth, wrapToString } from "../../diagnostics/terminal-text.ts";
 import { type Plan, planHasChanges } from "../../engine/index.ts";
 import { planJson } from "../../engine/json/index.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
@@ -44,10 +45,12 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
       const problems = (await run.save?.(out)) ?? [];
       view.report(problems);
       if (hasErrors(problems)) return 1;
+      const advice = `Saved the plan to ${out}. To apply exactly this plan, run:`;
+      const command = `conn3x apply ${[...engine.selectingOptions, out].join(" ")}`;
+      // The command is not wrapped, so that it can be copied.
+      const gap = displayWidth(`${advice} ${command}`) > terminal.width ? "\n  " : " ";
       if (!options.flag("json"))
-        view.terminal.out(
-          `\nSaved the plan to ${out}. To apply exactly this plan, run: conn3x apply ${[...engine.selectingOptions, out].join(" ")}\n`,
-        );
+        view.terminal.out(`\n${wrapToString(advice, terminal.width)}${gap}${command}\n`);
     }
     const file = options.value("plan-json");
     if (file !== undefined) {
