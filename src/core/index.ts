@@ -114,6 +114,7 @@ export {
   grantsAccess,
   isCheck,
   isOpenAssertion,
+  isReboot,
   leavesHostUnchanged,
 } from "./guards/kind-safeguards.ts";
 export {

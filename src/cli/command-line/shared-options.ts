@@ -151,7 +151,7 @@ export const htmlOutOption: SingleValueOptionSpec<"out"> = {
   description: "With -format=html, write the HTML page to this file and print the normal output",
 };
 
-const expand = flag("expand", "List each host separately instead of grouping identical changes");
+const expand = flag("expand", "Show every row and line, and list each host separately");
 
 /** The options that control how drift is displayed. */
 export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOption | typeof expand)[] = [

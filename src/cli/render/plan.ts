@@ -9,6 +9,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { withMark } from "../../values/marks.ts";
 import type { Value } from "../../values/value.ts";
 import { renderSections } from "./circuits/plan-sections.ts";
+import { renderRiskSummary } from "./circuits/risk-summary.ts";
 import { createPlanListing } from "./circuits/row-grouping.ts";
 import { renderPlanSummary } from "./circuits/summary-counts.ts";
 import { describeCoverage, renderRolloutOrder } from "./circuits/targeting-and-rollout-lines.ts";
@@ -49,6 +50,9 @@ export interface PlanRenderOptions {
 /** The maximum number of host names that are listed under a change that applies to several hosts. */
 const maxListedHosts = 20;
 
+/** A longer plan does not fit on a screen, so it ends with a summary of its risks. */
+const maxShortPlanLines = 40;
+
 /** Renders all planned changes, followed by the summary line and the changes to outputs. */
 export function renderPlan(plan: Plan, options: PlanRenderOptions): string {
   if (plan.mode === "refresh-only") return renderRefreshOnly(plan, options);
@@ -63,13 +67,17 @@ export function renderPlan(plan: Plan, options: PlanRenderOptions): string {
     circuitChanges.length === 0 ? plan.changes : plan.changes.filter((each) => !belongsToCircuit(each));
   const resources = renderResources(others, options);
   const sections = renderSections(createPlanListing(circuitChanges), options);
+  const isLong =
+    options.format === "circuits" &&
+    (sections + resources).split("\n", maxShortPlanLines + 1).length > maxShortPlanLines;
+  const risks = isLong ? renderRiskSummary(createPlanListing(plan.changes), options) : "";
   const last =
     options.format === "circuits"
       ? renderPlanSummary(plan, options)
       : renderResourceSummary(plan, options.colors);
   const advice = suggestOnboarding(plan);
   const note = advice && `\n${wrapToString(advice, options.width)}\n`;
-  return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderDeferredReads(plan, options)}${renderRolloutOrder(plan, options.width)}${last}\n${note}${outputs}`;
+  return `${sections}${resources}${sections !== "" && resources === "" ? "\n" : ""}${renderDeferredReads(plan, options)}${risks}${renderRolloutOrder(plan, options.width)}${last}\n${note}${outputs}`;
 }
 
 /**

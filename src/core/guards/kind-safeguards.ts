@@ -68,6 +68,9 @@ export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access 
 /** Checks whether a resource type only checks its host or waits for it, although it is not a live read. */
 export const leavesHostUnchanged = isTypeOf("assert custom_facts facts wait_for wait_for_action");
 
+/** Checks whether a resource type reboots its host. */
+export const isReboot = isTypeOf("reboot");
+
 /** Checks whether a resource type only gathers facts or evaluates a condition. */
 export const isCheck = isTypeOf("assert custom_facts facts");
 

@@ -10,7 +10,10 @@ import type { Ownership } from "./ownership.ts";
 
 /** The side effects of a change that the plan shows, such as the packages that an installation removes. */
 export interface SideEffects {
-  /** The side effects as they are displayed in the plan, one per line. */
+  /**
+   * The side effects as they are displayed in the plan, one per line. Each starts with a verb. A plan folds the lines of
+   * the form `installs NAME VERSION`, and a long plan repeats those with `deletes`, `removes`, `recreates` or `restarts`.
+   */
   readonly text: readonly string[];
   /**
    * An alternative to `text` without file contents, which is shown when the `-untrusted` flag is used. Set it if `text`

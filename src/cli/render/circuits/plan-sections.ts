@@ -8,15 +8,16 @@
  *       + workers = 8
  * ```
  *
- * Otherwise every row of the output has its hosts and its reason on a second line:
+ * Otherwise only the names are aligned, and a row that does not fit continues on a second line:
  *
  * ```
  *   + config  file /etc/web.conf
  *       on web1 web2 web3: will be created
+ *   + tools   package jq  on web1: will be created
  * ```
  */
 import type { Colors } from "picocolors/types";
-import { displayWidth, sanitizeText, wrap } from "../../../diagnostics/terminal-text.ts";
+import { displayWidth, sanitizeText } from "../../../diagnostics/terminal-text.ts";
 import type { PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import {
@@ -27,6 +28,7 @@ import {
   type RowDiffVariant,
 } from "./row-grouping.ts";
 import { stateAppearances } from "./status-labels.ts";
+import { wrapPlanLine } from "./wrap-plan-line.ts";
 
 export interface PlanSectionRenderOptions {
   readonly colors: Colors;
@@ -96,7 +98,7 @@ interface ColumnWidths {
 }
 
 interface RowLayout extends ColumnWidths {
-  /** Whether each step fits on a single line. If false, the hosts and the reason move to a second line. */
+  /** Whether every row fits on a single line with all columns aligned. */
   readonly isTable: boolean;
 }
 
@@ -157,10 +159,7 @@ function tableLine(row: PlanStepRow, section: CircuitPlanSection, columns: Colum
   return `${withHosts}${pad(withHosts, room + 2 + columns.hosts)}  ${sanitizeText(row.why)}`.trimEnd();
 }
 
-/**
- * Formats a plan row for narrow terminals: the step name and title on the first line, and the hosts and reason on the
- * next.
- */
+/** Formats a row outside a table. The hosts and the reason move to a second line unless the whole row fits on one. */
 function stackedLines(
   row: PlanStepRow,
   section: CircuitPlanSection,
@@ -169,16 +168,19 @@ function stackedLines(
 ): readonly string[] {
   const hosts = hostsCell(row, section);
   const second = [hosts && `on ${hosts}`, sanitizeText(row.why)].filter((part) => part !== "").join(": ");
-  return [nameAndSubject(row, columns), second].flatMap((text) =>
-    text === "" ? [] : wrapIndented(text, 6, width),
-  );
+  const first = nameAndSubject(row, columns);
+  const whole = `${first}  ${second}`.trimEnd();
+  if (markWidth + displayWidth(whole) <= width) return [whole];
+  return [first, second].flatMap((text) => (text === "" ? [] : wrapIndented(text, 6, width)));
 }
 
 const pad = (text: string, columns: number): string => " ".repeat(Math.max(0, columns - displayWidth(text)));
 
-/** Wraps text between words. A word that is longer than a line stays whole, so that a path can still be copied. */
 const wrapIndented = (text: string, indent: number, width: number): readonly string[] =>
-  wrap(text, Math.max(20, width - indent)).map((line) => line.trimEnd());
+  text
+    .split("\n")
+    .flatMap((line) => wrapPlanLine("", line, "", width - indent))
+    .map((line) => line.trim());
 
 /**
  * Formats the hosts that a step affects as `web1 web2`, `all 12 hosts` or `all except web9`. Returns undefined if the
@@ -244,9 +246,7 @@ function renderVariantBody(
   const shown = options.expand ? sideEffects : sideEffects.slice(0, maxListedSideEffects);
   const more = sideEffects.length - shown.length;
   return [
-    ...shown.flatMap((text) =>
-      wrapPreservingSpaces("      also ", sanitizeText(text), "        ", options.width),
-    ),
+    ...shown.flatMap((text) => wrapPlanLine("      also ", sanitizeText(text), "        ", options.width)),
     ...(more > 0 ? [`      and ${more} more (use -expand to show all side effects)`] : []),
     ...body.flatMap((line) => renderDiffLine(line, options)),
   ];
@@ -263,23 +263,11 @@ function renderDiffLine(
   const indent = `      ${"  ".repeat(depth)}`;
   const color =
     mark === "+" ? colors.green : mark === "-" ? colors.red : mark === "~" ? colors.yellow : colors.dim;
-  const plain = wrapPreservingSpaces(`${indent}${mark} `, sanitizeText(text), `${indent}    `, width);
+  const plain = wrapPlanLine(`${indent}${mark} `, sanitizeText(text), `${indent}    `, width);
   const lines = plain.map((line) => color(line.trimEnd()));
   if (note === undefined) return lines;
   const noted = colors.dim(sanitizeText(note.text));
   if (text === "") return [color(`${indent}${mark} `) + noted];
   const fits = displayWidth(plain.at(-1)!) + 2 + displayWidth(note.text) <= width;
   return fits ? [...lines.slice(0, -1), `${lines.at(-1)}  ${noted}`] : [...lines, `${indent}    ${noted}`];
-}
-
-/** Wraps a line between words and preserves all other whitespace, which can be significant in file content. */
-function wrapPreservingSpaces(start: string, text: string, indent: string, width: number): readonly string[] {
-  if (width === Number.POSITIVE_INFINITY) return [start + text];
-  const [first, ...words] = text.split(/(?<=\S)(?= )/);
-  const lines = [start + first];
-  for (const word of words) {
-    if (word.trim() === "" || displayWidth(lines.at(-1) + word) <= width) lines[lines.length - 1] += word;
-    else lines.push(indent + word.slice(1));
-  }
-  return lines;
 }

@@ -184,7 +184,8 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
   return `${text}${condition && `, ${condition}`}${tense === "past" ? "" : describeEarlierRun(change)}`;
 }
 
-const describeRunConditions = ({ role, type, after }: PlannedChange): string =>
+/** Returns the condition under which a step runs, such as `unless test -e /srv/done`, or an empty string. */
+export const describeRunConditions = ({ role, type, after }: PlannedChange): string =>
   role === "handler" ? "" : (getKindPhrase(type, "condition", after) ?? "");
 
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>

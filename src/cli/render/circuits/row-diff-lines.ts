@@ -3,10 +3,12 @@
  * omit derived attributes such as hashes.
  */
 
+import { grantsAccess } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
+import type { PlanDetail } from "../../../resources/framework/plan-display.ts";
 import { kinds } from "../../../resources/index.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
@@ -29,6 +31,8 @@ import {
   settingLines,
   textLines,
 } from "./setting-lines.ts";
+import { listSettingsInTitle } from "./settings-in-title.ts";
+import { shortenOverwrittenText } from "./shorten-overwritten-text.ts";
 import { renderSourceFileDiff } from "./source-file-diff.ts";
 import { toRedactedObject } from "./step-title.ts";
 import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-file-diffs.ts";
@@ -77,13 +81,13 @@ function renderSettings(
         ...detailLines(change, before, expand),
       ];
     case "replaced":
-      return [...renderSettings(change, "updated", expand), ...renderAdoptedReplacement(change)];
+      return [...renderSettings(change, "updated", expand), ...renderAdoptedReplacement(change, expand)];
     case "taken_over":
       if (change.importing !== undefined) return renderSettings(change, "updated", expand);
       return decision.existing === undefined
         ? []
         : [
-            ...renderChangedSettings(change, decision.existing, after, expand),
+            ...renderAdoptedSettings(change, decision.existing, expand),
             ...detailLines(change, decision.existing, expand),
           ];
     case "new":
@@ -104,20 +108,31 @@ function renderSettings(
   }
 }
 
+function renderAdoptedSettings(
+  change: PlannedChange,
+  existing: Value,
+  expand: boolean,
+): readonly PlanOutputLine[] {
+  const diff = renderChangedSettings(change, existing, change.after, expand);
+  return expand || grantsAccess(change.type, change.after) ? diff : shortenOverwrittenText(diff);
+}
+
 /** The maximum number of extra detail lines that a resource type can add to the plan, unless `-expand` is set. */
 const maxDetailLines = 20;
 
-function detailLines(
-  { type, after }: PlannedChange,
-  before: Value,
-  expand: boolean,
-): readonly PlanOutputLine[] {
+/** Returns the changes that a kind reports in addition to its settings, such as the files of a directory tree. */
+export function listKindDetails({ type, after }: PlannedChange, before: Value): readonly PlanDetail[] {
   const kind = kinds.get(type);
-  const details =
+  return (
     kind?.display?.details?.({
       before: toDisplayed(kind, toRedactedObject(before)),
       after: toDisplayed(kind, toRedactedObject(after)),
-    }) ?? [];
+    }) ?? []
+  );
+}
+
+function detailLines(change: PlannedChange, before: Value, expand: boolean): readonly PlanOutputLine[] {
+  const details = listKindDetails(change, before);
   const shown = details
     .slice(0, expand ? undefined : maxDetailLines)
     .map(([sign, text]) => line(0, sign, text));
@@ -130,9 +145,9 @@ function detailLines(
  * Renders the diff for a replacement that takes over something already on the host. For example, a file's `path`
  * changes and a file already exists at the new path.
  */
-function renderAdoptedReplacement(change: PlannedChange): readonly PlanOutputLine[] {
+function renderAdoptedReplacement(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
   if (change.decision.found !== "different") return [];
-  const lines = renderSettings(change, "taken_over", false).map((each) => ({
+  const lines = renderSettings(change, "taken_over", expand).map((each) => ({
     ...each,
     depth: each.depth + 1,
   }));
@@ -289,10 +304,12 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
   const identitySettings = new Set<string>(
     Object.entries(kind?.schema.attributes ?? {}).flatMap(([name, { identity }]) => (identity ? [name] : [])),
   );
+  const omitted = expand ? [] : ["on_remove", ...listSettingsInTitle(change)];
   const values = listConfigurableSettings(change).flatMap((name): [string, Value][] => {
     const value = nullToUndefined(getEntries(change.after).get(name));
     // Omit `when = true`, which would otherwise clutter every step of a module that has a `when` condition.
     if (name === "when" && value?.data === true) return [];
+    if (omitted.includes(name)) return [];
     return value === undefined || identitySettings.has(name) || isComputedOnApply(name, value)
       ? []
       : [[name, value]];
@@ -302,7 +319,8 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
   for (const [name, value] of values) {
     const text = asString(value);
     if (hasHiddenValue(value)) short.push(`${name} (sensitive)`);
-    else if (isMultiLineText(text)) long.push(...renderTextPreview(name, text!, expand));
+    else if (isMultiLineText(text))
+      long.push(...renderTextPreview(name, text!, getPreviewLength(change, text!, expand)));
     else short.push(`${name} ${formatCompactValue(value)}`);
   }
   return [...(short.length === 0 ? [] : [line(0, "+", short.join(", "))]), ...long];
@@ -313,11 +331,19 @@ function renderScripts(change: PlannedChange, expand: boolean): readonly PlanOut
   return ["run", "script"].flatMap((name) => {
     const value = getEntries(change.after).get(name);
     const text = hasHiddenValue(value) ? undefined : asString(value);
-    return isMultiLineText(text?.trimEnd()) ? textLines(text!, " ", expand) : [];
+    return isMultiLineText(text?.trimEnd())
+      ? textLines(text!, " ", getPreviewLength(change, text!, expand))
+      : [];
   });
 }
 
-function renderTextPreview(name: string, text: string, expand: boolean): PlanOutputLine[] {
+/** Returns the number of lines to show of a new file or a script. A long one in a module is mostly boilerplate. */
+function getPreviewLength({ type, after, member }: PlannedChange, text: string, expand: boolean): number {
+  if (expand || grantsAccess(type, after)) return Infinity;
+  return member?.includes("/") && text.trimEnd().split("\n").length > 20 ? 3 : 40;
+}
+
+function renderTextPreview(name: string, text: string, maxLines: number): PlanOutputLine[] {
   const label = name === "content" ? [] : [line(0, "+", name)];
-  return [...label, ...textLines(text, "+", expand).map((each) => ({ ...each, depth: label.length }))];
+  return [...label, ...textLines(text, "+", maxLines).map((each) => ({ ...each, depth: label.length }))];
 }

@@ -18,6 +18,7 @@ import { type ActionVerbTense, describeRowAction } from "./planned-action-text.t
 import { renderRowBody } from "./row-diff-lines.ts";
 import { type InstanceDisplayStatus, stateAppearances } from "./status-labels.ts";
 import { objectTitle } from "./step-title.ts";
+import { summarizeDependencies } from "./summarize-dependencies.ts";
 
 /** The information that a plan or report displays for one instance. */
 export interface InstanceDisplayDetails {
@@ -99,7 +100,7 @@ export function createPlanListing(
         tense,
       }),
       body,
-      sideEffects,
+      sideEffects: expand ? sideEffects : summarizeDependencies(sideEffects),
       isFoldable: body.length === 0 && sideEffects.length === 0 && isBookkeeping(change),
     };
   };

@@ -322,7 +322,7 @@ describe.each(Object.entries(scenarios))("%s", (situation, planned) => {
     }
     expect(text).toBe(readFileSync(file, "utf8"));
     const wide = text.split("\n").filter((line) => displayWidth(line) > width);
-    expect(wide.filter((line) => line.trim().includes(" ") && line.trim().length > width)).toEqual([]);
+    expect(wide).toEqual([]);
   });
 
   test("matches the Markdown snapshot", () => {
@@ -342,13 +342,18 @@ describe.each(Object.entries(scenarios))("%s", (situation, planned) => {
   });
 });
 
-test("truncates long content unless -expand is used", () => {
-  const content = Array.from({ length: 9 }, (_, i) => `line ${i + 1}`).join("\n");
-  const planned = plan([change(created("long", "file", { id: "/a", path: "/a", content }))]);
+test.each([
+  ["own", 40],
+  ["module/step", 3],
+])("truncates the content of %s after %i lines unless -expand is used", (member, limit) => {
+  const content = Array.from({ length: 43 }, (_, i) => `line ${i + 1}`).join("\n");
+  const planned = plan([change(created(member, "file", { id: "/a", path: "/a", content }))]);
   const shown = (expand: boolean) =>
     renderPlan(planned, { colors: pico.createColors(false), width: 80, format: "circuits", expand });
-  expect(shown(false)).toContain("      + line 6\n      + 3 more lines (use -expand to show them)\n");
-  expect(shown(true)).toContain("      + line 8\n      + line 9\n");
+  expect(shown(false)).toContain(
+    `      + line ${limit}\n      + ${43 - limit} more lines (use -expand to show them)\n`,
+  );
+  expect(shown(true)).toContain("      + line 42\n      + line 43\n");
 });
 
 test("the documentation quotes the current screens", () => {

@@ -14,9 +14,6 @@ import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";
 import { describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
 
-/** The number of lines of new content that are shown without `-expand`. */
-const maxPreviewLines = 6;
-
 /**
  * Returns the lines that show a change to one setting.
  *
@@ -132,7 +129,7 @@ export function renderTextChange(
   if ((before !== undefined && isBinary(before)) || (after !== undefined && isBinary(after)))
     return [line(0, "~", `${formatContentSize(before ?? "")} -> ${formatContentSize(after ?? "")}`)];
   if (parsePlaceholderSize(before ?? "") !== undefined)
-    return [renderHiddenContent(before!), ...textLines(after ?? "", "+", true)];
+    return [renderHiddenContent(before!), ...textLines(after ?? "", "+")];
   const lines = textDiff(before ?? "", after ?? "", 0);
   if (lines === undefined)
     return [
@@ -155,15 +152,12 @@ export const renderHiddenContent = (placeholder: string): PlanOutputLine =>
 
 const endsWithNewline = (text: string): boolean => text.endsWith("\n");
 
-/**
- * Splits text into plan lines that are prefixed with `mark` (`+` or a space). Long text is truncated unless `expand` is
- * true.
- */
-export function textLines(text: string, mark: "+" | " ", expand: boolean): PlanOutputLine[] {
+/** Splits text into plan lines that are prefixed with `mark`. The lines after `maxLines` are only counted. */
+export function textLines(text: string, mark: "+" | " ", maxLines = Infinity): PlanOutputLine[] {
   const lines = (text.endsWith("\n") ? text.slice(0, -1) : text).split("\n");
-  const more = expand ? 0 : lines.length - maxPreviewLines;
+  const more = lines.length - maxLines;
   // Omitting a single line would save no space, because the notice also takes up a line.
-  const shown = more > 1 ? lines.slice(0, maxPreviewLines) : lines;
+  const shown = more > 1 ? lines.slice(0, maxLines) : lines;
   return [
     ...shown.map((each) => line(0, mark, each)),
     ...(more > 1 ? [line(0, mark, "", { text: `${more} more lines (use -expand to show them)` })] : []),

@@ -1,0 +1,49 @@
+/** @module Selects the changes that a reviewer must not miss. */
+import { describeDataLoss, grantsAccess, isReboot, leavesHostUnchanged } from "../../../core/index.ts";
+import type { PlannedChange } from "../../../engine/index.ts";
+import { changesHost, classifyEffect, leavesAccess } from "../../../engine/json/index.ts";
+import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
+import { kinds } from "../../../resources/index.ts";
+import { getActionPhase } from "../../../revision/maintenance-change.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { listKindDetails } from "./row-diff-lines.ts";
+import { toRedactedObject } from "./step-title.ts";
+
+/** The reason to review a change. A `command` is included because the plan cannot predict its effect. */
+export type Risk = "deletion" | "reboot" | "restart" | "command" | "access" | "remaining_access";
+
+/** Checks whether a side effect destroys something. See `SideEffects.text` for the verbs. */
+export const isDestructive = (sideEffect: string): boolean => /^(?:deletes|removes) /.test(sideEffect);
+
+/** Returns the main risk of a change, or undefined for a routine change, such as an edited file or a reload. */
+export function classifyRisk(change: PlannedChange): Risk | undefined {
+  const effect = classifyEffect(change);
+  if (effect === "kept" || effect === "forgotten")
+    return leavesAccess(change) ? "remaining_access" : undefined;
+  if (!changesHost(change)) return undefined;
+  if (effect === "runs") return classifyRun(change);
+  if (effect === "removed" || describeDataLoss(change) !== undefined) return "deletion";
+  if (grantsAccess(change.type, change.after)) return "access";
+  const { keeps, removesNothing, besides = [], existing = change.before } = change.decision;
+  const deletes =
+    (effect === "replaced" && keeps === undefined && !removesNothing) ||
+    besides.some(isDestructive) ||
+    listKindDetails(change, existing).some(([sign]) => sign === "-");
+  if (deletes) return "deletion";
+  const [wasRunning, isRunning] = [existing, change.after].map(
+    (object) => getFields(object)?.get("running")?.data,
+  );
+  const stops = wasRunning !== false && isRunning === false && effect !== "new";
+  return stops || besides.some((text) => /^(?:recreates|restarts) /.test(text)) ? "restart" : undefined;
+}
+
+function classifyRun(change: PlannedChange): Risk | undefined {
+  const { type, after } = change;
+  if (isReboot(type)) return "reboot";
+  if (leavesHostUnchanged(type) || getActionPhase(change) !== undefined) return undefined;
+  const kind = kinds.get(type);
+  if (kind?.role !== "action" || kind.restarts === undefined) return "command";
+  return kind.restarts({ settings: toDisplayed(kind, toRedactedObject(after)) }).isRestart
+    ? "restart"
+    : undefined;
+}

@@ -1,0 +1,99 @@
+/** @module Renders the end of a long plan, which repeats its deletions, reboots, restarts and changes of access. */
+import { describeDataLoss } from "../../../core/index.ts";
+import { displayWidth, sanitizeLine } from "../../../diagnostics/terminal-text.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
+import { classifyRisk, isDestructive, type Risk } from "./classify-risk.ts";
+import type { PlanSectionRenderOptions } from "./plan-sections.ts";
+import { describeRunConditions } from "./planned-action-text.ts";
+import { type DescribedInstanceList, groupIntoSections, type PlanStepRow } from "./row-grouping.ts";
+import { stateAppearances } from "./status-labels.ts";
+import { wrapPlanLine } from "./wrap-plan-line.ts";
+
+/** The gravest risks come last, next to the approval prompt. */
+const headings: readonly (readonly [Risk, string])[] = [
+  ["command", "Commands"],
+  ["restart", "Restarts and stops"],
+  ["remaining_access", "Access that stays in effect but is no longer managed"],
+  ["access", "Changes of access"],
+  ["reboot", "Reboots"],
+  ["deletion", "Deletions"],
+];
+
+const maxNamedHosts = 4;
+const maxDetails = 6;
+
+/** Lists the rows that have a {@link Risk}, under a heading for each risk. Returns an empty string if there are none. */
+export function renderRiskSummary(listing: DescribedInstanceList, options: PlanSectionRenderOptions): string {
+  const byRisk = groupBy(listing.changes, classifyRisk);
+  const lines = headings.flatMap(([risk, heading]) => {
+    const rows = groupIntoSections({ ...listing, changes: byRisk.get(risk) ?? [] }, false).flatMap(
+      ({ rows }) => rows,
+    );
+    if (rows.length === 0) return [];
+    return [options.colors.bold(`${heading}:`), ...rows.flatMap((row) => renderEntry(row, risk, options))];
+  });
+  return lines.length === 0 ? "" : `${lines.join("\n")}\n\n`;
+}
+
+function renderEntry(
+  row: PlanStepRow,
+  risk: Risk,
+  { colors, width }: PlanSectionRenderOptions,
+): readonly string[] {
+  const { mark, color } = stateAppearances[row.state];
+  const hosts = [...collectHosts(row.changes)];
+  const where = hosts.length > maxNamedHosts ? formatHostCount(hosts.length) : hosts.join(" ");
+  // The first line of a script rarely explains its purpose.
+  const subject = risk === "command" && where !== "" ? `${row.name}  ${row.subject}` : row.subject;
+  const title = sanitizeLine(`${subject}  ${where === "" ? `(${row.name})` : `on ${where}`}`);
+  const all = [...new Set(listDetails(row, risk))].map(sanitizeLine);
+  const details =
+    all.length > maxDetails + 1 ? [...all.slice(0, maxDetails), `and ${all.length - maxDetails} more`] : all;
+  const joined = `  ${mark} ${title}: ${details[0]}`;
+  const lines =
+    details.length === 1 && displayWidth(joined) <= width
+      ? [joined]
+      : [
+          ...wrapPlanLine(`  ${mark} `, title, "      ", width).map((line) =>
+            line.replace(/^ {7}/, "      "),
+          ),
+          ...details.flatMap((text) => wrapPlanLine("      ", text, "          ", width)),
+        ];
+  return color === "plain" ? lines : lines.map((line) => colors[color](line));
+}
+
+/** Returns the parts of a row that its symbol and title do not convey. */
+function listDetails({ state, changes, variants }: PlanStepRow, risk: Risk): readonly string[] {
+  const sideEffects = variants.flatMap((variant) => variant.sideEffects);
+  const listChangedLines = (marks: string) =>
+    variants.flatMap(({ body }) =>
+      body
+        .filter(({ mark, text }) => marks.includes(mark) && !(mark === "~" && text.endsWith(" {")))
+        .map(
+          ({ mark, text, note }) =>
+            `${state === "new" ? "" : `${mark} `}${abbreviateKeys(text) || (note?.text ?? "")}`,
+        ),
+    );
+  switch (risk) {
+    case "deletion":
+      return [
+        ...changes.flatMap((change) => describeDataLoss(change) ?? []),
+        ...sideEffects.filter(isDestructive),
+        ...(state === "removed" ? [] : listChangedLines(state === "replaced" ? "~" : "-")),
+      ];
+    case "command":
+      return changes.every(describeRunConditions) ? ["unless its condition skips it"] : [];
+    case "reboot":
+      return changes.flatMap((change) => describeRunConditions(change) || []);
+    case "access":
+    case "restart":
+      return [...sideEffects, ...listChangedLines("+-~")];
+    default:
+      return [];
+  }
+}
+
+/** Shortens each SSH public key to its end, because readers identify a key by its comment. */
+const abbreviateKeys = (text: string): string =>
+  text.replace(/\bAAAA[\w+/=]{40,}/g, (key) => `…${key.slice(-8)}`);
