@@ -98,13 +98,13 @@ export function listStepPaths(
     paths.add(normalizePath(path));
     if (real !== path) paths.add(normalizePath(real));
   };
-  listDeclaredPaths(kind.schema, object).forEach(add);
+  listManagedPaths(kind.schema, object).forEach(add);
   for (const operation of operations) listWrittenPaths(operation).forEach(add);
   return [...paths];
 }
 
-/** Returns the known paths that an object's settings name or imply. */
-function listDeclaredPaths(schema: ResourceSchema, object: PlainObject): readonly string[] {
+/** Returns the known paths that an object's settings name or imply, even if the step removes them. */
+function listManagedPaths(schema: ResourceSchema, object: PlainObject): readonly string[] {
   const named = attributeEntries(schema).flatMap(([name, attribute]) =>
     isManagedPath(attribute) ? `{${name}}` : [],
   );

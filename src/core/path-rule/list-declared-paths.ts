@@ -1,5 +1,6 @@
 /** @module Collects the host paths that the settings of an instance name, together with their roles. */
 import { posix } from "node:path";
+import { hasUnknown } from "../../resources/framework/known-setting-values.ts";
 import { followsLastLink } from "../../resources/framework/paths/path-traits.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -91,6 +92,3 @@ function chooseCheck({ role, guarded, createsPrivate }: PathRole, follows: boole
 
 const listElements = (value: Plain): readonly unknown[] =>
   typeof value === "object" && value !== null ? Object.values(value) : [value];
-
-const hasUnknown = (value: Plain): boolean =>
-  value instanceof Unknown || listElements(value).some((one) => one instanceof Unknown);
