@@ -1,5 +1,6 @@
 /** @module The `open-sudoers` rule reports overly permissive sudo rules. */
 import { asArray } from "../../values/json/json-tree.ts";
+import { isInWorldWritableDirectory } from "../../values/world-writable-directories.ts";
 import { fileKinds, getStringSetting, getUncommentedText, isPresentResource } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
@@ -8,7 +9,6 @@ import { type BuiltInRule, exampleStep } from "./rule.ts";
  * listed without arguments may be run with any arguments.
  */
 const unrestrictedCommandPattern = /^(?:ALL|\/(?:usr\/)?bin\/(?:(?:ba|da|z)?sh|su|env)(?: \*)?)$/;
-const worldWritablePathPattern = /^\/(?:tmp|var\/tmp|dev\/shm)\//;
 
 export const openSudoers: BuiltInRule = {
   id: "open-sudoers",
@@ -52,7 +52,7 @@ export const openSudoers: BuiltInRule = {
 };
 
 function* checkSudoCommand(command: string, isForAll: boolean, isWithoutPassword: boolean): Iterable<string> {
-  if (worldWritablePathPattern.test(command))
+  if (isInWorldWritableDirectory(command))
     yield "The command is in a world-writable directory, so any user could replace it. Move it to a directory that only root can write to.";
   else if (unrestrictedCommandPattern.test(command) && isForAll)
     yield "The sudo rule lets every user run any command. Restrict it to specific users.";

@@ -10,14 +10,16 @@ import type { PlannedClaims } from "../../resources/framework/plan-context.ts";
 import { allAccounts } from "../../resources/framework/reach.ts";
 import { markPersistent, selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
 import { withAncestors } from "../../values/host-path.ts";
+import {
+  isInWorldWritableDirectory,
+  worldWritableDirectories,
+} from "../../values/world-writable-directories.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import type { PlanCheckResult } from "../plan/plan-check-result.ts";
 import type { DeferredError } from "../provider.ts";
 import { type CheckedPath, unsafePathError } from "./check-paths.ts";
 import { createTrustTest } from "./create-trust-test.ts";
 import { isGuarded } from "./list-declared-paths.ts";
-
-const temporaryDirectories = ["/tmp/", "/var/tmp/", "/dev/shm/"];
 
 interface PlannedRun {
   readonly session: Session;
@@ -46,8 +48,7 @@ export function addPathProblems(
   // The diagnostics of a read that failed for the same cause would repeat the refusal.
   const isOther = ({ code }: Diagnostic) => code !== error.code && result.readFailure !== "unsafe-path";
   // A missing file in /tmp deserves no warning, because an earlier step may upload it.
-  const isLasting =
-    realPath !== undefined || isGuarded(refused) || !temporaryDirectories.some((one) => path.startsWith(one));
+  const isLasting = realPath !== undefined || isGuarded(refused) || !isInWorldWritableDirectory(path);
   return {
     ...result,
     diagnostics: [
@@ -81,7 +82,7 @@ function listNeeds(
   if (vacantIn !== undefined) {
     const entry = withAncestors(posix.resolve(path)).find((one) => one.startsWith(vacantIn));
     // The owner of any other world-writable directory may be the user whom the earlier step names.
-    if (entry === undefined || !temporaryDirectories.includes(vacantIn) || /^\d+$/.test(user)) return [];
+    if (entry === undefined || !worldWritableDirectories.includes(vacantIn) || /^\d+$/.test(user)) return [];
     return [needTrustedOwner(entry, (name) => name === user || mayBeTrusted(name))];
   }
   // An earlier step that gives the object away also changes the user that runs the program.

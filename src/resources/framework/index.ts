@@ -235,6 +235,7 @@ export {
   type OverrideTest,
 } from "./later-edits.ts";
 export { getNameBelow } from "../../values/host-path.ts";
+export { isInWorldWritableDirectory } from "../../values/world-writable-directories.ts";
 export { claimUnitState, getUnitKey } from "./system/unit-claims.ts";
 export { createdFileRole } from "./text/edit-settings.ts";
 export { newPrivateFile } from "./paths/new-private-file.ts";

@@ -6,7 +6,15 @@
  */
 
 import { posix } from "node:path";
-import { exitNotStarted, pathRuleFunctions, quote, raw, script, wrapForUser } from "../../framework/index.ts";
+import {
+  exitNotStarted,
+  isInWorldWritableDirectory,
+  pathRuleFunctions,
+  quote,
+  raw,
+  script,
+  wrapForUser,
+} from "../../framework/index.ts";
 import { secretPlaceholder } from "./secrets.ts";
 
 /** Environment variables by name. Variables with a null value are not exported. */
@@ -48,7 +56,7 @@ export const buildInvocation = (settings: CommandUserAndEnvSettings, text: strin
  */
 function checkTemporaryCwd({ cwd, user }: CommandUserAndEnvSettings): string {
   const path = posix.resolve("/", cwd ?? "");
-  if (!/^\/(?:(?:var\/)?tmp|dev\/shm|(?:run|var)\/lock)\//.test(path)) return "";
+  if (!isInWorldWritableDirectory(path)) return "";
   // A missing directory would pass the check, so cd reports it first.
   return script`( cd -- ${path} || exit
 ${pathRuleFunctions}
