@@ -89,8 +89,6 @@ export interface ReadResponse {
   readonly rebuilt?: boolean;
   /** Whether the object could not be read, so that `state` is the stored object. Defaults to false. */
   readonly unread?: true;
-  /** Whether the read failed because the host did not respond, rather than rejecting the login. Defaults to false. */
-  readonly isHostUnreachable?: true;
   /**
    * The canonical names that the host reported, such as `/run/x` for `/var/run/x`, if they differ from the names in the
    * state.

@@ -61,7 +61,6 @@ function explainUnread(context: ProviderContext, request: ReadRequest, response:
   };
   return {
     ...response,
-    ...(failed?.code === "host-unreachable" && { isHostUnreachable: true }),
     ...(isStored && {
       private: updatePrivate(context.kinds.get(request.type)!.schema, response.private, { unread: true }),
     }),

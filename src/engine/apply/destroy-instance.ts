@@ -85,8 +85,8 @@ export async function destroyObject(
     // A retry needs the other circuits as they were, for example a load balancer that still lists the host.
     if (drainsRemovedHost(change)) failureTracker.blockOtherCircuits(instance, because);
     emitEnd("apply_errored");
-    const hasResponded = existing?.unreached === true && existing.isHostUnreachable !== true;
-    const advice = isOnGoneHost(instance) && !hasResponded ? [unreachableHostError(instance)] : [];
+    const isUnreachable = problems.some(({ code }) => code === "host-unreachable");
+    const advice = isOnGoneHost(instance) && isUnreachable ? [unreachableHostError(instance)] : [];
     failInstance(context, instance, [...problems, ...advice]);
     return;
   }

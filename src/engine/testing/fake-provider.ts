@@ -147,7 +147,7 @@ export function fakeProvider(hosts: FakeHosts): Provider {
         const diagnostics = [
           warningDiagnostic("host-unreachable", "Host is unreachable", `${host} is down.`),
         ];
-        return { state: current, private: privateData, diagnostics, unread: true, isHostUnreachable: true };
+        return { state: current, private: privateData, diagnostics, unread: true };
       }
       const content = hosts.files.get(`${host}:${text(current, "path")}`);
       if (content === undefined)
@@ -293,7 +293,11 @@ function applyFile(
   target: string,
   nextRevision: () => Value,
 ): ApplyResponse {
-  const failing = hosts.down.has(target.split(":")[0]!) ? "wholly" : hosts.failing.get(target);
+  if (hosts.down.has(target.split(":")[0]!)) {
+    const diagnostics = [errorDiagnostic("host-unreachable", "Host is unreachable", `${target} is down.`)];
+    return { ...failedApply(prior, target), diagnostics };
+  }
+  const failing = hosts.failing.get(target);
   if (failing === "wholly") return failedApply(prior, target);
   if (isNull(planned)) {
     hosts.log.push(`remove ${target}`);

@@ -76,8 +76,6 @@ export interface RefreshedInstance {
   readonly unread: boolean;
   /** True if a read was attempted but failed, for example because the host was unreachable. */
   readonly unreached?: true;
-  /** See `ReadResponse.isHostUnreachable`. */
-  readonly isHostUnreachable?: true;
   /** The import ID, if this run imports the instance. */
   readonly importing?: string | undefined;
   /**
@@ -350,7 +348,6 @@ function withReadResponse(
     changed: unread.changed || !same || !samePrivate,
     ...(response.rebuilt === true && { rebuilt: true }),
     ...(response.unread === true && { unreached: true }),
-    ...(response.isHostUnreachable && { isHostUnreachable: true }),
     ...(response.differences && { differences: response.differences }),
     ...(response.realNames && { realNames: response.realNames }),
   };
