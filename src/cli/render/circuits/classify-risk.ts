@@ -17,10 +17,8 @@ export const isDestructive = (sideEffect: string): boolean => /^(?:deletes|remov
 
 /** Returns the main risk of a change, or undefined for a routine change, such as an edited file or a reload. */
 export function classifyRisk(change: PlannedChange): Risk | undefined {
+  if (!changesHost(change)) return leavesAccess(change) ? "remaining_access" : undefined;
   const effect = classifyEffect(change);
-  if (effect === "kept" || effect === "forgotten")
-    return leavesAccess(change) ? "remaining_access" : undefined;
-  if (!changesHost(change)) return undefined;
   if (effect === "runs") return classifyRun(change);
   if (effect === "removed" || describeDataLoss(change) !== undefined) return "deletion";
   if (grantsAccess(change.type, change.after)) return "access";
