@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { objectValue, stringValue, tupleValue } from "../../values/value.ts";
+import { nullValue, objectValue, stringValue, tupleValue } from "../../values/value.ts";
 import { createForgottenHostCheck } from "./forgotten-hosts.ts";
 
 const strings = (entries: Readonly<Record<string, string>>) =>
@@ -27,5 +27,18 @@ test.for([
     expect(createForgottenHostCheck(inventory, tupleValue([stringValue("web")]))(strings(ssh))).toBe(
       expected,
     );
+  },
+);
+
+test.for([
+  ["web", "no"],
+  ["db", "possibly"],
+] as const)(
+  "if the hosts of db cannot be listed and %s forgets, returns %s without a login",
+  ([name, expected]) => {
+    const web = strings({ web1: "10.0.0.1" });
+    const hosts = objectValue({ web, db: nullValue(web.type), "*": strings({}) });
+    const check = createForgottenHostCheck(hosts, tupleValue([stringValue(name)]));
+    expect(check(strings({ address: "10.0.0.5" }))).toBe(expected);
   },
 );

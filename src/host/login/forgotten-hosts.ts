@@ -45,7 +45,10 @@ export function createForgottenHostCheck(
     if (host === undefined) {
       if (!Object.hasOwn(listed, allCircuitsKey) || addresses.has(getStringAt(ssh, at("address"))))
         return "no";
-      return Object.values(listed).every(isPlainObject) ? "yes" : "possibly";
+      const unlisted = Object.keys(listed).filter((name) => !isPlainObject(listed[name]!));
+      // The host may still be in one of these circuits, so each of them must have the setting.
+      if (!unlisted.every((name) => forgetting.includes(name))) return "no";
+      return unlisted.length === 0 ? "yes" : "possibly";
     }
     if (!forgetting.includes(circuit)) return "no";
     const hosts = listed[circuit] ?? null;
