@@ -55,6 +55,14 @@ import { type FirewallRuleSettings, firewallRuleSettings } from "./schema.ts";
 const formatId = (settings: RuleMatchSettings & { readonly zone?: string | null }): string =>
   `${formatMatch(matchFromSettings(settings))}${typeof settings.zone === "string" ? ` in ${settings.zone}` : ""}`;
 
+/** Checks whether a rule admits every address. A zone has its own sources. */
+const isOpenToAll = ({
+  action,
+  source,
+  zone,
+}: Partial<Record<"action" | "source" | "zone", unknown>>): boolean =>
+  (action === "allow" || action === "limit") && !source && !zone;
+
 export const firewallRuleKind = defineStep({
   name: "firewall_rule",
   description:
@@ -120,7 +128,7 @@ step "close_the_rest" {
   display: {
     title: ({ settings }) =>
       isRuleKnown(settings) && !isDesiredAbsent(settings)
-        ? `${settings.action} ${formatId(settings)}`
+        ? `${settings.action} ${formatId(settings)}${isOpenToAll(settings) ? " from anywhere" : ""}`
         : formatId(settings),
   },
 });
