@@ -104,6 +104,7 @@ export const serviceKind = defineStep({
     weakens: ({ prior }) => (prior.running === false ? [] : describeLostPrograms([prior.name])),
   },
   import: nameImport,
+  display: { removal: () => "is stopped and disabled" },
   execution: {
     started: ({ settings, before, after, prior }) => detectServiceStart(settings, before, after, prior),
     explainMismatch: ({ settings, after, show }) =>
