@@ -18,10 +18,10 @@ export function commandTitle({
 }
 
 function summarizeLines(text: string): string {
-  const [first, ...rest] = text.trim().split("\n");
-  return rest.length === 0
-    ? first!
-    : `${first} (and ${rest.length} more ${rest.length === 1 ? "line" : "lines"})`;
+  const lines = text.trim().split("\n");
+  const first = lines.find((line) => /^\s*[^#\s]/.test(line))?.trimStart() ?? lines[0]!;
+  const more = lines.length - 1;
+  return more === 0 ? first : `${first} (and ${more} more ${more === 1 ? "line" : "lines"})`;
 }
 
 /**
