@@ -24,6 +24,7 @@ import {
   type FailureCause,
   hasUnknown,
   knownStrings,
+  listOldValues,
   makeLink,
   type Operation,
   type PartialValues,
@@ -96,8 +97,11 @@ export const linkKind = defineStep({
   },
   plan: {
     check: warnAboutConflictingEntry,
-    sideEffects: ({ planned, facts }) =>
-      willChange(planned, facts) && getReplaceableType(planned, facts) !== "nothing"
+    sideEffects: ({ planned, facts, changes }) =>
+      willChange(planned, facts) &&
+      // The diff of an edited target already shows the old link.
+      !(facts.kind === "link" && listOldValues(changes, "target").some((old) => old === facts.target)) &&
+      getReplaceableType(planned, facts) !== "nothing"
         ? { text: [`${facts.kind === "link" ? "replaces" : "removes"} ${describeEntry(facts)} at this path`] }
         : undefined,
   },
