@@ -51,7 +51,7 @@ describe("X8: describeChange", () => {
     ],
     [
       step("delete", { kind: "removed", moduleKeyRemoved: true }),
-      "will be deleted because its key is no longer in for_each",
+      "will be deleted because it is no longer in for_each",
     ],
     [step("update", { kind: "config" }), "will be updated because its configuration changed"],
     [

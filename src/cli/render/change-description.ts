@@ -243,7 +243,7 @@ export function describeReason(
       return "it is left over from an earlier replacement";
     case "removed":
       return keyRemoved || moduleKeyRemoved
-        ? "its key is no longer in for_each"
+        ? "it is no longer in for_each"
         : "it is no longer in the configuration";
     case "host_removed":
       return "its host is no longer in the circuit";
@@ -264,7 +264,7 @@ function dependencyClause(addresses: readonly string[], { name, becomes }: Chang
 
 function formatSettingsWithVerb(paths: readonly Path[], one: string, several: string): string {
   if (paths.length === 0) return `its configuration ${one}`;
-  return `${pathList(paths)} ${paths.length === 1 ? one : several}`;
+  return `${pathList(paths)} ${listSettingNames(paths).length === 1 ? one : several}`;
 }
 
 /** The settings whose names are not nouns. Without quotes, a phrase such as "its run changed" is hard to read. */
@@ -290,7 +290,18 @@ const settingsToQuote: ReadonlySet<string> = new Set([
   "after",
 ]);
 
+/** Names a list instead of its elements, because an index means nothing without the configuration. */
+function listSettingNames(paths: readonly Path[]): readonly string[] {
+  const names = paths.map((path) => {
+    const end = path.findIndex((step) => "index" in step);
+    return formatPath(end < 0 ? path : path.slice(0, end));
+  });
+  return [...new Set(names)];
+}
+
 function pathList(paths: readonly Path[]): string {
-  const names = paths.map(formatPath).map((name) => (settingsToQuote.has(name) ? `"${name}" setting` : name));
+  const names = listSettingNames(paths).map((name) =>
+    settingsToQuote.has(name) ? `"${name}" setting` : name,
+  );
   return `its ${formatNameList(names)}`;
 }

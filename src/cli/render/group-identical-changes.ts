@@ -13,8 +13,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import { type ChangeReasonLookups, describeChange } from "./change-description.ts";
 import { renderFileDiffs } from "./file-diff-lines.ts";
 import { instanceFromAddress } from "./parse-resource-address.ts";
-import type { PlanOutputLine } from "./plan-line.ts";
-import { lineText } from "./plan-line.ts";
+import { formatSideEffect, lineText, type PlanOutputLine } from "./plan-line.ts";
 import { listReplacementSteps } from "./replacement-operations.ts";
 import { renderResourceBlock } from "./resource-block.ts";
 import { differsByHostText } from "./value-diff.ts";
@@ -121,7 +120,7 @@ function describeEntry(
   ];
   if (decision.action === "none") return { reason: `will be ${origins.join(" and ")}`, notes: [] };
   const { besides = [] } = decision;
-  const shown = besides.slice(0, maxListedSideEffects).map((text) => `  also ${text}`);
+  const shown = besides.slice(0, maxListedSideEffects).map((text) => `  ${formatSideEffect(text)}`);
   const more =
     besides.length > maxListedSideEffects
       ? [`  and ${besides.length - maxListedSideEffects} more side effects`]

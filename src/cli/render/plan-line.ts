@@ -78,3 +78,7 @@ const noteColor = ({ topic }: LineAnnotation, colors: Colors): ((text: string) =
  */
 export const lineText = ({ mark, depth, text, note }: PlanOutputLine): string =>
   `${mark} ${"  ".repeat(depth)}${text}${note === undefined ? "" : ` ${note.text}`}`.trimEnd();
+
+/** Joins a side effect to the action of its row, as in `also removes mailutils` or `but keeps /home/carol`. */
+export const formatSideEffect = (text: string): string =>
+  `${text.startsWith("keeps ") ? "but" : "also"} ${text}`;

@@ -50,8 +50,8 @@ export interface PlanRenderOptions {
 /** The maximum number of host names that are listed under a change that applies to several hosts. */
 const maxListedHosts = 20;
 
-/** A longer plan does not fit on a screen, so it ends with a summary of its risks. */
-const maxShortPlanLines = 40;
+/** A longer plan and its summary line do not fit on a screen of 24 lines, so it ends with a summary of its risks. */
+const maxShortPlanLines = 20;
 
 /** Renders all planned changes, followed by the summary line and the changes to outputs. */
 export function renderPlan(plan: Plan, options: PlanRenderOptions): string {

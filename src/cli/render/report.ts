@@ -10,6 +10,7 @@ import type { ApplyOutcome, Plan, PlannedChange } from "../../engine/index.ts";
 import type { AppliedChangeResult } from "../../engine/json/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { outcomeSummary, renderMaintenanceNotice } from "./apply-outcome.ts";
+import { renderRiskSummary } from "./circuits/risk-summary.ts";
 import {
   createPlanListing,
   type DescribedInstanceList,
@@ -36,6 +37,8 @@ export interface RunReport {
   /** The summary line, as it is printed at the end of the terminal output. */
   readonly summary: string;
   readonly listing: DescribedInstanceList;
+  /** The closing list of a plan, which repeats its risky changes, as preformatted text. */
+  readonly risks?: string;
   /** Extra sections of preformatted text that follow the list of changes, such as "Outputs". */
   readonly appendices: readonly ReportAppendix[];
 }
@@ -65,6 +68,7 @@ export function planReport(plan: Plan): RunReport {
     title: plan.mode === "destroy" ? "Conn3x destroy plan" : "Conn3x plan",
     summary: summary.trim().replace(/\n+/g, " "),
     listing: createPlanListing(plan.changes.filter(belongsToCircuit)),
+    risks: renderRiskSummary(createPlanListing(plan.changes), plainStyle).trimEnd(),
     appendices: [
       { title: "Resources outside circuits", text: renderResources(others, options).trim() },
       { title: "Data sources", text: renderDeferredReads(plan, options).trimEnd() },

@@ -62,12 +62,12 @@ export async function checkRemovalReasons(...options: readonly string[]): Promis
   await run(before, "apply", "-auto-approve");
   const rows = (await run(after, "plan")).matchAll(/^ {2}- (.*?) +file .* will be removed because (.*)$/gm);
   expect(Object.fromEntries([...rows].map(([, name, reason]) => [name, reason]))).toEqual({
-    'emptied["x"]': "its key is no longer in for_each",
-    'fewer["y"]': "its key is no longer in for_each",
+    'emptied["x"]': "it is no longer in for_each",
+    'fewer["y"]': "it is no longer in for_each",
     conditional: 'its "when" condition is false',
     deleted: "it is no longer in the configuration",
-    'site["y"] / page': "its key is no longer in for_each",
-    'shop["x"] / page': "its key is no longer in for_each",
+    'site["y"] / page': "it is no longer in for_each",
+    'shop["x"] / page': "it is no longer in for_each",
     plain: "its host is no longer in the circuit",
     'each["x"]': "its host is no longer in the circuit",
   });

@@ -11,6 +11,8 @@ interface Row {
 
 /** Fewer rows are as quick to read as their count, and they state why an object is left on its host. */
 const minFoldedRows = 3;
+/** Among this many rows, a forgotten step is skimmed and mistaken for a removal from the host. */
+const minSkimmedRows = 7;
 
 /**
  * Returns the rows to show, and a line such as `No effect on hosts: 30 to leave on the host, 12 to forget` for the others.
@@ -22,7 +24,12 @@ export function foldBookkeeping<R extends Row>(
 ): { readonly rows: readonly R[]; readonly folded: string } {
   const foldable = all.filter(({ isFoldable }) => isFoldable);
   const hidden = new Set(
-    foldable.filter(({ state }) => state === "checked" || foldable.length >= minFoldedRows),
+    foldable.filter(
+      ({ state }) =>
+        state === "checked" ||
+        (state === "forgotten" && all.length >= minSkimmedRows) ||
+        foldable.length >= minFoldedRows,
+    ),
   );
   const counts = [...groupBy([...hidden], ({ state }) => state)].map(([state, rows]) => {
     const count = rows.reduce((sum, { changes }) => sum + changes.length, 0);

@@ -18,7 +18,7 @@
  */
 import type { Colors } from "picocolors/types";
 import { displayWidth, sanitizeText } from "../../../diagnostics/terminal-text.ts";
-import type { PlanOutputLine } from "../plan-line.ts";
+import { formatSideEffect, type PlanOutputLine } from "../plan-line.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import {
   type CircuitPlanSection,
@@ -246,7 +246,9 @@ function renderVariantBody(
   const shown = options.expand ? sideEffects : sideEffects.slice(0, maxListedSideEffects);
   const more = sideEffects.length - shown.length;
   return [
-    ...shown.flatMap((text) => wrapPlanLine("      also ", sanitizeText(text), "        ", options.width)),
+    ...shown.flatMap((text) =>
+      wrapPlanLine("      ", sanitizeText(formatSideEffect(text)), "        ", options.width),
+    ),
     ...(more > 0 ? [`      and ${more} more (use -expand to show all side effects)`] : []),
     ...body.flatMap((line) => renderDiffLine(line, options)),
   ];

@@ -2,7 +2,7 @@
  * @module Formats the last column of a plan row, such as `will be created` or `will run because config will change`.
  */
 
-import { declaresAbsence, describeDataLoss } from "../../../core/index.ts";
+import { declaresAbsence, describeDataLoss, isReboot } from "../../../core/index.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, leavesAccess } from "../../../engine/json/index.ts";
@@ -36,8 +36,8 @@ import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 export type ActionVerbTense = "future" | "past";
 
 const verbs = {
-  future: { be: "will be", run: "will run", exists: "already exists" },
-  past: { be: "was", run: "ran", exists: "already existed" },
+  future: { be: "will be", run: "will run", reboot: "will reboot the host", exists: "already exists" },
+  past: { be: "was", run: "ran", reboot: "rebooted the host", exists: "already existed" },
 } as const;
 
 /** The context that is needed to describe the action in one row of a plan. */
@@ -166,7 +166,7 @@ const describeSkipReason = (change: PlannedChange): string =>
 
 function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
   const { decision, role } = change;
-  const { run } = verbs[tense];
+  const { run, reboot } = verbs[tense];
   if (runsBeforeAction(change)) return withReason(`${run} first`, why);
   if (getActionPhase(change) === "after" && decision.reasons.some(({ kind }) => kind === "triggers"))
     return `${run} to end the maintenance`;
@@ -176,10 +176,8 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),
     );
   const doubt = tense === "past" || role === "handler" ? "" : describeUnknownCondition(change);
-  const text =
-    why === ""
-      ? run + (doubt || " for the first time")
-      : withReason(role === "handler" ? run : `${run} again`, why);
+  const firstRun = isReboot(change.type) ? reboot + doubt : run + (doubt || " for the first time");
+  const text = why === "" ? firstRun : withReason(role === "handler" ? run : `${run} again`, why);
   const condition = describeRunConditions(change);
   return `${text}${condition && `, ${condition}`}${tense === "past" ? "" : describeEarlierRun(change)}`;
 }
@@ -257,7 +255,8 @@ function describeRowReason(reason: Reason, { name, removed, tense }: PlanRowCont
   });
 }
 
-function getKindPhrase(
+/** Returns the wording that a kind provides in place of the default, if any. */
+export function getKindPhrase(
   type: string,
   hook: "condition" | "drift" | "removal",
   object: PlannedChange["after"],

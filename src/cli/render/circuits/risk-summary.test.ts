@@ -61,5 +61,22 @@ Plan: `);
 });
 
 test("repeats nothing in a short plan, or in a long plan of routine changes", () => {
-  for (const changes of [risky, routine]) expect(render(changes)).not.toMatch(/^\S.*:$/m);
+  for (const changes of [risky.slice(0, 4), routine]) expect(render(changes)).not.toMatch(/^\S.*:$/m);
+});
+
+test.each([
+  ["allow 5432/tcp from anywhere  on web1\n", create("db", "firewall_rule", { port: "5432" })],
+  ["will reboot the host\n", create("boot", "reboot", {})],
+  ["command bin/up (and 1 more line)", create("up", "command", { run: "# why\nbin/up" })],
+  ["  but keeps /home/a\n", create("a", "user", { name: "a" }, ["keeps /home/a"])],
+  [
+    "on web1: review the details of sudo\n",
+    create("sudo", "file", { path: "/etc/sudoers.d/a", content: "eve ALL=ALL\n".repeat(20) }),
+  ],
+  [
+    "service nginx  on web1: is stopped and disabled\n",
+    change({ kind: "service", before: { name: "nginx" }, decision: { action: "delete" } }),
+  ],
+])("states %j in a long plan", (text, planned) => {
+  expect(render([planned, ...routine])).toContain(text);
 });

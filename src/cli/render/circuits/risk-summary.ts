@@ -5,7 +5,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { classifyRisk, isDestructive, type Risk } from "./classify-risk.ts";
 import type { PlanSectionRenderOptions } from "./plan-sections.ts";
-import { describeRunConditions } from "./planned-action-text.ts";
+import { describeRunConditions, getKindPhrase } from "./planned-action-text.ts";
 import { type DescribedInstanceList, groupIntoSections, type PlanStepRow } from "./row-grouping.ts";
 import { stateAppearances } from "./status-labels.ts";
 import { wrapPlanLine } from "./wrap-plan-line.ts";
@@ -22,6 +22,8 @@ const headings: readonly (readonly [Risk, string])[] = [
 
 const maxNamedHosts = 4;
 const maxDetails = 6;
+/** The number of characters up to which the settings and content of a new object are repeated. */
+const maxRepeatedLength = 100;
 
 /** Lists the rows that have a {@link Risk}, under a heading for each risk. Returns an empty string if there are none. */
 export function renderRiskSummary(listing: DescribedInstanceList, options: PlanSectionRenderOptions): string {
@@ -64,7 +66,7 @@ function renderEntry(
 }
 
 /** Returns the parts of a row that its symbol and title do not convey. */
-function listDetails({ state, changes, variants }: PlanStepRow, risk: Risk): readonly string[] {
+function listDetails({ name, state, changes, variants }: PlanStepRow, risk: Risk): readonly string[] {
   const sideEffects = variants.flatMap((variant) => variant.sideEffects);
   const listChangedLines = (marks: string) =>
     variants.flatMap(({ body }) =>
@@ -80,15 +82,23 @@ function listDetails({ state, changes, variants }: PlanStepRow, risk: Risk): rea
       return [
         ...changes.flatMap((change) => describeDataLoss(change) ?? []),
         ...sideEffects.filter(isDestructive),
-        ...(state === "removed" ? [] : listChangedLines(state === "replaced" ? "~" : "-")),
+        ...(state === "removed"
+          ? changes.flatMap(
+              ({ type, before, decision }) =>
+                (decision.action === "delete" && getKindPhrase(type, "removal", before)) || [],
+            )
+          : listChangedLines(state === "replaced" ? "~" : "-")),
       ];
     case "command":
       return changes.every(describeRunConditions) ? ["unless its condition skips it"] : [];
     case "reboot":
       return changes.flatMap((change) => describeRunConditions(change) || []);
     case "access":
-    case "restart":
-      return [...sideEffects, ...listChangedLines("+-~")];
+    case "restart": {
+      const lines = listChangedLines("+-~");
+      const isLong = state === "new" && lines.join("").length > maxRepeatedLength;
+      return [...sideEffects, ...(isLong ? [`review the details of ${name}`] : lines)];
+    }
     default:
       return [];
   }

@@ -309,7 +309,7 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
     const value = nullToUndefined(getEntries(change.after).get(name));
     // Omit `when = true`, which would otherwise clutter every step of a module that has a `when` condition.
     if (name === "when" && value?.data === true) return [];
-    if (omitted.includes(name)) return [];
+    if (omitted.includes(name) || (!expand && value && isUnremarkable(change, name, value))) return [];
     return value === undefined || identitySettings.has(name) || isComputedOnApply(name, value)
       ? []
       : [[name, value]];
@@ -324,6 +324,20 @@ function renderNewObject(change: PlannedChange, expand: boolean): readonly PlanO
     else short.push(`${name} ${formatCompactValue(value)}`);
   }
   return [...(short.length === 0 ? [] : [line(0, "+", short.join(", "))]), ...long];
+}
+
+/** Checks whether an optional setting of a new object has its default value or, without one, is empty or unlimited. */
+function isUnremarkable({ type, after }: PlannedChange, name: string, value: Value): boolean {
+  const attribute = kinds.get(type)?.schema.attributes[name];
+  if (!attribute?.optional || hasHiddenValue(value) || isUnknown(value)) return false;
+  if (attribute.default === undefined)
+    return (
+      asString(value) === undefined &&
+      ["[]", "{}", ...(attribute.computed ? ["-1"] : [])].includes(formatCompactValue(value))
+    );
+  // A reviewer cannot be expected to know the defaults of permissions and other properties of the host.
+  if (attribute.observed || grantsAccess(type, after)) return false;
+  return !valuesDiffer(value, fromPlain(attribute.default, attribute.type));
 }
 
 /** Returns a preview of a multi-line command or script, which the plan prints under the step's name. */

@@ -19,7 +19,7 @@ import {
   stateAppearances,
 } from "../circuits/status-labels.ts";
 import { objectTitle } from "../circuits/step-title.ts";
-import { lineText } from "../plan-line.ts";
+import { formatSideEffect, lineText } from "../plan-line.ts";
 
 export interface HtmlReportData {
   readonly states: readonly (StatusAppearance & { readonly name: string })[];
@@ -137,4 +137,4 @@ export function buildPageData({
 }
 
 const toBodyLines = ({ sideEffects, body }: InstanceDisplayDetails): readonly string[] =>
-  [...sideEffects.map((text) => `~ also ${text}`), ...body.map(lineText)].map(sanitizeText);
+  [...sideEffects.map((text) => `~ ${formatSideEffect(text)}`), ...body.map(lineText)].map(sanitizeText);

@@ -15,7 +15,7 @@ import {
   type RowDiffVariant,
 } from "../circuits/row-grouping.ts";
 import { stateAppearances } from "../circuits/status-labels.ts";
-import { lineText, type PlanOutputLine } from "../plan-line.ts";
+import { formatSideEffect, lineText, type PlanOutputLine } from "../plan-line.ts";
 import { diagnosticAppendices, type ReportAppendix, type RunReport } from "../report.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 
@@ -53,6 +53,7 @@ export function reportMarkdown(report: RunReport, diagnostics: readonly Diagnost
       name: `circuit ${section.circuit}`,
       text: renderTable(section, Math.max(minTableBytes, maxTotalTableBytes / sections.length)),
     })),
+    ...(report.risks ? [riskPart(report.risks)] : []),
     ...diagnosticAppendices(diagnostics).map(appendixPart),
     ...sections.flatMap(rowParts),
     ...report.appendices.map(appendixPart),
@@ -135,7 +136,7 @@ function rowPart(
 }
 
 const variantLines = ({ body, sideEffects }: RowDiffVariant): readonly string[] => [
-  ...sideEffects.map((text) => `! also ${text}`),
+  ...sideEffects.map((text) => `! ${formatSideEffect(text)}`),
   ...body.map(diffLine),
 ];
 
@@ -144,6 +145,11 @@ const variantLines = ({ body, sideEffects }: RowDiffVariant): readonly string[] 
  * line.
  */
 const diffLine = (line: PlanOutputLine): string => lineText(line).replace(/^~/, "!");
+
+const riskPart = (risks: string): MarkdownReportSection => ({
+  name: "Changes to review",
+  text: `#### Changes to review\n\n${renderCodeBlock(risks.split("\n"), "text")}`,
+});
 
 const appendixPart = ({ title, text }: ReportAppendix): MarkdownReportSection => ({
   name: title,
