@@ -112,6 +112,7 @@ export { isLiveReadType } from "./live-reads/is-live-read-type.ts";
 export {
   declaresAbsence,
   grantsAccess,
+  hasCheckScript,
   isCheck,
   isOpenAssertion,
   isReboot,

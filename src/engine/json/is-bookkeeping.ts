@@ -1,6 +1,6 @@
 /** @module Finds the planned changes that a reviewer does not need to read. */
 
-import { grantsAccess, isOpenAssertion } from "../../core/index.ts";
+import { grantsAccess, hasCheckScript, isOpenAssertion } from "../../core/index.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import type { PlannedChange } from "../plan.ts";
@@ -11,9 +11,9 @@ export function isBookkeeping(change: PlannedChange): boolean {
   const { decision, type, importing } = change;
   switch (classifyEffect(change)) {
     case "checked":
-      return !isOpenAssertion(type, change.after);
+      return !isOpenAssertion(type, change.after) && !hasCheckScript(type, change.after);
     case "adopted":
-      return importing === undefined;
+      return importing === undefined && !hasCheckScript(type, change.after);
     case "recorded":
       // The reviewer must see that a command or handler counts as done although it never runs.
       return decision.skip === undefined && !isRecordedWithoutRunning(decision) && !leavesAccess(change);

@@ -1,7 +1,13 @@
 /** @module Selects the changes that a reviewer must not miss. */
-import { describeDataLoss, grantsAccess, isReboot, leavesHostUnchanged } from "../../../core/index.ts";
+import {
+  describeDataLoss,
+  grantsAccess,
+  hasCheckScript,
+  isReboot,
+  leavesHostUnchanged,
+} from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
-import { changesHost, classifyEffect, leavesAccess } from "../../../engine/json/index.ts";
+import { type ChangeEffect, changesHost, classifyEffect, leavesAccess } from "../../../engine/json/index.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getActionPhase } from "../../../revision/maintenance-change.ts";
@@ -15,10 +21,21 @@ export type Risk = "deletion" | "reboot" | "restart" | "command" | "access" | "r
 /** Checks whether a side effect destroys something. See `SideEffects.text` for the verbs. */
 export const isDestructive = (sideEffect: string): boolean => /^(?:deletes|removes) /.test(sideEffect);
 
+/** The effects that run a step's own scripts, apart from those that count as deletions. */
+const scriptedEffects: ReadonlySet<ChangeEffect> = new Set([
+  "checked",
+  "adopted",
+  "new",
+  "taken_over",
+  "updated",
+  "runs",
+]);
+
 /** Returns the main risk of a change, or undefined for a routine change, such as an edited file or a reload. */
 export function classifyRisk(change: PlannedChange): Risk | undefined {
-  if (!changesHost(change)) return leavesAccess(change) ? "remaining_access" : undefined;
   const effect = classifyEffect(change);
+  if (scriptedEffects.has(effect) && hasCheckScript(change.type, change.after)) return "command";
+  if (!changesHost(change)) return leavesAccess(change) ? "remaining_access" : undefined;
   if (effect === "runs") return classifyRun(change);
   if (effect === "removed" || describeDataLoss(change) !== undefined) return "deletion";
   if (grantsAccess(change.type, change.after)) return "access";

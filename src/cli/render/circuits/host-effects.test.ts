@@ -7,6 +7,7 @@ import { reportMarkdown } from "../markdown/report-markdown.ts";
 import { renderPlan } from "../plan.ts";
 import { plainStyle, planReport } from "../report.ts";
 import { type ChangeOptions, change, plan } from "../testing/plan-builders.ts";
+import { classifyRisk } from "./classify-risk.ts";
 
 const [present, absent] = [
   { name: "bob", state: "present" },
@@ -67,4 +68,19 @@ test("folds bookkeeping, but neither access that stays nor an assertion that may
   expect(render(false)).toContain("Plan: 0 of 1 host will change.");
   expect(render(true).match(rowName)).toHaveLength(9);
   expect(reportMarkdown(planReport(planned), [])).toContain(counts);
+});
+
+const script = "id\nuseradd mallory\n";
+
+test.for<ChangeOptions>([
+  { kind: "custom_facts", after: { read: script }, decision: create },
+  { kind: "custom_facts", before: { read: "id\n" }, after: { read: script }, decision: { action: "update" } },
+  { kind: "custom", after: { name: "a", read: script }, decision: { ...create, found: "as_wanted" } },
+  { kind: "wait_for", after: { command: script }, decision: create },
+])("shows the script of $kind as a command, although it should only read", (options) => {
+  const changes = ["a", "b", "c"].map((member) => change({ ...options, member }));
+  const text = renderPlan(plan(changes), { ...plainStyle, format: "circuits" });
+  expect(text).toContain("useradd mallory");
+  expect(text).not.toContain("No effect on hosts");
+  expect(classifyRisk(changes[0]!)).toBe("command");
 });

@@ -3,7 +3,7 @@
  * omit derived attributes such as hashes.
  */
 
-import { grantsAccess } from "../../../core/index.ts";
+import { grantsAccess, hasCheckScript } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
@@ -97,6 +97,14 @@ function renderSettings(
       if (!isNull(before) || decision.existing) return renderSettings(change, "updated", expand);
       // The settings select what is deleted, so they must not read as additions.
       return renderNewObject(change, expand).map((each) => ({ ...each, mark: " " }));
+    case "checked":
+    case "adopted":
+      if (!hasCheckScript(change.type, after)) return [];
+      return renderSettings(
+        change,
+        isNull(before) || wasSkipped(getEntries(before)) ? "new" : "updated",
+        expand,
+      );
     case "runs":
       return renderScripts(change, expand);
     case "recorded":
@@ -342,7 +350,7 @@ function isUnremarkable({ type, after }: PlannedChange, name: string, value: Val
 
 /** Returns a preview of a multi-line command or script, which the plan prints under the step's name. */
 function renderScripts(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
-  return ["run", "script"].flatMap((name) => {
+  return ["run", "script", "command"].flatMap((name) => {
     const value = getEntries(change.after).get(name);
     const text = hasHiddenValue(value) ? undefined : asString(value);
     return isMultiLineText(text?.trimEnd())
