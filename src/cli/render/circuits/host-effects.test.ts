@@ -1,6 +1,7 @@
 /** Tests that rows describe the effect on the host, and which of them are folded. */
 import { expect, test } from "vitest";
 import { classifyEffect } from "../../../engine/json/change-effect.ts";
+import { at } from "../../../values/path.ts";
 import { boolType } from "../../../values/type.ts";
 import { boolValue, unknownValue } from "../../../values/value.ts";
 import { reportMarkdown } from "../markdown/report-markdown.ts";
@@ -83,4 +84,20 @@ test.for<ChangeOptions>([
   expect(text).toContain("useradd mallory");
   expect(text).not.toContain("No effect on hosts");
   expect(classifyRisk(changes[0]!)).toBe("command");
+});
+
+test.for([
+  ["ssh", "trusted_users"],
+  ["drift", "ignore"],
+] as const)("does not fold an edit of %s.%s", ([block, name]) => {
+  const object = { path: "/etc/motd", revision: "1" };
+  const decision = {
+    action: "update",
+    reasons: [{ kind: "config", paths: [[...at(block), ...at(name)]] }],
+  } as const;
+  const changes = ["a", "b", "c"].map((member) =>
+    change({ member, before: object, after: object, decision }),
+  );
+  expect(classifyEffect(changes[0]!)).toBe("recorded");
+  expect(renderPlan(plan(changes), { ...plainStyle, format: "circuits" })).toContain(`${block}.${name}`);
 });

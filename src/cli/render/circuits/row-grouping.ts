@@ -5,6 +5,7 @@
 
 import type { PlannedChange } from "../../../engine/index.ts";
 import { classifyEffect, isBookkeeping } from "../../../engine/json/index.ts";
+import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -101,11 +102,18 @@ export function createPlanListing(
       }),
       body,
       sideEffects: expand ? sideEffects : summarizeDependencies(sideEffects),
-      isFoldable: body.length === 0 && sideEffects.length === 0 && isBookkeeping(change),
+      isFoldable:
+        body.length === 0 && sideEffects.length === 0 && isBookkeeping(change) && !editsSafeguards(change),
     };
   };
   return { changes, describe, verb: "will change" };
 }
+
+/** Checks whether the login or the drift settings were edited. They have no diff, so only the row's reason names them. */
+const editsSafeguards = ({ decision }: PlannedChange): boolean =>
+  decision.reasons.some(({ paths = [] }) =>
+    paths.some((path) => ["ssh", "drift"].includes(getRootName(path))),
+  );
 
 /** Returns a blank description for a resource instance that is unchanged or was not refreshed. */
 export const describeUnchanged = ({ unread }: PlannedChange): InstanceDisplayDetails => ({
