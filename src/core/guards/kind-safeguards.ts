@@ -80,12 +80,11 @@ const readSetting = (object: Value, name: string): unknown => getFields(object)?
 export const isOpenAssertion = (type: string, object: Value): boolean =>
   type === "conn3x_assert" && readSetting(object, "condition") !== true;
 
-const acceptsCheckScript = isTypeOf("custom custom_facts wait_for wait_for_action");
+const acceptsCheckScript = isTypeOf("custom custom_facts");
 
-/** Checks whether a step inspects its host with a script from the configuration. Nothing keeps that script from making changes. */
+/** Checks whether a step is refreshed by a script from the configuration. Nothing keeps that script from making changes. */
 export const hasCheckScript = (type: string, object: Value): boolean =>
-  acceptsCheckScript(type) &&
-  ["read", "command"].some((name) => (readSetting(object, name) ?? null) !== null);
+  acceptsCheckScript(type) && (readSetting(object, "read") ?? null) !== null;
 
 /** Checks whether applying a step deletes its object instead of creating it. */
 export function declaresAbsence(type: string, object: Value): boolean {

@@ -77,7 +77,6 @@ test.for<ChangeOptions>([
   { kind: "custom_facts", after: { read: script }, decision: create },
   { kind: "custom_facts", before: { read: "id\n" }, after: { read: script }, decision: { action: "update" } },
   { kind: "custom", after: { name: "a", read: script }, decision: { ...create, found: "as_wanted" } },
-  { kind: "wait_for", after: { command: script }, decision: create },
 ])("shows the script of $kind as a command, although it should only read", (options) => {
   const changes = ["a", "b", "c"].map((member) => change({ ...options, member }));
   const text = renderPlan(plan(changes), { ...plainStyle, format: "circuits" });
@@ -100,4 +99,9 @@ test.for([
   );
   expect(classifyEffect(changes[0]!)).toBe("recorded");
   expect(renderPlan(plan(changes), { ...plainStyle, format: "circuits" })).toContain(`${block}.${name}`);
+});
+
+test("shows every line of the command that a step waits for", () => {
+  const planned = plan([change({ kind: "wait_for", after: { command: script }, decision: create })]);
+  expect(renderPlan(planned, { ...plainStyle, format: "circuits" })).toContain("useradd mallory");
 });
