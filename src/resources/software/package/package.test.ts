@@ -267,6 +267,12 @@ describe("observe", () => {
     expect(observe({ name: "p", ...settings }, { p: states[state] })).toMatchObject(expected);
   });
 
+  test.each([true, false])("reports drift from hold = %s if only some packages are held", (hold) => {
+    expect(observe({ names: ["a", "b"], hold }, { a: states.held, b: states.installed })).toMatchObject({
+      hold: null,
+    });
+  });
+
   test("keeps only the names that are in the desired state, in their configured order", () => {
     const packages = { a: states.installed, b: states.absent, c: states.installed };
     expect(observe({ names: ["c", "b", "a"] }, packages)).toMatchObject({ names: ["c", "a"], state: null });

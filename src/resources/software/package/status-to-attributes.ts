@@ -34,8 +34,10 @@ export function observePackages(
   const drifted = [...packages]
     .filter(([, packageState]) => !isInState(settings.state, packageState))
     .map(([name]) => name);
+  const holds = new Set(states.map(({ held }) => held));
   const marks = {
-    hold: states.length === 0 ? (settings.hold ?? false) : states.every((packageState) => packageState.held),
+    // If only some packages are held, neither value describes the host.
+    hold: holds.size > 1 ? null : (states[0]?.held ?? settings.hold ?? false),
     automatic: observeAutomatic(states, settings),
   };
   if (settings.versions) {
