@@ -274,6 +274,11 @@ for i in 1 2; do c3x_pk y-common $i.0; c3x_pk y-server $i.5 "Depends: y-common (
     await must("dpkg -i /srv/1.deb; apt-mark hold z-local");
     expect(await converges(2)).toContain("The package file has version 2, which is not installed.");
     await converges(1);
+    await must(
+      "dpkg-deb -R /srv/1.deb /srv/rebuilt; echo new >/srv/rebuilt/z-local; dpkg-deb -b /srv/rebuilt /srv/1.deb",
+    );
+    await converges(1);
+    await must("test -f /z-local");
     // Once the package is installed, the step neither needs the file nor reads one that another user has planted.
     write(packageStep("local", local));
     await applies(0);

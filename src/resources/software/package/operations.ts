@@ -61,7 +61,7 @@ export function changePackages(
   const tool = (purpose: string, body: Script) =>
     packageOperation(purpose, withPackageManager(manager, lockOptions, body));
   const upgrade = upgradeToLatest(desired, facts, prior, removals);
-  const change = findRequiredChange(desired, facts);
+  const change = findRequiredChange(desired, facts, prior);
   const held = change === undefined ? [] : findExternalHolds(desired, change, facts, prior);
   if (held.length > 0)
     return [

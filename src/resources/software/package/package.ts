@@ -7,6 +7,7 @@
  * - A virtual package is never detected as installed (#57416).
  * - An installation removes packages that the configuration does not name (#63231).
  * - A removed package whose configuration files remain counts as installed (saltstack/salt#51576).
+ * - A rebuilt package file with the same version is not installed (ansible/ansible#29633).
  */
 
 import {
@@ -150,7 +151,7 @@ export const packageKind = defineStep({
   },
   // The file may be deleted once it is installed. A new path must exist, or a typo would silently keep the old version.
   preconditions: ({ planned, facts, prior }) =>
-    findRequiredChange(planned, facts) || planned.host_source !== prior?.host_source
+    findRequiredChange(planned, facts, prior) || planned.host_source !== prior?.host_source
       ? checkPackageFile(planned, facts.file)
       : [],
   plan: {
@@ -313,7 +314,7 @@ function checkChange({
   context = emptyPlanContext,
 }: CheckRequest<PackageSettings, PackageFacts>): Problems {
   const { removals: plannedRemovals, hasOtherChanges: hasOtherHostChanges } = context;
-  const change = findRequiredChange(planned, facts);
+  const change = findRequiredChange(planned, facts, prior);
   if (change === undefined) return [];
   const held = findExternalHolds(planned, change, facts, prior);
   const unknown = isRemoval(planned) ? [] : reportUnknownPackages(planned, facts);

@@ -3,6 +3,7 @@
  * (`apt-mark hold`).
  */
 
+import { isDeepStrictEqual } from "node:util";
 import { definiteValue, isSameSet, type Planned, type Stored } from "../../framework/index.ts";
 import { getSourcePath } from "./package-file.ts";
 import { getPackageNames, getWantedVersion, isRemoval } from "./package-names.ts";
@@ -18,17 +19,22 @@ import { isInState, listPackagesToInstall } from "./status-to-attributes.ts";
 /**
  * Returns the installation or removal that the host needs, or undefined if the packages are up to date. Removing a
  * virtual package never removes its providers.
+ *
+ * @param prior the prior state. Without it, a package file of the installed version is never installed again.
  */
 export function findRequiredChange(
   planned: Planned<PackageSettings>,
   facts: InstalledPackageSnapshot,
+  prior?: Stored<PackageSettings>,
 ): PackageChange | undefined {
   const removes = isRemoval(planned);
-  const names = removes
+  const differing = removes
     ? [...facts.packages]
         .filter(([, packageState]) => !isInState(planned.state, packageState))
         .map(([name]) => name)
     : listPackagesToInstall(planned, facts);
+  const reinstalls = differing.length === 0 && facts.file !== undefined && hasNewFile(planned, prior);
+  const names = reinstalls ? getPackageNames(planned) : differing;
   if (names.length === 0) return undefined;
   return {
     verb: !removes ? "install" : planned.state === "purged" ? "purge" : "remove",
@@ -37,10 +43,18 @@ export function findRequiredChange(
       version: removes ? undefined : (facts.file?.version ?? getWantedVersion(planned, name)),
     })),
     path: getSourcePath(planned),
+    ...(reinstalls && { reinstalls }),
     overridesHold: names.some((name) => facts.packages.get(name)!.held),
     preferences: removes ? undefined : getPreferences(planned),
   };
 }
+
+/** Checks whether the step's package file has been exchanged. A rebuilt package often keeps its version. */
+const hasNewFile = (planned: Planned<PackageSettings>, prior: Stored<PackageSettings> | undefined): boolean =>
+  planned.matches_source === true &&
+  typeof prior?.host_source === "string" &&
+  (planned.host_source !== prior.host_source ||
+    (planned.triggers !== null && !isDeepStrictEqual(planned.triggers, prior.triggers)));
 
 /** Returns the step's preferences for an installation, or undefined if it has none. */
 export function getPreferences(planned: Planned<PackageSettings>): InstallPreferences | undefined {

@@ -110,7 +110,7 @@ export const packageSettings = {
     optional: true,
     hostPath: { role: "read", select: (path: string, { state }) => (state === "purged" ? [] : [path]) },
     description:
-      "The absolute path of a `.deb` or `.rpm` file on the host that contains the package `name`. The file is installed if the package is missing or has another version, and its dependencies come from the repositories. The file does not need a signature. If an earlier step replaces the file at the same path, add that step's `revision` to `triggers`.",
+      "The absolute path of a `.deb` or `.rpm` file on the host that contains the package `name`. The file is installed if the package is missing or has another version, and its dependencies come from the repositories. The file does not need a signature. If an earlier step replaces the file at the same path, add that step's `revision` to `triggers`. If the path or `triggers` changes, the file is installed even if its version is the same.",
     check: allOf(
       hostPath,
       matching(/^[^\t\n*?[]+\.(deb|rpm)$/, "the path of a .deb or .rpm file, without wildcards"),
@@ -131,7 +131,7 @@ export const packageSettings = {
     observed: true,
     explicitOnly: true,
     description:
-      "Whether to hold the package at its current version during system upgrades. With dnf and yum, this requires the versionlock plugin. With pacman, the step cannot set or release a hold. If this is not set, an existing hold is kept, and the step refuses to change a package that was held outside Conn3x.",
+      "Whether to hold the package at its current version during system upgrades. With dnf and yum, this requires the versionlock plugin. With pacman, the step cannot set or release a hold. If this is not set, an existing hold is kept, and the step refuses to change a package that was held outside Conn3x. The value is null if only some of the packages are held.",
   }),
   automatic: bool({
     computed: true,

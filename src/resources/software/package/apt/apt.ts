@@ -85,13 +85,14 @@ function buildTransaction({
   overridesHold,
   preferences,
   path,
+  reinstalls,
 }: PackageChange): PackageTransactionScripts {
   const words = path
     ? [path]
     : packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const preferred = formatPreferences(preferences);
-  const flags = script`${raw(`${downgrades}${overridesHold ? " --allow-change-held-packages" : ""}`)}${preferred}`;
+  const flags = script`${raw(`${downgrades}${reinstalls ? " --reinstall" : ""}${overridesHold ? " --allow-change-held-packages" : ""}`)}${preferred}`;
   const names = packages.map(({ name }) => name);
   const dryRun = (options: Script) =>
     script`c3x_try c3x_read_only apt-get -s -q -y${options} ${verb} -- ${words}`;

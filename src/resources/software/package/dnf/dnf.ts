@@ -156,7 +156,7 @@ const fallbackQueries: Readonly<Record<"dnf" | "yum", Script>> = {
  */
 function buildTransaction(
   tool: "dnf" | "yum",
-  { verb, packages, overridesHold, path }: PackageChange,
+  { verb, packages, overridesHold, path, reinstalls }: PackageChange,
 ): PackageTransactionScripts {
   const specs = packages.map(formatPackageSpec);
   const holdOption = overridesHold ? " --disableplugin=versionlock" : "";
@@ -168,19 +168,20 @@ printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
       apply: script`c3x_dnf ${words}`,
     };
   }
-  const isExact = tool === "yum" && packages.some(({ version }) => version !== undefined);
+  const isExact = tool === "yum" && !reinstalls && packages.some(({ version }) => version !== undefined);
+  const install = raw(reinstalls ? "reinstall" : "install");
   const targets = path ? [path] : specs;
   const erasing = tool === "dnf" ? raw(" --allowerasing") : raw("");
   return {
     ...(!path && { checkNames: checkPackageNames(tool, specs) }),
-    simulate: script`c3x_dry_run${raw(holdOption)}${erasing} install ${targets} || return
+    simulate: script`c3x_dry_run${raw(holdOption)}${erasing} ${install} ${targets} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
     apply: lines([
       script`if [ -n "$c3x_removes" ]; then set --${erasing}; else set --; fi`,
       isExact
         ? script`# shellcheck disable=SC2015 # A downgrade is needed if the installation fails or leaves another version.
 c3x_dnf "$@"${raw(holdOption)} install ${targets} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf${raw(holdOption)} downgrade ${targets}`
-        : script`c3x_dnf "$@"${raw(holdOption)} install ${targets}`,
+        : script`c3x_dnf "$@"${raw(holdOption)} ${install} ${targets}`,
     ]),
   };
 }

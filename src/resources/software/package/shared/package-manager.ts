@@ -76,6 +76,8 @@ export interface PackageChange {
   readonly overridesHold: boolean;
   /** The absolute path of a file from which to install the only package. apk and pacman never receive one. */
   readonly path?: string | undefined;
+  /** Whether the file replaces an installed package of the same version. */
+  readonly reinstalls?: boolean;
   readonly preferences?: InstallPreferences | undefined;
 }
 

@@ -98,7 +98,13 @@ const autoInstalledPath = "/var/lib/zypp/AutoInstalled";
  * request, so it is lifted during the change. `--force-resolution` is only used if the dry run showed that other
  * packages must be removed and the step allows it.
  */
-function buildTransaction({ verb, packages, overridesHold, path }: PackageChange): PackageTransactionScripts {
+function buildTransaction({
+  verb,
+  packages,
+  overridesHold,
+  path,
+  reinstalls,
+}: PackageChange): PackageTransactionScripts {
   const names = packages.map(({ name }) => stripArchitecture(name));
   const versions = (name: string) =>
     script`${search} -s --match-exact -- ${stripArchitecture(name)} | cut -s -d '|' -f 4`;
@@ -106,7 +112,9 @@ function buildTransaction({ verb, packages, overridesHold, path }: PackageChange
     formatVersionedName(toRpmName(name), version, versions(name)),
   );
   // apt and dnf do not require a signature on a local file either.
-  const targets = path ? script`--allow-unsigned-rpm -- ${path}` : script`-- ${joinWords(wanted)}`;
+  const targets = path
+    ? script`--allow-unsigned-rpm${raw(reinstalls ? " --force" : "")} -- ${path}`
+    : script`-- ${joinWords(wanted)}`;
   const words =
     verb === "install"
       ? script`--oldpackage --auto-agree-with-licenses ${targets}`
