@@ -65,6 +65,8 @@ for name in script edited joined old/script; do printf x >$name; chmod 755 $name
     expect(await sh("cd /srv/modes; find * -type f -perm 750 | xargs")).toBe(
       "edited joined old/script script",
     );
+    await settled("directory", { path: "/srv/modes/old", recurse: true, mode: `a=,${mode}` });
+    expect(await sh("cd /srv/modes/old; stat -c %a script sub")).toBe("640\n750");
   });
 
   test("two steps share the path of a file step, and the next plan is empty", async () => {

@@ -35,7 +35,7 @@ export const recursiveSettings = ["owner", "group", "mode"] as const;
 interface RecursiveOwnerAndMode {
   readonly owner: string | undefined;
   readonly group: string | undefined;
-  readonly mode: number | undefined;
+  readonly mode: string | undefined;
 }
 
 /** The settings needed to recursively change the owner, group and mode of a directory's contents. */
@@ -46,20 +46,20 @@ function selectMetadata(settings: RecursiveChownChmodSettings): RecursiveOwnerAn
   const [owner, group, mode] = recursiveSettings.map((name) =>
     definiteValue(settings.hands_on)?.includes(name) ? definiteValue(settings[name]) : undefined,
   );
-  return { owner, group, mode: mode === undefined ? undefined : parseMode(mode, { kind: "directory" }) };
+  return { owner, group, mode };
 }
 
 const executeBits = 0o111;
 const permissionBits = 0o777;
 
 /**
- * Derives the modes of executable and non-executable files from a directory's mode. Files never receive the setuid,
- * setgid or sticky bit.
+ * Resolves a mode for directories, executable files and other files. Files never receive the setuid, setgid or sticky
+ * bit. A mode such as `a=,u=rwX` removes the execute bits from files only (ansible/ansible#57952).
  */
-const deriveFileModes = (mode: number) => ({
-  executable: mode & permissionBits,
-  plain: mode & permissionBits & ~executeBits,
-});
+function deriveModes(mode: string) {
+  const executable = parseMode(mode, { kind: "file", mode: executeBits }) & permissionBits;
+  return { directory: parseMode(mode, { kind: "directory" }), executable, plain: executable & ~executeBits };
+}
 
 /** Returns find(1) tests, each of which matches entries whose owner, group or mode differs from the desired one. */
 function buildDifferenceTests({ owner, group, mode }: RecursiveOwnerAndMode): readonly Script[] {
@@ -68,10 +68,10 @@ function buildDifferenceTests({ owner, group, mode }: RecursiveOwnerAndMode): re
     ...(group === undefined ? [] : [script`! -group ${group}`]),
   ];
   if (mode === undefined) return ownerTests;
-  const { executable, plain } = deriveFileModes(mode);
+  const { directory, executable, plain } = deriveModes(mode);
   return [
     ...ownerTests,
-    script`-type d ! -perm ${formatMode(mode)}`,
+    script`-type d ! -perm ${formatMode(directory)}`,
     script`-type f ! -perm ${formatMode(executable)} ! -perm ${formatMode(plain)}`,
   ];
 }
@@ -89,12 +89,12 @@ function defineChangeFunction(metadata: RecursiveOwnerAndMode): Script {
   const chown = script`${raw(owner === undefined ? "chgrp" : "chown")} -h -- ${[owner, group].filter((one) => one !== undefined).join(":")}`;
   const setsOwnership = owner !== undefined || group !== undefined;
   if (mode === undefined) return script`c3x_act() { ${chown} "$@"; }`;
-  const { executable } = deriveFileModes(mode);
+  const { directory, executable } = deriveModes(mode);
   const owners = buildDifferenceTests({ ...metadata, mode: undefined });
   // The type tests skip symbolic links, because chmod would change their targets.
   return script`c3x_act() {
   ${setsOwnership ? script`find "$@" -prune ${anyOf(owners)} -exec ${chown} {} + || return` : raw("")}
-  find "$@" -prune -type d -exec chmod -- ${formatMode(mode).padStart(5, "0")} {} + -o -type f -exec chmod -- ${formatSymbolicMode(executable)} {} +
+  find "$@" -prune -type d -exec chmod -- ${formatMode(directory).padStart(5, "0")} {} + -o -type f -exec chmod -- ${formatSymbolicMode(executable)} {} +
 }`;
 }
 
@@ -156,7 +156,7 @@ c3x_change_by_level "$@" ${differs} -exec sh -c 'eval "$c3x_change"; c3x_act "$@
 };
 
 const classifyChange = ({ owner, group, mode }: RecursiveOwnerAndMode): string =>
-  classifyOperation(owner, group, mode === undefined ? undefined : formatMode(mode));
+  classifyOperation(owner, group, mode === undefined ? undefined : formatMode(deriveModes(mode).directory));
 
 /** Returns a script that reports the entries that {@link setMetadataRecursively} would refuse to change. */
 export function checkRecursion(settings: RecursiveChownChmodSettings): Script {
