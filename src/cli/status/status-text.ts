@@ -59,9 +59,12 @@ export function describeHosts(hosts: readonly HostStatus[]): string {
   const counts = hostStates.flatMap((state) =>
     groups.has(state) ? `${groups.get(state)!.length} ${state}` : [],
   );
+  // A drift check cannot tell whether a failed change is still wanted (voxpupuli/puppetboard#709).
+  const behind = groups.get("ok")?.filter(({ problems }) => problems.length > 0).length ?? 0;
+  const caveat = behind > 0 ? ` (${behind} with an unsuccessful last apply)` : "";
   return hosts.length === 0
     ? "No hosts were found."
-    : `${formatHostCount(hosts.length)}: ${counts.join(", ")}.`;
+    : `${formatHostCount(hosts.length)}: ${counts.join(", ")}${caveat}.`;
 }
 
 function renderHosts(

@@ -41,3 +41,11 @@ test.each([
 ])("reports a host after %j as %s", (runs, expected) => {
   expect(deriveStatus(runs)).toEqual([expected]);
 });
+
+test("lists a host whose apply failed before the other hosts without drift", () => {
+  const builder = new HostStatusBuilder(undefined);
+  const run = { id: "", started: "", operation: "apply" } as RunSummary;
+  builder.addCheck(run, { changes: [], coverage: { hosts: ["web1", "web2"], scope: "" } });
+  builder.addApply(run, [{ step: "a", result: "failed", action: "update", hosts: ["web2"] }]);
+  expect(builder.build().hosts.map(({ name }) => name)).toEqual(["web2", "web1"]);
+});

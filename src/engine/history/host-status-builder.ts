@@ -34,7 +34,7 @@ export interface CheckTotals extends RunStart {
 }
 
 export interface HostsStatus {
-  /** The hosts in the order of their states and names. */
+  /** The hosts in the order of their states and names. Within a state, those with problems come first. */
   readonly hosts: readonly HostStatus[];
   /** The latest checks, the oldest first. */
   readonly recentChecks: readonly CheckTotals[];
@@ -127,7 +127,12 @@ export class HostStatusBuilder {
       const problems = [...(applyProblem ? [applyProblem] : []), ...findings].sort(compareUrgency);
       return { name, state: findMostUrgent(states), lastApply, lastCheck, problems };
     });
-    hosts.sort((a, b) => compareUrgency(a, b) || compare(a.name, b.name));
+    hosts.sort(
+      (a, b) =>
+        compareUrgency(a, b) ||
+        Math.sign(b.problems.length) - Math.sign(a.problems.length) ||
+        compare(a.name, b.name),
+    );
     return { hosts, recentChecks: this.#recentChecks };
   }
 
