@@ -4,9 +4,9 @@ import { HostStatusBuilder } from "./host-status-builder.ts";
 import type { ChangeResult, RunSummary } from "./run-record.ts";
 
 /** Each run has the form `OPERATION[:SCOPE] STEP=RESULT…`, and the oldest comes first. */
-function deriveStatus(runs: readonly string[]) {
-  const builder = new HostStatusBuilder(["web1"]);
-  const hosts = ["web1", "removed"];
+function deriveStatus(runs: readonly string[], configured = ["web1"]) {
+  const builder = new HostStatusBuilder(configured);
+  const hosts = ["web1"];
   for (const run of runs.toReversed()) {
     const [command, ...results] = run.split(" ");
     const [operation, scope = ""] = command!.split(":");
@@ -48,4 +48,11 @@ test("lists a host whose apply failed before the other hosts without drift", () 
   builder.addCheck(run, { changes: [], coverage: { hosts: ["web1", "web2"], scope: "" } });
   builder.addApply(run, [{ step: "a", result: "failed", action: "update", hosts: ["web2"] }]);
   expect(builder.build().hosts.map(({ name }) => name)).toEqual(["web2", "web1"]);
+});
+
+test("reports a removed host only if the latest apply did not finish it", () => {
+  expect(deriveStatus(["apply a=failed"], [])).toEqual(["failed a"]);
+  expect(deriveStatus(["apply a=failed", "apply a=succeeded"], [])).toEqual([]);
+  expect(deriveStatus(["apply a=failed", "apply"], [])).toEqual([]);
+  expect(deriveStatus(["drift a=drifted"], [])).toEqual([]);
 });

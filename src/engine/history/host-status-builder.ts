@@ -66,6 +66,8 @@ export class HostStatusBuilder {
   readonly #entries = new Map<string, HostEntry>();
   readonly #configured: readonly string[] | undefined;
   readonly #recentChecks: CheckTotals[] = [];
+  /** The hosts that the latest apply did not finish. They are reported even if that apply was to remove them. */
+  #unfinished: readonly string[] | undefined;
 
   /** @param configured the hosts to report. The default is every host that a run names. */
   constructor(configured: readonly string[] | undefined) {
@@ -97,6 +99,7 @@ export class HostStatusBuilder {
       if (!isSuperseded)
         entry.stateAfterApply = problem?.state ?? (operation === "destroy" ? "destroyed" : "ok");
     }
+    this.#unfinished ??= [...this.#entries].filter(([, entry]) => entry.applyProblem).map(([name]) => name);
   }
 
   addCheck({ id, started }: RunStart, { changes, coverage }: RecordedCheck): void {
@@ -121,7 +124,8 @@ export class HostStatusBuilder {
 
   build(): HostsStatus {
     const { compare } = new Intl.Collator("en", { numeric: true });
-    const hosts = this.#listNames().map((name): HostStatus => {
+    const names = new Set([...this.#listNames(), ...(this.#unfinished ?? [])]);
+    const hosts = [...names].map((name): HostStatus => {
       const { lastApply, lastCheck, stateAfterApply, applyProblem, findings } = this.#getEntry(name);
       const states = [stateAfterApply ?? (lastCheck ? "ok" : "unknown"), ...findings.map((one) => one.state)];
       const problems = [...(applyProblem ? [applyProblem] : []), ...findings].sort(compareUrgency);
