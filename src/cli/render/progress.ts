@@ -43,6 +43,7 @@ const startLabels: Record<ApplyAction, string> = {
  */
 const forgetLabels = { true: "Removing from state...", perhaps: "Removing..." } as const;
 const skippedLabel = "Skipped (when = false)";
+const unneededLabel = "Skipped (not needed)";
 const completionLabels: Record<ApplyAction, string> = {
   create: "Created",
   update: "Updated",
@@ -134,9 +135,14 @@ function getEffectLabels(
   if (isAction(event.subject) || event.action === "delete") return undefined;
   switch (effects?.get(event.subject.address)) {
     case "runs":
-      return { beginning: "Running...", done: event.runs === false ? "Skipped (not needed)" : "Ran" };
+      return { beginning: "Running...", done: event.runs === false ? unneededLabel : "Ran" };
     case "removed":
-      return { beginning: startLabels.delete, done: completionLabels.delete };
+      return {
+        beginning: startLabels.delete,
+        done: event.runs === false ? unneededLabel : completionLabels.delete,
+      };
+    case "new":
+      return { beginning: startLabels.create, done: completionLabels.create };
     case "adopted":
       return { beginning: "Adopting...", done: "Adopted" };
     case "taken_over":
@@ -174,8 +180,9 @@ export function describeResult(
   if (kept) return "Removed from state (kept on the host)";
   if (unchanged) return "Finished without changes";
   const effect = effects?.get(subject.address);
-  if (event.skipped && effect !== "updated" && effect !== "replaced" && effect !== "removed")
-    return skippedLabel;
+  const hadObject =
+    effect === "updated" || effect === "replaced" || (effect === "removed" && action !== "create");
+  if (event.skipped && !hadObject) return skippedLabel;
   if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
   if (isHandlerRun(event)) return "Ran";
   if (event.skipReason !== undefined) return `Skipped (${event.skipReason})`;

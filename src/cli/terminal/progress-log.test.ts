@@ -105,3 +105,24 @@ test("prints every event at once with -expand", () => {
   end(config.slice(1));
   expect(take()).toEqual(["config on h1: Creating...", "config on h1: Created after 0.0s"]);
 });
+
+test("reports what happened to an object that a step declares or declared absent", () => {
+  const absent = { name: "bob", state: "absent" };
+  const user = { kind: "user", member: "bob" };
+  const removals = ["h0", "h1", "h2"].map((host) =>
+    change({ ...user, host, after: absent, decision: { action: "create" } }),
+  );
+  const after = { ...absent, state: "present" };
+  const restored = change({ ...user, host: "h3", before: absent, after, decision: { action: "update" } });
+  const { end, take } = open(plan([...removals, restored]));
+  end(removals.slice(0, 1));
+  end(removals.slice(1, 2), { runs: false });
+  end(removals.slice(2), { skipped: true });
+  end([restored], { action: "update" });
+  expect(take()).toEqual([
+    "bob on h0: Deleted after 0.0s",
+    "bob on h1: Skipped (not needed) after 0.0s",
+    "bob on h2: Skipped (when = false) after 0.0s",
+    "bob on h3: Created after 0.0s",
+  ]);
+});

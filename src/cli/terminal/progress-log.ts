@@ -69,7 +69,8 @@ export class ProgressLog {
     for (const change of plan.changes) {
       const effect = classifyEffect(change);
       // A new object has the default labels, and a first apply may create hundreds of thousands.
-      if (effect !== "new" && change.deposed === undefined) effects.set(change.address, effect);
+      if (effect === "new" && change.decision.action === "create") continue;
+      if (change.deposed === undefined) effects.set(change.address, effect);
     }
     if (!this.#isExpanded) this.#createGroups(plan);
   }
