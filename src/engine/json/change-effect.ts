@@ -3,7 +3,7 @@
 import { declaresAbsence, isCheck } from "../../core/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
-import { isIdle } from "../../revision/forecast.ts";
+import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -82,6 +82,8 @@ function classifyObjectChange({ decision, type, before, after }: PlannedChange):
     return declaresAbsence(type, before) && decision.drift.length === 0 ? "new" : "updated";
   }
   if (action === "replace") return isIdle(decision) ? "recorded" : deletes ? "removed" : "replaced";
+  // An earlier step, such as a package, may create the object that is absent now.
+  if (deletes && isUpToDate(decision) && !leavesHostAlone(decision)) return "removed";
   if (found === "as_wanted") return deletes ? "recorded" : "adopted";
   if (found === undefined && leavesHostAlone(decision)) return "recorded";
   if (deletes) return "removed";

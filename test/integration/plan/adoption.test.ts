@@ -183,6 +183,15 @@ test("reports new steps that delete something as removals and updates", async ()
   expect((await circuit.apply(steps)).text).toContain("1 updated, 2 removed, 1 updated in the state only.");
 });
 
+test("reports the removal of a line that an earlier step adds", async () => {
+  const circuit = withFile("a\n");
+  const steps =
+    step("run", "command", ['run = "echo b >>ROOT/there"']) +
+    step("entry", "line", ['path = "ROOT/there"', 'line = "b"', 'state = "absent"']);
+  expect(await circuit.shown(steps)).toMatch(/^ {2}- entry .* will be removed only if an earlier step/m);
+  expect((await circuit.apply(steps)).text).toContain("changed. 1 removed; 1 command ran.");
+});
+
 test("does not count a removal that turns out to be unnecessary", async () => {
   const steps = step("run", "command", ['run = "true"']) + step("path", "absent", ['path = "ROOT/missing"']);
   expect((await createLocalCircuit().apply(steps)).text).toContain("changed. 1 command ran; 1 not needed.");

@@ -2,6 +2,7 @@
 import { describeDataLoss } from "../../../core/index.ts";
 import { displayWidth, sanitizeLine } from "../../../diagnostics/terminal-text.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { describeCreationDoubt } from "../creation-doubt.ts";
 import { collectHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { classifyRisk, isDestructive, type Risk } from "./classify-risk.ts";
 import type { PlanSectionRenderOptions } from "./plan-sections.ts";
@@ -49,7 +50,9 @@ function renderEntry(
   // The first line of a script rarely explains its purpose.
   const subject = risk === "command" && where !== "" ? `${row.name}  ${row.subject}` : row.subject;
   const title = sanitizeLine(`${subject}  ${where === "" ? `(${row.name})` : `on ${where}`}`);
-  const all = [...new Set(listDetails(row, risk))].map(sanitizeLine);
+  const doubts = row.changes.map((change) => describeCreationDoubt(change).trim());
+  const condition = row.state === "removed" && !doubts.includes("") ? doubts : [];
+  const all = [...new Set([...condition, ...listDetails(row, risk)])].map(sanitizeLine);
   const details =
     all.length > maxDetails + 1 ? [...all.slice(0, maxDetails), `and ${all.length - maxDetails} more`] : all;
   const joined = `  ${mark} ${title}: ${details[0]}`;
