@@ -15,6 +15,7 @@ void runProviderProcess({
       { withPlanReview },
       { withSideEffectWarnings },
       { withAdoptionWarnings },
+      { withRunWarnings },
       { withDeferredFacts },
       { checkEmbeddedLock, checkJournals, withConfigureDiagnostics },
       { withoutEditedFileSizes },
@@ -27,6 +28,7 @@ void runProviderProcess({
       import("./plan-review.ts"),
       import("./side-effect-warnings.ts"),
       import("./adoption-warnings.ts"),
+      import("./run-warnings.ts"),
       import("./deferred-facts.ts"),
       import("./embedded-run-check.ts"),
       import("./edited-content.ts"),
@@ -51,7 +53,7 @@ void runProviderProcess({
     const checked = withPlanReview(withDeferredFacts(provider));
     const locked = await checkEmbeddedLock(process.env);
     const conflicts = locked.length > 0 ? locked : await checkJournals(process.env);
-    const warned = withAdoptionWarnings(withSideEffectWarnings(checked));
+    const warned = withRunWarnings(withAdoptionWarnings(withSideEffectWarnings(checked)));
     let isValidating: boolean | undefined;
     return {
       ...withConfigureDiagnostics(withLocalFileChecks(warned, findAppliedPlanFile), conflicts),

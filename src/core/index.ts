@@ -103,6 +103,7 @@ export {
 export { addressChangedWarning } from "./login/address-change.ts";
 export { isDelegated } from "./login/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
+export { describeRun } from "./objects/describe-run.ts";
 export { describeStoredHost, describeWeakening } from "./objects/weakened-security.ts";
 export {
   type EphemeralResourceProvider,

@@ -1,0 +1,54 @@
+/** @module Describes what a handler or a reboot does, which the action on its instance does not convey. */
+import { toDisplayed } from "../../resources/framework/hook-requests.ts";
+import { kinds, maintenanceRecordType } from "../../resources/index.ts";
+import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { toPlain } from "../../values/plain-data.ts";
+import { isUnknown } from "../../values/value.ts";
+import { isReboot, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
+import type { PlannedObjectChange } from "./object-removal.ts";
+
+/** The effect of a handler or a reboot on its host. */
+interface RunEffect {
+  /** A phrase that the name of the host completes, such as `reboots` or `restarts service nginx on`. */
+  readonly phrase: string;
+  /** A clause such as `only if the host requires it`, or an empty string. */
+  readonly condition: string;
+}
+
+/**
+ * Returns the effect of a change that runs a handler or reboots a host, and undefined for any other change. It never
+ * quotes a command, because the plugin protocol does not indicate whether the command contains a secret.
+ */
+export function describeRun(change: PlannedObjectChange): RunEffect | undefined {
+  const { type, before, after } = change;
+  const kind = kinds.get(type);
+  if (kind === undefined || !(kind.role === "action" ? runsHandler(change) : reboots(change)))
+    return undefined;
+  const fields = getFields(runsBeforeAction(change) ? before : after)!;
+  if (wasSkipped(fields)) return undefined;
+  const entries = [...fields].map(([name, value]) => [
+    name,
+    isUnknown(value) ? "(known after apply)" : toPlain(value),
+  ]);
+  const request = { settings: toDisplayed(kind, Object.fromEntries(entries)) };
+  const doubt = typeof request.settings.when === "string" ? "only if its when argument is true" : "";
+  const condition = kind.display?.condition?.(request) || doubt;
+  if (kind.role !== "action") return { phrase: "reboots", condition };
+  const service = kind.restarts?.(request);
+  const action = service && `${service.isRestart ? "restarts" : "reloads"} ${service.serviceKey}`;
+  return { phrase: `${action ?? `executes a ${kind.name} handler`} on`, condition };
+}
+
+/** Applies rules C9 and C16. */
+function runsHandler(change: PlannedObjectChange): boolean {
+  const { type, decision } = change;
+  if (leavesHostUnchanged(type) || type === maintenanceRecordType) return false;
+  if (getActionPhase(change) === "before") return runsBeforeAction(change);
+  return decision.runs === true || decision.action === "create" || decision.action === "replace";
+}
+
+/** A change that keeps the revision only updates the state (rule C3). */
+const reboots = ({ type, decision, after }: PlannedObjectChange): boolean =>
+  isReboot(type) && decision.action !== "delete" && isUnknown(getFields(after)!.get("revision")!);
