@@ -32,10 +32,8 @@ async function compile(
 /** Runs an engine command, and returns its exit status and the problems that the checks of the compiled files report. */
 async function check(workspace: Workspace, ...args: readonly string[]) {
   const { status, stderr } = await workspace.run([...args, "-no-color"]);
-  const messages = stderr
-    .replace(/\s+/g, " ")
-    .matchAll(/convert "The compiled files are out of date: (.*?)\. Run/g);
-  return [status, ...new Set([...messages].map((match) => match[1]).sort())];
+  const messages = stderr.replace(/\s+/g, " ").matchAll(/: The compiled files are out of date: (.*?)\. Run/g);
+  return [status, ...new Set([...messages].flatMap((match) => match[1]!.split(", ")).sort())];
 }
 
 const edit = (workspace: Workspace, name: string, change: (text: string) => string): void =>
@@ -51,10 +49,10 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     for (const name of ["a", "c"]) workspace.write(`${name}.circuit.hcl.json`, "{}");
     expect(await check(workspace, "apply", "-auto-approve")).toEqual([
       1,
-      "./a.circuit.hcl was changed or deleted",
-      "./a.circuit.hcl.json is new",
-      "./b.circuit.hcl was changed or deleted",
-      "./c.circuit.hcl.json is new",
+      "a.circuit.hcl was changed",
+      "a.circuit.hcl.json is new",
+      "b.circuit.hcl was deleted",
+      "c.circuit.hcl.json is new",
     ]);
     remove(workspace, "a.circuit.hcl.json");
     await compile(workspace);
@@ -89,7 +87,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     await publish();
     expect(await check(workspace, "plan")).toEqual([
       1,
-      ".terraform/modules/web/web/main.circuit.hcl was changed or deleted",
+      ".terraform/modules/web/web/main.circuit.hcl was changed",
     ]);
     remove(workspace, "remote/web/main.circuit.hcl");
     await publish();
@@ -110,7 +108,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       expect(await check(workspace, "validate")).toEqual([0]);
       await compile(workspace, `-format=${format}`, "-check");
       edit(workspace, name, (text) => `${text}#`);
-      expect(await check(workspace, "validate")).toEqual([1, `./${name} was changed or deleted`]);
+      expect(await check(workspace, "validate")).toEqual([1, `${name} was changed`]);
     },
   );
 
@@ -124,10 +122,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       "conn3x_a_checksum",
     );
     for (const option of ["-target=conn3x_file.a__note", "-destroy", "-refresh-only"])
-      expect(await check(workspace, "plan", option), option).toEqual([
-        1,
-        "./a.circuit.hcl was changed or deleted",
-      ]);
+      expect(await check(workspace, "plan", option), option).toEqual([1, "a.circuit.hcl was deleted"]);
   });
 
   test("checks the output of -out against its sources, if they exist", async () => {
@@ -135,10 +130,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     await compile(workspace, "-out=build");
     expect(await check(workspace, "-chdir=build", "plan")).toEqual([0]);
     edit(workspace, "a.circuit.hcl", (text) => `${text}\n`);
-    expect(await check(workspace, "-chdir=build", "plan")).toEqual([
-      1,
-      "./../a.circuit.hcl was changed or deleted",
-    ]);
+    expect(await check(workspace, "-chdir=build", "plan")).toEqual([1, "../a.circuit.hcl was changed"]);
     remove(workspace, "a.circuit.hcl");
     expect(await check(workspace, "-chdir=build", "plan")).toEqual([0]);
   });

@@ -51,7 +51,7 @@ test("guards the copy of an expression from a .tf file against later edits", () 
     /password = .*provider::conn3x::secrets::age\("a"\)/,
   );
   expect(outputs.get("conn3x_secrets_override.tofu")).not.toContain("other");
-  expect(outputs.get("conn3x_secrets.tf")).toContain("plain.tf was changed or deleted");
+  expect(outputs.get("conn3x_secrets.tf")).toContain('check_compiled(\n    path.module, "plain.tf", ');
 });
 
 test("warns about Terraform until a resource in a .tf file selects the configuration", () => {

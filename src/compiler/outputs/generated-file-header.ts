@@ -96,7 +96,7 @@ function readJsonHeader(text: string): GeneratedFileHeader | undefined {
 }
 
 /** Returns the SHA-256 hash of a text in hexadecimal. CRLF and LF line endings give the same result. */
-export const checksum = (text: string): string =>
+const checksum = (text: string): string =>
   createHash("sha256").update(normaliseLineEndings(text)).digest("hex");
 
 /** Converts CRLF line endings to LF. */

@@ -1,7 +1,7 @@
 /**
  * @module Defines the provider functions (`provider::conn3x::NAME`), which read hosts from existing Ansible inventories
- * and `ssh_config` files, decrypt files, or render Jinja
- * templates. Both the embedded engine and the plugin server use these definitions.
+ * and `ssh_config` files, decrypt files, render Jinja templates, or check compiled files.
+ * Both the embedded engine and the plugin server use these definitions.
  */
 
 import { homedir } from "node:os";
@@ -15,6 +15,7 @@ import { containsForgery, unevaluatedKey } from "../../values/unevaluated-value.
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
 import { inventoryFunction } from "./ansible/inventory-function.ts";
+import { CompiledFileError, checkCompiled } from "./check-compiled.ts";
 import { InventoryError } from "./inventory-error.ts";
 import { jinjaFunctions } from "./jinja-functions.ts";
 import type { ProviderFunction } from "./provider-function.ts";
@@ -48,6 +49,7 @@ export const providerFunctions: readonly ProviderFunction[] = [
   sshConfigHosts,
   ...decryptionFunctions,
   ...jinjaFunctions,
+  checkCompiled,
 ];
 
 /**
@@ -72,6 +74,7 @@ export function callProviderFunction(
     if (error instanceof JinjaError) return { error: error.message.replace(/\.$/, "") };
     if (
       error instanceof InventoryError ||
+      error instanceof CompiledFileError ||
       error instanceof SshConfigError ||
       error instanceof DecryptionError
     )
