@@ -14,6 +14,7 @@ import type {
   VariableBlock,
 } from "../model.ts";
 import { toCompiledSource } from "../source/module-source.ts";
+import { foldSettings } from "./fold-settings.ts";
 import { addSettingFallbacks } from "./setting-fallbacks.ts";
 
 /** Builds a `resource` block, with `for_each` and `count` first and `depends_on` last. */
@@ -87,7 +88,7 @@ export const localsBlock = (first: NamedExpression, ...others: readonly NamedExp
   const build = buildAt(first.range);
   return build.block(
     "locals",
-    [first, ...others].map(({ name, expression }) => build.attribute(name, expression)),
+    [first, ...others].map(({ name, expression }) => build.attribute(name, foldSettings(expression))),
   );
 };
 

@@ -2,15 +2,19 @@
  * @module Adds fallback values for OpenTofu and Terraform, which evaluate the settings of a skipped step too (rule L4).
  * The embedded engine does the same while it decodes a step.
  *
- *     path = try(var.site.path, [null][var.site != null ? 1 : 0])
+ *     path = try(var.site.path, var.site != null ? var.site.path : null)
  *
- * The second argument fails unless the condition is false, and `try` then reports the error of the first one. A plain
- * conditional would instead make the path unknown while the condition is unknown, which would replace the object.
+ * The second argument repeats the error of the first one, unless the condition is false. Without `try`, the
+ * conditional would make the path unknown while the condition is unknown, which would replace the object.
  */
 
 import { type Expression, findAttribute, type HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { isGuardedStep, type Resource } from "../model.ts";
+import { expressionToJson } from "./json-expression.ts";
+
+/** The length up to which a value is repeated. It is measured in JSON, which does not depend on the source's syntax. */
+const maxRepeatedLength = 120;
 
 /** The arguments that the compiler generates from the step's identity and login. */
 const unguardedNames = ["when", "ssh_settings", "credentials", "delegated", "removal_scopes"];
@@ -27,8 +31,14 @@ export function addSettingFallbacks(resource: Resource): HclBody {
       return item;
     const build = buildAt(item.expression);
     const test = condition.kind === "conditional" ? build.parentheses(condition) : condition;
-    const position = build.conditional(test, build.number(1), build.number(0));
-    const fallback = build.index(build.tuple([build.nullValue()]), position);
+    // A value such as a script is too long to repeat, so an index that is out of range provides the error.
+    const fallback =
+      JSON.stringify(expressionToJson(item.expression)).length > maxRepeatedLength
+        ? build.index(
+            build.tuple([build.nullValue()]),
+            build.conditional(test, build.number(1), build.number(0)),
+          )
+        : build.conditional(test, item.expression, build.nullValue());
     return { ...item, expression: build.call("try", item.expression, fallback) };
   });
   return { ...body, items };
@@ -51,6 +61,10 @@ function canFail(node: Expression, strings: ReadonlySet<string>): boolean {
       );
     case "tuple":
       return node.items.some((item) => canFail(item, strings));
+    case "object":
+      return node.items.some(({ key, value }) => key.kind !== "variable" || canFail(value, strings));
+    case "call":
+      return node.name !== "try" || node.expandFinal || node.args.every((one) => canFail(one, strings));
     default:
       return !isString(node) && !/^(?:(?:var|local)\.[\w-]+|each\.value\.value)$/.test(spell(node));
   }

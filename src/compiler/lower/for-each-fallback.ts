@@ -26,7 +26,7 @@ export function buildForEachFallback(
   // Errors in the condition are reported when the step's body is compiled.
   const own = (when === undefined ? [] : listOperands(when.expression))
     .filter((operand) => !usesEach(operand))
-    .map((operand) => build.parentheses(resolveExpression(operand, scope, () => undefined)))
+    .map((operand) => resolveExpression(operand, scope, () => undefined))
     .reduceRight<Expression | undefined>(
       (rest, operand) => (rest ? build.conditional(operand, rest, build.keyword(false)) : operand),
       undefined,
@@ -35,14 +35,9 @@ export function buildForEachFallback(
     ? combineWithCallerCondition(own, scope.hostName(build), build)
     : own;
   if (condition === undefined) return undefined;
-  const isValid = build.index(
-    build.tuple([build.keyword(true), build.call("length", collection)]),
-    build.number(0),
-  );
+  const isValid = build.binary(build.call("length", collection), ">=", build.number(0));
   // If the condition fails too, the host stays in the loop, which then reports the error of the `for_each`.
-  const mayApply = build.not(
-    build.parentheses(build.equal(build.parentheses(condition), build.keyword(false))),
-  );
+  const mayApply = build.binary(condition, "!=", build.keyword(false));
   return buildFallbackCall(isValid, mayApply, build.keyword(true));
 }
 

@@ -5,6 +5,7 @@
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type {
   Attribute,
+  BinaryOperator,
   Block,
   Expression,
   ForExpression,
@@ -37,6 +38,7 @@ export interface SyntaxNodeBuilder {
   broken(): Expression;
   not(operand: Expression): Expression;
   equal(left: Expression, right: Expression): Expression;
+  binary(left: Expression, operator: BinaryOperator, right: Expression): Expression;
   conditional(condition: Expression, then: Expression, otherwise: Expression): Expression;
   tuple(items: readonly Expression[]): Expression;
   /** Builds an object expression with unquoted keys, such as `{ a = 1 }`. */
@@ -87,6 +89,7 @@ export function buildAt(origin: SourceRange): SyntaxNodeBuilder {
     number: (value) => ({ kind: "number", text: String(value), ...at }),
     not: (operand) => ({ kind: "unary", operator: "!", operand, ...at }),
     equal: (left, right) => ({ kind: "binary", operator: "==", left, right, ...at }),
+    binary: (left, operator, right) => ({ kind: "binary", operator, left, right, ...at }),
     broken: () => invalidExpressionAt(at),
     keyword: (value) => ({ kind: "keyword", value, ...at }),
     nullValue: () => ({ kind: "keyword", value: null, file: at.file, start: at.start, end: at.end }),

@@ -50,15 +50,16 @@ export function buildConditionArguments(
 ): readonly Attribute[] {
   const build = buildAt(when ?? nameRange);
   if (when === undefined) return notified === undefined ? [] : [build.attribute("when", notified)];
-  // As in a step, a null condition is the same as none.
-  const isSuppressed = build.equal(
-    build.call("tobool", resolveExpression(when, scope, report)),
-    build.keyword(false),
-  );
+  const own = resolveExpression(when, scope, report);
+  // As in a step, a null condition is the same as none. The result of an operator is never null.
+  const isOperation = own.kind === "binary" || own.kind === "unary";
+  const compare = (operator: "==" | "!=") =>
+    build.binary(build.call("tobool", own), operator, build.keyword(false));
+  const [isEnabled, isSuppressed] = isOperation ? [own, build.not(own)] : [compare("!="), compare("==")];
   return [
     build.attribute(
       "when",
-      build.conditional(isSuppressed, build.keyword(false), notified ?? build.keyword(true)),
+      notified ? build.conditional(isEnabled, notified, build.keyword(false)) : isEnabled,
     ),
     ...("suppressed" in kind!.schema.attributes ? [build.attribute("suppressed", isSuppressed)] : []),
   ];

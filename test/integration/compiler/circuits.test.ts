@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { foldSettings } from "../../../src/compiler/emit/fold-settings.ts";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { emitJson } from "../../../src/compiler/emit/json.ts";
 import { blockToJson } from "../../../src/compiler/emit/json-body.ts";
@@ -66,7 +67,9 @@ function inJson({ resources, locals, variables, outputs }: Configuration): reado
   const defaults = [...variables.values()].flatMap((one) => (one.default === undefined ? [] : [one.default]));
   return [
     ...resources.map((resource) => JSON.stringify(blockToJson(resourceBlock(resource)))),
-    ...named.map(({ name, expression }) => JSON.stringify([name, expressionToJson(expression)])),
+    ...named.map(({ name, expression }) =>
+      JSON.stringify([name, expressionToJson(foldSettings(expression))]),
+    ),
     ...defaults.map((value) => JSON.stringify(expressionToJson(value))),
   ].sort();
 }

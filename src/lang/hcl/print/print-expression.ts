@@ -24,6 +24,8 @@ import { quote } from "./quote.ts";
 
 /** The width in characters above which lists, objects and argument lists are printed on several lines. */
 const maximumWidth = 100;
+/** The number of one-word strings up to which a long list has one on each line. */
+const maximumWordLines = 12;
 
 /**
  * The precedence of conditional, unary and postfix operators. Higher values bind more tightly. The printer uses them to
@@ -193,7 +195,18 @@ function printList(open: string, items: readonly PrintedFragment[], close: strin
   const width = items.reduce((sum, item) => sum + item.text.length + 2, 0);
   const multiline = width > maximumWidth || (items.length > 1 && items.some(isMultiline));
   if (!multiline) return enclose(open, separate(items, ", "), close);
-  return enclose(`${open}\n`, [...separate(items, ",\n"), ","], `\n${close}`);
+  const isWordList = items.length > maximumWordLines && items.every(({ text }) => /^"\w+"$/.test(text));
+  return enclose(`${open}\n`, [...separate(isWordList ? fillLines(items) : items, ",\n"), ","], `\n${close}`);
+}
+
+/** Joins the elements of a list into as few lines as the width allows. */
+function fillLines(items: readonly PrintedFragment[]): readonly PrintedFragment[] {
+  const lines: string[] = [];
+  for (const { text } of items) {
+    const fits = lines.length > 0 && lines.at(-1)!.length + text.length <= maximumWidth;
+    lines.push(fits ? `${lines.pop()}, ${text}` : text);
+  }
+  return lines.map(fragment);
 }
 
 /**
@@ -230,16 +243,15 @@ function printFor(expression: ForExpression): PrintedFragment {
   const { keyName, valueName, collection, key, value, condition, grouped } = expression;
   const names = keyName === undefined ? valueName : `${keyName}, ${valueName}`;
   const [open, close] = key === undefined ? ["[", "]"] : ["{ ", " }"];
-  return enclose(
-    `${open}for ${names} in `,
-    [
-      print(collection),
-      " : ",
-      ...(key === undefined ? [] : [print(key), " => "]),
-      print(value),
-      grouped ? "..." : "",
-      ...(condition === undefined ? [] : [" if ", print(condition)]),
-    ],
-    close,
+  const head = concatenate(`for ${names} in `, print(collection), " :");
+  const result = concatenate(
+    ...(key === undefined ? [] : [print(key), " => "]),
+    print(value),
+    grouped ? "..." : "",
   );
+  const clauses = [head, result, ...(condition === undefined ? [] : [concatenate("if ", print(condition))])];
+  const joined = enclose(open, separate(clauses, " "), close);
+  const [firstLine] = joined.text.split("\n", 1);
+  const isLong = firstLine!.length > maximumWidth || (condition !== undefined && isMultiline(joined));
+  return isLong ? enclose(`${open.trim()}\n`, separate(clauses, "\n"), `\n${close.trim()}`) : joined;
 }
