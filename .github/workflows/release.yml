@@ -25,7 +25,7 @@ jobs:
       # The packages include this version of Node.js.
       - uses: actions/setup-node@v4
         with:
-          node-version: 22
+          node-version: 24
           check-latest: true
 
       - name: Compare the tag with the version

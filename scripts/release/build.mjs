@@ -2,7 +2,7 @@
  * Builds the release files described in docs/guides/install.md from `dist/`, for the platform of the running Node.js. It
  * does not publish them.
  *
- *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [DIRECTORY]
+ *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--allow-unsupported-node] [DIRECTORY]
  *
  * `--runtime` builds the provider for the platforms of the given Node.js distributions instead. `--sign` signs the
  * provider's checksums with a GnuPG key.
@@ -19,7 +19,7 @@ import { layOutMirror } from "../mirror.mjs";
 import { loadReference } from "../reference.mjs";
 import { bundledLicences, nodeLicence, workerLicences } from "./notices.mjs";
 import { signChecksums, writeProviderRelease } from "./provider.mjs";
-import { readRuntime } from "./runtime.mjs";
+import { checkRuntimeSupport, readRuntime } from "./runtime.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -42,11 +42,20 @@ const stage = mkdtempSync(join(tmpdir(), "conn3x-release-"));
 let target;
 try {
   const { values, positionals } = parseArgs({
-    options: { runtime: { type: "string", multiple: true }, sign: { type: "string" } },
+    options: {
+      runtime: { type: "string", multiple: true },
+      sign: { type: "string" },
+      "allow-unsupported-node": { type: "boolean" },
+    },
     allowPositionals: true,
   });
   target = resolveArgument(positionals[0] ?? join(root, "release"));
   const runtimes = values.runtime?.map((path) => readRuntime(resolveArgument(path))) ?? [readRuntime()];
+  if (!values["allow-unsupported-node"]) {
+    // The archive of the command always includes the running Node.js.
+    checkRuntimeSupport();
+    for (const path of values.runtime ?? []) checkRuntimeSupport(resolveArgument(path));
+  }
   const licences = await bundledLicences();
   await providerForRegistries(runtimes, licences, values.sign);
   const tarball = npmTarball(licences);

@@ -7,3 +7,4 @@ export interface Runtime {
 }
 
 export function readRuntime(directory?: string): Runtime;
+export function checkRuntimeSupport(directory?: string): void;

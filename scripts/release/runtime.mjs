@@ -32,6 +32,29 @@ export function readRuntime(directory) {
   return { platform, binary, licence: readFileSync(licence) };
 }
 
+/** The oldest major version that receives security updates, until 2027-04-30 (github.com/nodejs/Release). */
+const oldestSupportedVersion = 22;
+
+/**
+ * Checks that a Node.js release is still supported.
+ *
+ * @param {string} [directory] an extracted archive from nodejs.org. The default is the running Node.js.
+ * @throws if the release is too old
+ */
+export function checkRuntimeSupport(directory) {
+  // The binary may be for another platform, so it cannot report its own version.
+  const version =
+    directory === undefined
+      ? process.versions.node
+      : /define NODE_MAJOR_VERSION (\d+)/.exec(
+          readFileSync(join(directory, "include/node/node_version.h"), "utf8"),
+        )[1];
+  if (Number.parseInt(version, 10) < oldestSupportedVersion)
+    throw new Error(
+      `Unsupported runtime: ${directory ?? process.execPath} is Node.js ${version}, which no longer receives security updates. Use Node.js ${oldestSupportedVersion} or later, or pass --allow-unsupported-node for a test build.`,
+    );
+}
+
 function findDistributionFiles(directory) {
   const files = [join(directory, "bin/node"), join(directory, "LICENSE")];
   const lib = join(directory, "lib");

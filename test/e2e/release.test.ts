@@ -33,6 +33,7 @@ describeLab("a release on a controller", () => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));
     await promisify(execFile)(process.execPath, [
       join(import.meta.dirname, "../../scripts/release/build.mjs"),
+      "--allow-unsupported-node",
       directory,
     ]);
     await there("! command -v node && cat > conn3x && chmod 755 conn3x", readFileSync(join(directory, name)));

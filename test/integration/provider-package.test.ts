@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { signChecksums, writeProviderRelease } from "../../scripts/release/provider.mjs";
-import { type Runtime, readRuntime } from "../../scripts/release/runtime.mjs";
+import { checkRuntimeSupport, type Runtime, readRuntime } from "../../scripts/release/runtime.mjs";
 
 let root: string;
 beforeEach(() => {
@@ -61,6 +61,16 @@ test("rejects runtimes that are unsupported, shared, incomplete or repeated", ()
   writeFileSync(join(root, "lib/libnode.so.127"), "");
   expect(() => readRuntime(root)).toThrow("Invalid runtime");
   expect(() => build(createRuntime("a"), createRuntime("b"))).toThrow("Duplicate runtime");
+});
+
+test("rejects a Node.js release that is no longer supported", () => {
+  mkdirSync(join(root, "include/node"), { recursive: true });
+  const check = (version: number) => () => {
+    writeFileSync(join(root, "include/node/node_version.h"), `#define NODE_MAJOR_VERSION ${version}\n`);
+    checkRuntimeSupport(root);
+  };
+  expect(check(20)).toThrow("is Node.js 20, which no longer receives security updates");
+  expect(check(24)).not.toThrow();
 });
 
 test("reports a missing signing key", () => {
