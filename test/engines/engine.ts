@@ -10,8 +10,11 @@ export interface Engine {
   readonly version: string;
 }
 
-/** The paths of the engines in the cache. */
-const installed = { tofu: "tofu-1.12.6/tofu", terraform: "terraform/bin/terraform" };
+/** The programs to try, in order. CI selects the oldest OpenTofu through the PATH, but always uses the pinned Terraform. */
+const candidates = {
+  tofu: ["tofu", join(programCache, "tofu-1.12.6/tofu")],
+  terraform: [join(programCache, "terraform-1.15.5/bin/terraform"), "terraform"],
+} as const;
 
 let engines: readonly Engine[] | undefined;
 
@@ -24,7 +27,7 @@ export function findEngines(): readonly Engine[] {
   const names: Engine["name"][] =
     process.env.CONN3X_TEST_ENGINE === "tofu" ? ["tofu"] : ["tofu", "terraform"];
   engines ??= names.flatMap((name) => {
-    const engine = identify(name, name) ?? identify(name, join(programCache, installed[name]));
+    const engine = identify(name, candidates[name][0]) ?? identify(name, candidates[name][1]);
     return engine ?? reportMissingProgram(name) ?? [];
   });
   return engines;
