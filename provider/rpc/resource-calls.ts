@@ -1,18 +1,26 @@
 /** @module Implements the plugin protocol's RPCs for resources and data sources. */
 
-import { conflictingLoginFormsError, getSshSettings, sshSettingsName } from "../../src/core/index.ts";
+import {
+  conflictingLoginFormsError,
+  formatIdentityImportId,
+  getResourceIdentity,
+  getSshSettings,
+  sshSettingsName,
+} from "../../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
+import { type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { writeOnlySettings } from "../../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { inLoginForm, inPlannedLoginForm, toSentPath, withSentPaths } from "../wire/login-form.ts";
+import { toWireType } from "../wire/schemas.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { encodeUpgradedState, toCoreObject } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
-import { dataSourceType, diagnosticsResponse, resourceType, rpc } from "./rpc.ts";
+import { dataSourceType, diagnosticsResponse, type RpcContext, resourceType, rpc } from "./rpc.ts";
 
 /** Validates a resource's configuration, which may contain unknown values. */
 export const validateResourceConfig = rpc(Provider.method.validateResourceConfig, {
@@ -97,6 +105,7 @@ export const readResource = rpc(Provider.method.readResource, {
       newState: toWireResult(inLoginForm(current, read.state), type, current, request.currentState),
       diagnostics: toWireDiagnostics(withSentPaths(current, read.diagnostics)),
       private: read.private,
+      newIdentity: toWireIdentity(request.typeName, read.state, context),
     };
   },
   failed: diagnosticsResponse,
@@ -125,6 +134,7 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
       ),
       requiresReplace: plan.requiresReplace.map((path) => toWirePath(toSentPath(config, path))),
       plannedPrivate: plan.private,
+      plannedIdentity: toWireIdentity(request.typeName, plan.planned, context),
       diagnostics: toWireDiagnostics(withSentPaths(config, plan.diagnostics)),
     };
   },
@@ -148,6 +158,7 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     return {
       newState: toWireValue(inLoginForm(sent, applied.state), type),
       private: applied.private,
+      newIdentity: toWireIdentity(request.typeName, applied.state, context),
       diagnostics: toWireDiagnostics(withSentPaths(sent, applied.diagnostics)),
     };
   },
@@ -155,21 +166,56 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
   failed: diagnosticsResponse,
 });
 
-/** Imports an existing object by its ID. */
+/** Imports an existing object by its ID or its identity. */
 export const importResourceState = rpc(Provider.method.importResourceState, {
-  handle: async ({ typeName, id }, context) => {
-    const { imported, diagnostics } = await context.provider.importResource(typeName, id);
+  handle: async ({ typeName, id, identity }, context) => {
+    const schema = context.provider.schema.findIdentity?.(typeName);
+    const given = schema && (toPlain(fromKnownWireValue(identity?.data, schema.type)) as PlainObject | null);
+    const { imported, diagnostics } = await context.provider.importResource(
+      typeName,
+      given ? formatIdentityImportId(given) : id,
+    );
     return {
       importedResources: imported.map((instance) => ({
         typeName: instance.type,
         state: toWireValue(instance.state, resourceType(instance.type, context)),
         private: instance.private,
+        identity: toWireIdentity(instance.type, instance.state, context),
       })),
       diagnostics: toWireDiagnostics(diagnostics),
     };
   },
   failed: diagnosticsResponse,
 });
+
+/** Returns the identity schemas of the resource types that can be imported. */
+export const getResourceIdentitySchemas = rpc(Provider.method.getResourceIdentitySchemas, {
+  handle: (_, { provider: { schema } }) => {
+    const identities = [...schema.resources.keys()].flatMap((typeName) => {
+      const attributes = schema.findIdentity?.(typeName)?.attributes.map(({ name, type, isRequired }) => ({
+        name,
+        type: toWireType(type),
+        requiredForImport: isRequired,
+        optionalForImport: !isRequired,
+      }));
+      return attributes === undefined ? [] : [[typeName, { attributes }] as const];
+    });
+    return { identities: Object.fromEntries(identities) };
+  },
+  failed: diagnosticsResponse,
+});
+
+/** Returns a stored identity unchanged, because the identity schemas have only one version. */
+export const upgradeResourceIdentity = rpc(Provider.method.upgradeResourceIdentity, {
+  handle: ({ rawState }) => ({ upgradedIdentity: rawState && { data: { json: rawState.json } } }),
+  failed: diagnosticsResponse,
+});
+
+function toWireIdentity(typeName: string, object: Value, { provider }: RpcContext) {
+  const schema = provider.schema.findIdentity?.(typeName);
+  const identity = schema && getResourceIdentity(schema, object);
+  return schema && identity && { data: toWireValue(identity, schema.type) };
+}
 
 /** Refuses a `moved` block between resource types, because no two types represent the same object on a host. */
 export const moveResourceState = rpc(Provider.method.moveResourceState, {

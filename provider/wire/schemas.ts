@@ -39,7 +39,7 @@ export function toWireSchema(
 }
 
 /** Encodes a type as JSON. The result is cached, because about a thousand attributes share a few types. */
-const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type))));
+export const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type))));
 
 /**
  * Caches the protobuf encoding of schema blocks. Every resource type includes the same `ssh` block, and the engine

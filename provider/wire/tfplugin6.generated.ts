@@ -18,7 +18,7 @@ import type { Message } from "@bufbuild/protobuf";
  * Describes the file tfplugin6.proto.
  */
 export const file_tfplugin6: GenFile = /*@__PURE__*/
-  fileDesc("Cg90ZnBsdWdpbjYucHJvdG8SCXRmcGx1Z2luNiIHCgVFbXB0eSItCgxEeW5hbWljVmFsdWUSDwoHbXNncGFjaxgBIAEoDBIMCgRqc29uGAIgASgMIqQBCg1BdHRyaWJ1dGVQYXRoEiwKBXN0ZXBzGAEgAygLMh0udGZwbHVnaW42LkF0dHJpYnV0ZVBhdGguU3RlcBplCgRTdGVwEhgKDmF0dHJpYnV0ZV9uYW1lGAEgASgJSAASHAoSZWxlbWVudF9rZXlfc3RyaW5nGAIgASgJSAASGQoPZWxlbWVudF9rZXlfaW50GAMgASgDSABCCgoIc2VsZWN0b3IigQEKCkRpYWdub3N0aWMSJQoIc2V2ZXJpdHkYASABKA4yEy50ZnBsdWdpbjYuU2V2ZXJpdHkSDwoHc3VtbWFyeRgCIAEoCRIOCgZkZXRhaWwYAyABKAkSKwoJYXR0cmlidXRlGAQgASgLMhgudGZwbHVnaW42LkF0dHJpYnV0ZVBhdGgiQQoTRGlhZ25vc3RpY3NSZXNwb25zZRIqCgtkaWFnbm9zdGljcxgBIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIigKBlNjaGVtYRIPCgd2ZXJzaW9uGAEgASgDEg0KBWJsb2NrGAIgASgMIp8BCgVCbG9jaxIoCgphdHRyaWJ1dGVzGAIgAygLMhQudGZwbHVnaW42LkF0dHJpYnV0ZRImCgZibG9ja3MYAyADKAsyFi50ZnBsdWdpbjYuTmVzdGVkQmxvY2sSEwoLZGVzY3JpcHRpb24YBCABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgFIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kIt8BCglBdHRyaWJ1dGUSDAoEbmFtZRgBIAEoCRIMCgR0eXBlGAIgASgMEhMKC2Rlc2NyaXB0aW9uGAMgASgJEhAKCHJlcXVpcmVkGAQgASgIEhAKCG9wdGlvbmFsGAUgASgIEhAKCGNvbXB1dGVkGAYgASgIEhEKCXNlbnNpdGl2ZRgHIAEoCBIvChBkZXNjcmlwdGlvbl9raW5kGAggASgOMhUudGZwbHVnaW42LlN0cmluZ0tpbmQSEwoLbmVzdGVkX3R5cGUYCiABKAwSEgoKd3JpdGVfb25seRgLIAEoCCJbCgpOZXN0ZWRUeXBlEigKCmF0dHJpYnV0ZXMYASADKAsyFC50ZnBsdWdpbjYuQXR0cmlidXRlEiMKB25lc3RpbmcYAyABKA4yEi50ZnBsdWdpbjYuTmVzdGluZyJUCgtOZXN0ZWRCbG9jaxIRCgl0eXBlX25hbWUYASABKAkSDQoFYmxvY2sYAiABKAwSIwoHbmVzdGluZxgDIAEoDjISLnRmcGx1Z2luNi5OZXN0aW5nIusCCglTaWduYXR1cmUSMgoKcGFyYW1ldGVycxgBIAMoCzIeLnRmcGx1Z2luNi5TaWduYXR1cmUuUGFyYW1ldGVyEjAKCHZhcmlhZGljGAIgASgLMh4udGZwbHVnaW42LlNpZ25hdHVyZS5QYXJhbWV0ZXISKwoGcmVzdWx0GAMgASgLMhsudGZwbHVnaW42LlNpZ25hdHVyZS5SZXN1bHQSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGm0KCVBhcmFtZXRlchIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAwSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGhYKBlJlc3VsdBIMCgR0eXBlGAEgASgMIm0KElNlcnZlckNhcGFiaWxpdGllcxIUCgxwbGFuX2Rlc3Ryb3kYASABKAgSJAocZ2V0X3Byb3ZpZGVyX3NjaGVtYV9vcHRpb25hbBgCIAEoCBIbChNtb3ZlX3Jlc291cmNlX3N0YXRlGAMgASgIIjsKEkNsaWVudENhcGFiaWxpdGllcxIlCh13cml0ZV9vbmx5X2F0dHJpYnV0ZXNfYWxsb3dlZBgCIAEoCCLMAwoTR2V0TWV0YWRhdGFSZXNwb25zZRIzCgxjYXBhYmlsaXRpZXMYASABKAsyHS50ZnBsdWdpbjYuU2VydmVyQ2FwYWJpbGl0aWVzEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSQQoMZGF0YV9zb3VyY2VzGAMgAygLMisudGZwbHVnaW42LkdldE1ldGFkYXRhUmVzcG9uc2UuVHlwZU1ldGFkYXRhEj4KCXJlc291cmNlcxgEIAMoCzIrLnRmcGx1Z2luNi5HZXRNZXRhZGF0YVJlc3BvbnNlLlR5cGVNZXRhZGF0YRJCCglmdW5jdGlvbnMYBSADKAsyLy50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZS5GdW5jdGlvbk1ldGFkYXRhEkgKE2VwaGVtZXJhbF9yZXNvdXJjZXMYBiADKAsyKy50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZS5UeXBlTWV0YWRhdGEaIQoMVHlwZU1ldGFkYXRhEhEKCXR5cGVfbmFtZRgBIAEoCRogChBGdW5jdGlvbk1ldGFkYXRhEgwKBG5hbWUYASABKAki+wUKGUdldFByb3ZpZGVyU2NoZW1hUmVzcG9uc2USIwoIcHJvdmlkZXIYASABKAsyES50ZnBsdWdpbjYuU2NoZW1hEkYKCXJlc291cmNlcxgCIAMoCzIzLnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlLlJlc291cmNlc0VudHJ5EksKDGRhdGFfc291cmNlcxgDIAMoCzI1LnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlLkRhdGFTb3VyY2VzRW50cnkSKgoLZGlhZ25vc3RpY3MYBCADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYxIzCgxjYXBhYmlsaXRpZXMYBiABKAsyHS50ZnBsdWdpbjYuU2VydmVyQ2FwYWJpbGl0aWVzEkYKCWZ1bmN0aW9ucxgHIAMoCzIzLnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlLkZ1bmN0aW9uc0VudHJ5ElkKE2VwaGVtZXJhbF9yZXNvdXJjZXMYCCADKAsyPC50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5FcGhlbWVyYWxSZXNvdXJjZXNFbnRyeRpDCg5SZXNvdXJjZXNFbnRyeRILCgNrZXkYASABKAkSIAoFdmFsdWUYAiABKAsyES50ZnBsdWdpbjYuU2NoZW1hOgI4ARpFChBEYXRhU291cmNlc0VudHJ5EgsKA2tleRgBIAEoCRIgCgV2YWx1ZRgCIAEoCzIRLnRmcGx1Z2luNi5TY2hlbWE6AjgBGkYKDkZ1bmN0aW9uc0VudHJ5EgsKA2tleRgBIAEoCRIjCgV2YWx1ZRgCIAEoCzIULnRmcGx1Z2luNi5TaWduYXR1cmU6AjgBGkwKF0VwaGVtZXJhbFJlc291cmNlc0VudHJ5EgsKA2tleRgBIAEoCRIgCgV2YWx1ZRgCIAEoCzIRLnRmcGx1Z2luNi5TY2hlbWE6AjgBIkgKHVZhbGlkYXRlUHJvdmlkZXJDb25maWdSZXF1ZXN0EicKBmNvbmZpZxgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiTAoeVmFsaWRhdGVQcm92aWRlckNvbmZpZ1Jlc3BvbnNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiWwoYQ29uZmlndXJlUHJvdmlkZXJSZXF1ZXN0EhYKDmVuZ2luZV92ZXJzaW9uGAEgASgJEicKBmNvbmZpZxgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiJQoUU3RvcFByb3ZpZGVyUmVzcG9uc2USDQoFZXJyb3IYASABKAkilwEKHVZhbGlkYXRlUmVzb3VyY2VDb25maWdSZXF1ZXN0EhEKCXR5cGVfbmFtZRgBIAEoCRInCgZjb25maWcYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEjoKE2NsaWVudF9jYXBhYmlsaXRpZXMYAyABKAsyHS50ZnBsdWdpbjYuQ2xpZW50Q2FwYWJpbGl0aWVzIp8BChtVcGdyYWRlUmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAMSQgoJcmF3X3N0YXRlGAMgASgLMi8udGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVxdWVzdC5SYXdTdGF0ZRoYCghSYXdTdGF0ZRIMCgRqc29uGAEgASgMInsKHFVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVzcG9uc2USLwoOdXBncmFkZWRfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiaQoTUmVhZFJlc291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLgoNY3VycmVudF9zdGF0ZRgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSDwoHcHJpdmF0ZRgDIAEoDCJ/ChRSZWFkUmVzb3VyY2VSZXNwb25zZRIqCgluZXdfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSDwoHcHJpdmF0ZRgDIAEoDCKcAQoZUGxhblJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFQoNcHJpb3JfcHJpdmF0ZRgFIAEoDCLRAQoaUGxhblJlc291cmNlQ2hhbmdlUmVzcG9uc2USLgoNcGxhbm5lZF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSMgoQcmVxdWlyZXNfcmVwbGFjZRgCIAMoCzIYLnRmcGx1Z2luNi5BdHRyaWJ1dGVQYXRoEhcKD3BsYW5uZWRfcHJpdmF0ZRgDIAEoDBIqCgtkaWFnbm9zdGljcxgEIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljSgQIBRAGSgQIBhAHIs8BChpBcHBseVJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEi4KDXBsYW5uZWRfc3RhdGUYAyABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFwoPcGxhbm5lZF9wcml2YXRlGAUgASgMIowBChtBcHBseVJlc291cmNlQ2hhbmdlUmVzcG9uc2USKgoJbmV3X3N0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIPCgdwcml2YXRlGAIgASgMEioKC2RpYWdub3N0aWNzGAMgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWNKBAgEEAUiOwoaSW1wb3J0UmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEgoKAmlkGAIgASgJIv4BChtJbXBvcnRSZXNvdXJjZVN0YXRlUmVzcG9uc2USUwoSaW1wb3J0ZWRfcmVzb3VyY2VzGAEgAygLMjcudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXNwb25zZS5JbXBvcnRlZFJlc291cmNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMaXgoQSW1wb3J0ZWRSZXNvdXJjZRIRCgl0eXBlX25hbWUYASABKAkSJgoFc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEg8KB3ByaXZhdGUYAyABKAwiTgoYTW92ZVJlc291cmNlU3RhdGVSZXF1ZXN0EhgKEHNvdXJjZV90eXBlX25hbWUYAiABKAkSGAoQdGFyZ2V0X3R5cGVfbmFtZRgFIAEoCSJ2ChlNb3ZlUmVzb3VyY2VTdGF0ZVJlc3BvbnNlEi0KDHRhcmdldF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYyJPChFEYXRhU291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSJwoGY29uZmlnGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSJsChZSZWFkRGF0YVNvdXJjZVJlc3BvbnNlEiYKBXN0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIqCgtkaWFnbm9zdGljcxgCIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIlYKGEVwaGVtZXJhbFJlc291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSJwoGY29uZmlnGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSKFAQodT3BlbkVwaGVtZXJhbFJlc291cmNlUmVzcG9uc2USKgoLZGlhZ25vc3RpY3MYASADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYxInCgZyZXN1bHQYAyABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEg8KB3ByaXZhdGUYBCABKAwiPQoXRXBoZW1lcmFsUmVzb3VyY2VIYW5kbGUSEQoJdHlwZV9uYW1lGAEgASgJEg8KB3ByaXZhdGUYAiABKAwizQEKFEdldEZ1bmN0aW9uc1Jlc3BvbnNlEkEKCWZ1bmN0aW9ucxgBIAMoCzIuLnRmcGx1Z2luNi5HZXRGdW5jdGlvbnNSZXNwb25zZS5GdW5jdGlvbnNFbnRyeRIqCgtkaWFnbm9zdGljcxgCIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljGkYKDkZ1bmN0aW9uc0VudHJ5EgsKA2tleRgBIAEoCRIjCgV2YWx1ZRgCIAEoCzIULnRmcGx1Z2luNi5TaWduYXR1cmU6AjgBIkoKE0NhbGxGdW5jdGlvblJlcXVlc3QSDAoEbmFtZRgBIAEoCRIlCgRhcmdzGAIgAygLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSKcAQoUQ2FsbEZ1bmN0aW9uUmVzcG9uc2USJwoGcmVzdWx0GAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRI8CgVlcnJvchgCIAEoCzItLnRmcGx1Z2luNi5DYWxsRnVuY3Rpb25SZXNwb25zZS5GdW5jdGlvbkVycm9yGh0KDUZ1bmN0aW9uRXJyb3ISDAoEdGV4dBgBIAEoCSpKCghTZXZlcml0eRIUChBTRVZFUklUWV9JTlZBTElEEAASEgoOU0VWRVJJVFlfRVJST1IQARIUChBTRVZFUklUWV9XQVJOSU5HEAIqPQoKU3RyaW5nS2luZBIVChFTVFJJTkdfS0lORF9QTEFJThAAEhgKFFNUUklOR19LSU5EX01BUktET1dOEAEqRAoHTmVzdGluZxITCg9ORVNUSU5HX0lOVkFMSUQQABISCg5ORVNUSU5HX1NJTkdMRRABEhAKDE5FU1RJTkdfTElTVBACMqAOCghQcm92aWRlchI/CgtHZXRNZXRhZGF0YRIQLnRmcGx1Z2luNi5FbXB0eRoeLnRmcGx1Z2luNi5HZXRNZXRhZGF0YVJlc3BvbnNlEksKEUdldFByb3ZpZGVyU2NoZW1hEhAudGZwbHVnaW42LkVtcHR5GiQudGZwbHVnaW42LkdldFByb3ZpZGVyU2NoZW1hUmVzcG9uc2USbQoWVmFsaWRhdGVQcm92aWRlckNvbmZpZxIoLnRmcGx1Z2luNi5WYWxpZGF0ZVByb3ZpZGVyQ29uZmlnUmVxdWVzdBopLnRmcGx1Z2luNi5WYWxpZGF0ZVByb3ZpZGVyQ29uZmlnUmVzcG9uc2USWAoRQ29uZmlndXJlUHJvdmlkZXISIy50ZnBsdWdpbjYuQ29uZmlndXJlUHJvdmlkZXJSZXF1ZXN0Gh4udGZwbHVnaW42LkRpYWdub3N0aWNzUmVzcG9uc2USQQoMU3RvcFByb3ZpZGVyEhAudGZwbHVnaW42LkVtcHR5Gh8udGZwbHVnaW42LlN0b3BQcm92aWRlclJlc3BvbnNlEmIKFlZhbGlkYXRlUmVzb3VyY2VDb25maWcSKC50ZnBsdWdpbjYuVmFsaWRhdGVSZXNvdXJjZUNvbmZpZ1JlcXVlc3QaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJnChRVcGdyYWRlUmVzb3VyY2VTdGF0ZRImLnRmcGx1Z2luNi5VcGdyYWRlUmVzb3VyY2VTdGF0ZVJlcXVlc3QaJy50ZnBsdWdpbjYuVXBncmFkZVJlc291cmNlU3RhdGVSZXNwb25zZRJPCgxSZWFkUmVzb3VyY2USHi50ZnBsdWdpbjYuUmVhZFJlc291cmNlUmVxdWVzdBofLnRmcGx1Z2luNi5SZWFkUmVzb3VyY2VSZXNwb25zZRJhChJQbGFuUmVzb3VyY2VDaGFuZ2USJC50ZnBsdWdpbjYuUGxhblJlc291cmNlQ2hhbmdlUmVxdWVzdBolLnRmcGx1Z2luNi5QbGFuUmVzb3VyY2VDaGFuZ2VSZXNwb25zZRJkChNBcHBseVJlc291cmNlQ2hhbmdlEiUudGZwbHVnaW42LkFwcGx5UmVzb3VyY2VDaGFuZ2VSZXF1ZXN0GiYudGZwbHVnaW42LkFwcGx5UmVzb3VyY2VDaGFuZ2VSZXNwb25zZRJkChNJbXBvcnRSZXNvdXJjZVN0YXRlEiUudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXF1ZXN0GiYudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXNwb25zZRJeChFNb3ZlUmVzb3VyY2VTdGF0ZRIjLnRmcGx1Z2luNi5Nb3ZlUmVzb3VyY2VTdGF0ZVJlcXVlc3QaJC50ZnBsdWdpbjYuTW92ZVJlc291cmNlU3RhdGVSZXNwb25zZRJaChpWYWxpZGF0ZURhdGFSZXNvdXJjZUNvbmZpZxIcLnRmcGx1Z2luNi5EYXRhU291cmNlUmVxdWVzdBoeLnRmcGx1Z2luNi5EaWFnbm9zdGljc1Jlc3BvbnNlElEKDlJlYWREYXRhU291cmNlEhwudGZwbHVnaW42LkRhdGFTb3VyY2VSZXF1ZXN0GiEudGZwbHVnaW42LlJlYWREYXRhU291cmNlUmVzcG9uc2USZgofVmFsaWRhdGVFcGhlbWVyYWxSZXNvdXJjZUNvbmZpZxIjLnRmcGx1Z2luNi5FcGhlbWVyYWxSZXNvdXJjZVJlcXVlc3QaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJmChVPcGVuRXBoZW1lcmFsUmVzb3VyY2USIy50ZnBsdWdpbjYuRXBoZW1lcmFsUmVzb3VyY2VSZXF1ZXN0GigudGZwbHVnaW42Lk9wZW5FcGhlbWVyYWxSZXNvdXJjZVJlc3BvbnNlElwKFlJlbmV3RXBoZW1lcmFsUmVzb3VyY2USIi50ZnBsdWdpbjYuRXBoZW1lcmFsUmVzb3VyY2VIYW5kbGUaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJcChZDbG9zZUVwaGVtZXJhbFJlc291cmNlEiIudGZwbHVnaW42LkVwaGVtZXJhbFJlc291cmNlSGFuZGxlGh4udGZwbHVnaW42LkRpYWdub3N0aWNzUmVzcG9uc2USQQoMR2V0RnVuY3Rpb25zEhAudGZwbHVnaW42LkVtcHR5Gh8udGZwbHVnaW42LkdldEZ1bmN0aW9uc1Jlc3BvbnNlEk8KDENhbGxGdW5jdGlvbhIeLnRmcGx1Z2luNi5DYWxsRnVuY3Rpb25SZXF1ZXN0Gh8udGZwbHVnaW42LkNhbGxGdW5jdGlvblJlc3BvbnNlYgZwcm90bzM");
+  fileDesc("Cg90ZnBsdWdpbjYucHJvdG8SCXRmcGx1Z2luNiIHCgVFbXB0eSItCgxEeW5hbWljVmFsdWUSDwoHbXNncGFjaxgBIAEoDBIMCgRqc29uGAIgASgMIqQBCg1BdHRyaWJ1dGVQYXRoEiwKBXN0ZXBzGAEgAygLMh0udGZwbHVnaW42LkF0dHJpYnV0ZVBhdGguU3RlcBplCgRTdGVwEhgKDmF0dHJpYnV0ZV9uYW1lGAEgASgJSAASHAoSZWxlbWVudF9rZXlfc3RyaW5nGAIgASgJSAASGQoPZWxlbWVudF9rZXlfaW50GAMgASgDSABCCgoIc2VsZWN0b3IigQEKCkRpYWdub3N0aWMSJQoIc2V2ZXJpdHkYASABKA4yEy50ZnBsdWdpbjYuU2V2ZXJpdHkSDwoHc3VtbWFyeRgCIAEoCRIOCgZkZXRhaWwYAyABKAkSKwoJYXR0cmlidXRlGAQgASgLMhgudGZwbHVnaW42LkF0dHJpYnV0ZVBhdGgiQQoTRGlhZ25vc3RpY3NSZXNwb25zZRIqCgtkaWFnbm9zdGljcxgBIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIigKBlNjaGVtYRIPCgd2ZXJzaW9uGAEgASgDEg0KBWJsb2NrGAIgASgMIp8BCgVCbG9jaxIoCgphdHRyaWJ1dGVzGAIgAygLMhQudGZwbHVnaW42LkF0dHJpYnV0ZRImCgZibG9ja3MYAyADKAsyFi50ZnBsdWdpbjYuTmVzdGVkQmxvY2sSEwoLZGVzY3JpcHRpb24YBCABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgFIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kIt8BCglBdHRyaWJ1dGUSDAoEbmFtZRgBIAEoCRIMCgR0eXBlGAIgASgMEhMKC2Rlc2NyaXB0aW9uGAMgASgJEhAKCHJlcXVpcmVkGAQgASgIEhAKCG9wdGlvbmFsGAUgASgIEhAKCGNvbXB1dGVkGAYgASgIEhEKCXNlbnNpdGl2ZRgHIAEoCBIvChBkZXNjcmlwdGlvbl9raW5kGAggASgOMhUudGZwbHVnaW42LlN0cmluZ0tpbmQSEwoLbmVzdGVkX3R5cGUYCiABKAwSEgoKd3JpdGVfb25seRgLIAEoCCJbCgpOZXN0ZWRUeXBlEigKCmF0dHJpYnV0ZXMYASADKAsyFC50ZnBsdWdpbjYuQXR0cmlidXRlEiMKB25lc3RpbmcYAyABKA4yEi50ZnBsdWdpbjYuTmVzdGluZyJUCgtOZXN0ZWRCbG9jaxIRCgl0eXBlX25hbWUYASABKAkSDQoFYmxvY2sYAiABKAwSIwoHbmVzdGluZxgDIAEoDjISLnRmcGx1Z2luNi5OZXN0aW5nIusCCglTaWduYXR1cmUSMgoKcGFyYW1ldGVycxgBIAMoCzIeLnRmcGx1Z2luNi5TaWduYXR1cmUuUGFyYW1ldGVyEjAKCHZhcmlhZGljGAIgASgLMh4udGZwbHVnaW42LlNpZ25hdHVyZS5QYXJhbWV0ZXISKwoGcmVzdWx0GAMgASgLMhsudGZwbHVnaW42LlNpZ25hdHVyZS5SZXN1bHQSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGm0KCVBhcmFtZXRlchIMCgRuYW1lGAEgASgJEgwKBHR5cGUYAiABKAwSEwoLZGVzY3JpcHRpb24YBSABKAkSLwoQZGVzY3JpcHRpb25fa2luZBgGIAEoDjIVLnRmcGx1Z2luNi5TdHJpbmdLaW5kGhYKBlJlc3VsdBIMCgR0eXBlGAEgASgMIm0KElNlcnZlckNhcGFiaWxpdGllcxIUCgxwbGFuX2Rlc3Ryb3kYASABKAgSJAocZ2V0X3Byb3ZpZGVyX3NjaGVtYV9vcHRpb25hbBgCIAEoCBIbChNtb3ZlX3Jlc291cmNlX3N0YXRlGAMgASgIIjsKEkNsaWVudENhcGFiaWxpdGllcxIlCh13cml0ZV9vbmx5X2F0dHJpYnV0ZXNfYWxsb3dlZBgCIAEoCCLMAwoTR2V0TWV0YWRhdGFSZXNwb25zZRIzCgxjYXBhYmlsaXRpZXMYASABKAsyHS50ZnBsdWdpbjYuU2VydmVyQ2FwYWJpbGl0aWVzEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSQQoMZGF0YV9zb3VyY2VzGAMgAygLMisudGZwbHVnaW42LkdldE1ldGFkYXRhUmVzcG9uc2UuVHlwZU1ldGFkYXRhEj4KCXJlc291cmNlcxgEIAMoCzIrLnRmcGx1Z2luNi5HZXRNZXRhZGF0YVJlc3BvbnNlLlR5cGVNZXRhZGF0YRJCCglmdW5jdGlvbnMYBSADKAsyLy50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZS5GdW5jdGlvbk1ldGFkYXRhEkgKE2VwaGVtZXJhbF9yZXNvdXJjZXMYBiADKAsyKy50ZnBsdWdpbjYuR2V0TWV0YWRhdGFSZXNwb25zZS5UeXBlTWV0YWRhdGEaIQoMVHlwZU1ldGFkYXRhEhEKCXR5cGVfbmFtZRgBIAEoCRogChBGdW5jdGlvbk1ldGFkYXRhEgwKBG5hbWUYASABKAki+wUKGUdldFByb3ZpZGVyU2NoZW1hUmVzcG9uc2USIwoIcHJvdmlkZXIYASABKAsyES50ZnBsdWdpbjYuU2NoZW1hEkYKCXJlc291cmNlcxgCIAMoCzIzLnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlLlJlc291cmNlc0VudHJ5EksKDGRhdGFfc291cmNlcxgDIAMoCzI1LnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlLkRhdGFTb3VyY2VzRW50cnkSKgoLZGlhZ25vc3RpY3MYBCADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYxIzCgxjYXBhYmlsaXRpZXMYBiABKAsyHS50ZnBsdWdpbjYuU2VydmVyQ2FwYWJpbGl0aWVzEkYKCWZ1bmN0aW9ucxgHIAMoCzIzLnRmcGx1Z2luNi5HZXRQcm92aWRlclNjaGVtYVJlc3BvbnNlLkZ1bmN0aW9uc0VudHJ5ElkKE2VwaGVtZXJhbF9yZXNvdXJjZXMYCCADKAsyPC50ZnBsdWdpbjYuR2V0UHJvdmlkZXJTY2hlbWFSZXNwb25zZS5FcGhlbWVyYWxSZXNvdXJjZXNFbnRyeRpDCg5SZXNvdXJjZXNFbnRyeRILCgNrZXkYASABKAkSIAoFdmFsdWUYAiABKAsyES50ZnBsdWdpbjYuU2NoZW1hOgI4ARpFChBEYXRhU291cmNlc0VudHJ5EgsKA2tleRgBIAEoCRIgCgV2YWx1ZRgCIAEoCzIRLnRmcGx1Z2luNi5TY2hlbWE6AjgBGkYKDkZ1bmN0aW9uc0VudHJ5EgsKA2tleRgBIAEoCRIjCgV2YWx1ZRgCIAEoCzIULnRmcGx1Z2luNi5TaWduYXR1cmU6AjgBGkwKF0VwaGVtZXJhbFJlc291cmNlc0VudHJ5EgsKA2tleRgBIAEoCRIgCgV2YWx1ZRgCIAEoCzIRLnRmcGx1Z2luNi5TY2hlbWE6AjgBIkgKHVZhbGlkYXRlUHJvdmlkZXJDb25maWdSZXF1ZXN0EicKBmNvbmZpZxgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiTAoeVmFsaWRhdGVQcm92aWRlckNvbmZpZ1Jlc3BvbnNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiWwoYQ29uZmlndXJlUHJvdmlkZXJSZXF1ZXN0EhYKDmVuZ2luZV92ZXJzaW9uGAEgASgJEicKBmNvbmZpZxgCIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUiJQoUU3RvcFByb3ZpZGVyUmVzcG9uc2USDQoFZXJyb3IYASABKAkilwEKHVZhbGlkYXRlUmVzb3VyY2VDb25maWdSZXF1ZXN0EhEKCXR5cGVfbmFtZRgBIAEoCRInCgZjb25maWcYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEjoKE2NsaWVudF9jYXBhYmlsaXRpZXMYAyABKAsyHS50ZnBsdWdpbjYuQ2xpZW50Q2FwYWJpbGl0aWVzIp8BChtVcGdyYWRlUmVzb3VyY2VTdGF0ZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEg8KB3ZlcnNpb24YAiABKAMSQgoJcmF3X3N0YXRlGAMgASgLMi8udGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVxdWVzdC5SYXdTdGF0ZRoYCghSYXdTdGF0ZRIMCgRqc29uGAEgASgMInsKHFVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVzcG9uc2USLwoOdXBncmFkZWRfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMiOQoQUmVzb3VyY2VJZGVudGl0eRIlCgRkYXRhGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSLKAwoiR2V0UmVzb3VyY2VJZGVudGl0eVNjaGVtYXNSZXNwb25zZRJRCgppZGVudGl0aWVzGAEgAygLMj0udGZwbHVnaW42LkdldFJlc291cmNlSWRlbnRpdHlTY2hlbWFzUmVzcG9uc2UuSWRlbnRpdGllc0VudHJ5EioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMaYQoJQXR0cmlidXRlEgwKBG5hbWUYASABKAkSDAoEdHlwZRgCIAEoDBIbChNyZXF1aXJlZF9mb3JfaW1wb3J0GAMgASgIEhsKE29wdGlvbmFsX2Zvcl9pbXBvcnQYBCABKAgaVwoISWRlbnRpdHkSSwoKYXR0cmlidXRlcxgCIAMoCzI3LnRmcGx1Z2luNi5HZXRSZXNvdXJjZUlkZW50aXR5U2NoZW1hc1Jlc3BvbnNlLkF0dHJpYnV0ZRppCg9JZGVudGl0aWVzRW50cnkSCwoDa2V5GAEgASgJEkUKBXZhbHVlGAIgASgLMjYudGZwbHVnaW42LkdldFJlc291cmNlSWRlbnRpdHlTY2hlbWFzUmVzcG9uc2UuSWRlbnRpdHk6AjgBIoUBCh9VcGdyYWRlUmVzb3VyY2VJZGVudGl0eVJlc3BvbnNlEjYKEXVwZ3JhZGVkX2lkZW50aXR5GAEgASgLMhsudGZwbHVnaW42LlJlc291cmNlSWRlbnRpdHkSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYyJpChNSZWFkUmVzb3VyY2VSZXF1ZXN0EhEKCXR5cGVfbmFtZRgBIAEoCRIuCg1jdXJyZW50X3N0YXRlGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIPCgdwcml2YXRlGAMgASgMIrIBChRSZWFkUmVzb3VyY2VSZXNwb25zZRIqCgluZXdfc3RhdGUYASABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMSDwoHcHJpdmF0ZRgDIAEoDBIxCgxuZXdfaWRlbnRpdHkYBSABKAsyGy50ZnBsdWdpbjYuUmVzb3VyY2VJZGVudGl0eSKcAQoZUGxhblJlc291cmNlQ2hhbmdlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSLAoLcHJpb3Jfc3RhdGUYAiABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEicKBmNvbmZpZxgEIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSFQoNcHJpb3JfcHJpdmF0ZRgFIAEoDCKIAgoaUGxhblJlc291cmNlQ2hhbmdlUmVzcG9uc2USLgoNcGxhbm5lZF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSMgoQcmVxdWlyZXNfcmVwbGFjZRgCIAMoCzIYLnRmcGx1Z2luNi5BdHRyaWJ1dGVQYXRoEhcKD3BsYW5uZWRfcHJpdmF0ZRgDIAEoDBIqCgtkaWFnbm9zdGljcxgEIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljEjUKEHBsYW5uZWRfaWRlbnRpdHkYByABKAsyGy50ZnBsdWdpbjYuUmVzb3VyY2VJZGVudGl0eUoECAUQBkoECAYQByLPAQoaQXBwbHlSZXNvdXJjZUNoYW5nZVJlcXVlc3QSEQoJdHlwZV9uYW1lGAEgASgJEiwKC3ByaW9yX3N0YXRlGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIuCg1wbGFubmVkX3N0YXRlGAMgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRInCgZjb25maWcYBCABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEhcKD3BsYW5uZWRfcHJpdmF0ZRgFIAEoDCK/AQobQXBwbHlSZXNvdXJjZUNoYW5nZVJlc3BvbnNlEioKCW5ld19zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSDwoHcHJpdmF0ZRgCIAEoDBIqCgtkaWFnbm9zdGljcxgDIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljEjEKDG5ld19pZGVudGl0eRgFIAEoCzIbLnRmcGx1Z2luNi5SZXNvdXJjZUlkZW50aXR5SgQIBBAFImoKGkltcG9ydFJlc291cmNlU3RhdGVSZXF1ZXN0EhEKCXR5cGVfbmFtZRgBIAEoCRIKCgJpZBgCIAEoCRItCghpZGVudGl0eRgEIAEoCzIbLnRmcGx1Z2luNi5SZXNvdXJjZUlkZW50aXR5Iq4CChtJbXBvcnRSZXNvdXJjZVN0YXRlUmVzcG9uc2USUwoSaW1wb3J0ZWRfcmVzb3VyY2VzGAEgAygLMjcudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXNwb25zZS5JbXBvcnRlZFJlc291cmNlEioKC2RpYWdub3N0aWNzGAIgAygLMhUudGZwbHVnaW42LkRpYWdub3N0aWMajQEKEEltcG9ydGVkUmVzb3VyY2USEQoJdHlwZV9uYW1lGAEgASgJEiYKBXN0YXRlGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIPCgdwcml2YXRlGAMgASgMEi0KCGlkZW50aXR5GAQgASgLMhsudGZwbHVnaW42LlJlc291cmNlSWRlbnRpdHkiTgoYTW92ZVJlc291cmNlU3RhdGVSZXF1ZXN0EhgKEHNvdXJjZV90eXBlX25hbWUYAiABKAkSGAoQdGFyZ2V0X3R5cGVfbmFtZRgFIAEoCSJ2ChlNb3ZlUmVzb3VyY2VTdGF0ZVJlc3BvbnNlEi0KDHRhcmdldF9zdGF0ZRgBIAEoCzIXLnRmcGx1Z2luNi5EeW5hbWljVmFsdWUSKgoLZGlhZ25vc3RpY3MYAiADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYyJPChFEYXRhU291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSJwoGY29uZmlnGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSJsChZSZWFkRGF0YVNvdXJjZVJlc3BvbnNlEiYKBXN0YXRlGAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRIqCgtkaWFnbm9zdGljcxgCIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljIlYKGEVwaGVtZXJhbFJlc291cmNlUmVxdWVzdBIRCgl0eXBlX25hbWUYASABKAkSJwoGY29uZmlnGAIgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSKFAQodT3BlbkVwaGVtZXJhbFJlc291cmNlUmVzcG9uc2USKgoLZGlhZ25vc3RpY3MYASADKAsyFS50ZnBsdWdpbjYuRGlhZ25vc3RpYxInCgZyZXN1bHQYAyABKAsyFy50ZnBsdWdpbjYuRHluYW1pY1ZhbHVlEg8KB3ByaXZhdGUYBCABKAwiPQoXRXBoZW1lcmFsUmVzb3VyY2VIYW5kbGUSEQoJdHlwZV9uYW1lGAEgASgJEg8KB3ByaXZhdGUYAiABKAwizQEKFEdldEZ1bmN0aW9uc1Jlc3BvbnNlEkEKCWZ1bmN0aW9ucxgBIAMoCzIuLnRmcGx1Z2luNi5HZXRGdW5jdGlvbnNSZXNwb25zZS5GdW5jdGlvbnNFbnRyeRIqCgtkaWFnbm9zdGljcxgCIAMoCzIVLnRmcGx1Z2luNi5EaWFnbm9zdGljGkYKDkZ1bmN0aW9uc0VudHJ5EgsKA2tleRgBIAEoCRIjCgV2YWx1ZRgCIAEoCzIULnRmcGx1Z2luNi5TaWduYXR1cmU6AjgBIkoKE0NhbGxGdW5jdGlvblJlcXVlc3QSDAoEbmFtZRgBIAEoCRIlCgRhcmdzGAIgAygLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZSKcAQoUQ2FsbEZ1bmN0aW9uUmVzcG9uc2USJwoGcmVzdWx0GAEgASgLMhcudGZwbHVnaW42LkR5bmFtaWNWYWx1ZRI8CgVlcnJvchgCIAEoCzItLnRmcGx1Z2luNi5DYWxsRnVuY3Rpb25SZXNwb25zZS5GdW5jdGlvbkVycm9yGh0KDUZ1bmN0aW9uRXJyb3ISDAoEdGV4dBgBIAEoCSpKCghTZXZlcml0eRIUChBTRVZFUklUWV9JTlZBTElEEAASEgoOU0VWRVJJVFlfRVJST1IQARIUChBTRVZFUklUWV9XQVJOSU5HEAIqPQoKU3RyaW5nS2luZBIVChFTVFJJTkdfS0lORF9QTEFJThAAEhgKFFNUUklOR19LSU5EX01BUktET1dOEAEqRAoHTmVzdGluZxITCg9ORVNUSU5HX0lOVkFMSUQQABISCg5ORVNUSU5HX1NJTkdMRRABEhAKDE5FU1RJTkdfTElTVBACMu4PCghQcm92aWRlchI/CgtHZXRNZXRhZGF0YRIQLnRmcGx1Z2luNi5FbXB0eRoeLnRmcGx1Z2luNi5HZXRNZXRhZGF0YVJlc3BvbnNlEksKEUdldFByb3ZpZGVyU2NoZW1hEhAudGZwbHVnaW42LkVtcHR5GiQudGZwbHVnaW42LkdldFByb3ZpZGVyU2NoZW1hUmVzcG9uc2USbQoWVmFsaWRhdGVQcm92aWRlckNvbmZpZxIoLnRmcGx1Z2luNi5WYWxpZGF0ZVByb3ZpZGVyQ29uZmlnUmVxdWVzdBopLnRmcGx1Z2luNi5WYWxpZGF0ZVByb3ZpZGVyQ29uZmlnUmVzcG9uc2USWAoRQ29uZmlndXJlUHJvdmlkZXISIy50ZnBsdWdpbjYuQ29uZmlndXJlUHJvdmlkZXJSZXF1ZXN0Gh4udGZwbHVnaW42LkRpYWdub3N0aWNzUmVzcG9uc2USQQoMU3RvcFByb3ZpZGVyEhAudGZwbHVnaW42LkVtcHR5Gh8udGZwbHVnaW42LlN0b3BQcm92aWRlclJlc3BvbnNlEmIKFlZhbGlkYXRlUmVzb3VyY2VDb25maWcSKC50ZnBsdWdpbjYuVmFsaWRhdGVSZXNvdXJjZUNvbmZpZ1JlcXVlc3QaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJnChRVcGdyYWRlUmVzb3VyY2VTdGF0ZRImLnRmcGx1Z2luNi5VcGdyYWRlUmVzb3VyY2VTdGF0ZVJlcXVlc3QaJy50ZnBsdWdpbjYuVXBncmFkZVJlc291cmNlU3RhdGVSZXNwb25zZRJPCgxSZWFkUmVzb3VyY2USHi50ZnBsdWdpbjYuUmVhZFJlc291cmNlUmVxdWVzdBofLnRmcGx1Z2luNi5SZWFkUmVzb3VyY2VSZXNwb25zZRJhChJQbGFuUmVzb3VyY2VDaGFuZ2USJC50ZnBsdWdpbjYuUGxhblJlc291cmNlQ2hhbmdlUmVxdWVzdBolLnRmcGx1Z2luNi5QbGFuUmVzb3VyY2VDaGFuZ2VSZXNwb25zZRJkChNBcHBseVJlc291cmNlQ2hhbmdlEiUudGZwbHVnaW42LkFwcGx5UmVzb3VyY2VDaGFuZ2VSZXF1ZXN0GiYudGZwbHVnaW42LkFwcGx5UmVzb3VyY2VDaGFuZ2VSZXNwb25zZRJkChNJbXBvcnRSZXNvdXJjZVN0YXRlEiUudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXF1ZXN0GiYudGZwbHVnaW42LkltcG9ydFJlc291cmNlU3RhdGVSZXNwb25zZRJeChFNb3ZlUmVzb3VyY2VTdGF0ZRIjLnRmcGx1Z2luNi5Nb3ZlUmVzb3VyY2VTdGF0ZVJlcXVlc3QaJC50ZnBsdWdpbjYuTW92ZVJlc291cmNlU3RhdGVSZXNwb25zZRJdChpHZXRSZXNvdXJjZUlkZW50aXR5U2NoZW1hcxIQLnRmcGx1Z2luNi5FbXB0eRotLnRmcGx1Z2luNi5HZXRSZXNvdXJjZUlkZW50aXR5U2NoZW1hc1Jlc3BvbnNlEm0KF1VwZ3JhZGVSZXNvdXJjZUlkZW50aXR5EiYudGZwbHVnaW42LlVwZ3JhZGVSZXNvdXJjZVN0YXRlUmVxdWVzdBoqLnRmcGx1Z2luNi5VcGdyYWRlUmVzb3VyY2VJZGVudGl0eVJlc3BvbnNlEloKGlZhbGlkYXRlRGF0YVJlc291cmNlQ29uZmlnEhwudGZwbHVnaW42LkRhdGFTb3VyY2VSZXF1ZXN0Gh4udGZwbHVnaW42LkRpYWdub3N0aWNzUmVzcG9uc2USUQoOUmVhZERhdGFTb3VyY2USHC50ZnBsdWdpbjYuRGF0YVNvdXJjZVJlcXVlc3QaIS50ZnBsdWdpbjYuUmVhZERhdGFTb3VyY2VSZXNwb25zZRJmCh9WYWxpZGF0ZUVwaGVtZXJhbFJlc291cmNlQ29uZmlnEiMudGZwbHVnaW42LkVwaGVtZXJhbFJlc291cmNlUmVxdWVzdBoeLnRmcGx1Z2luNi5EaWFnbm9zdGljc1Jlc3BvbnNlEmYKFU9wZW5FcGhlbWVyYWxSZXNvdXJjZRIjLnRmcGx1Z2luNi5FcGhlbWVyYWxSZXNvdXJjZVJlcXVlc3QaKC50ZnBsdWdpbjYuT3BlbkVwaGVtZXJhbFJlc291cmNlUmVzcG9uc2USXAoWUmVuZXdFcGhlbWVyYWxSZXNvdXJjZRIiLnRmcGx1Z2luNi5FcGhlbWVyYWxSZXNvdXJjZUhhbmRsZRoeLnRmcGx1Z2luNi5EaWFnbm9zdGljc1Jlc3BvbnNlElwKFkNsb3NlRXBoZW1lcmFsUmVzb3VyY2USIi50ZnBsdWdpbjYuRXBoZW1lcmFsUmVzb3VyY2VIYW5kbGUaHi50ZnBsdWdpbjYuRGlhZ25vc3RpY3NSZXNwb25zZRJBCgxHZXRGdW5jdGlvbnMSEC50ZnBsdWdpbjYuRW1wdHkaHy50ZnBsdWdpbjYuR2V0RnVuY3Rpb25zUmVzcG9uc2USTwoMQ2FsbEZ1bmN0aW9uEh4udGZwbHVnaW42LkNhbGxGdW5jdGlvblJlcXVlc3QaHy50ZnBsdWdpbjYuQ2FsbEZ1bmN0aW9uUmVzcG9uc2ViBnByb3RvMw");
 
 /**
  * @generated from message tfplugin6.Empty
@@ -757,6 +757,118 @@ export const UpgradeResourceStateResponseSchema: GenMessage<UpgradeResourceState
   messageDesc(file_tfplugin6, 21);
 
 /**
+ * @generated from message tfplugin6.ResourceIdentity
+ */
+export type ResourceIdentity = Message<"tfplugin6.ResourceIdentity"> & {
+  /**
+   * @generated from field: tfplugin6.DynamicValue data = 1;
+   */
+  data?: DynamicValue | undefined;
+};
+
+/**
+ * Describes the message tfplugin6.ResourceIdentity.
+ * Use `create(ResourceIdentitySchema)` to create a new message.
+ */
+export const ResourceIdentitySchema: GenMessage<ResourceIdentity> = /*@__PURE__*/
+  messageDesc(file_tfplugin6, 22);
+
+/**
+ * @generated from message tfplugin6.GetResourceIdentitySchemasResponse
+ */
+export type GetResourceIdentitySchemasResponse = Message<"tfplugin6.GetResourceIdentitySchemasResponse"> & {
+  /**
+   * @generated from field: map<string, tfplugin6.GetResourceIdentitySchemasResponse.Identity> identities = 1;
+   */
+  identities: { [key: string]: GetResourceIdentitySchemasResponse_Identity };
+
+  /**
+   * @generated from field: repeated tfplugin6.Diagnostic diagnostics = 2;
+   */
+  diagnostics: Diagnostic[];
+};
+
+/**
+ * Describes the message tfplugin6.GetResourceIdentitySchemasResponse.
+ * Use `create(GetResourceIdentitySchemasResponseSchema)` to create a new message.
+ */
+export const GetResourceIdentitySchemasResponseSchema: GenMessage<GetResourceIdentitySchemasResponse> = /*@__PURE__*/
+  messageDesc(file_tfplugin6, 23);
+
+/**
+ * @generated from message tfplugin6.GetResourceIdentitySchemasResponse.Attribute
+ */
+export type GetResourceIdentitySchemasResponse_Attribute = Message<"tfplugin6.GetResourceIdentitySchemasResponse.Attribute"> & {
+  /**
+   * @generated from field: string name = 1;
+   */
+  name: string;
+
+  /**
+   * @generated from field: bytes type = 2;
+   */
+  type: Uint8Array;
+
+  /**
+   * @generated from field: bool required_for_import = 3;
+   */
+  requiredForImport: boolean;
+
+  /**
+   * @generated from field: bool optional_for_import = 4;
+   */
+  optionalForImport: boolean;
+};
+
+/**
+ * Describes the message tfplugin6.GetResourceIdentitySchemasResponse.Attribute.
+ * Use `create(GetResourceIdentitySchemasResponse_AttributeSchema)` to create a new message.
+ */
+export const GetResourceIdentitySchemasResponse_AttributeSchema: GenMessage<GetResourceIdentitySchemasResponse_Attribute> = /*@__PURE__*/
+  messageDesc(file_tfplugin6, 23, 0);
+
+/**
+ * Field 1, the version, is always 0.
+ *
+ * @generated from message tfplugin6.GetResourceIdentitySchemasResponse.Identity
+ */
+export type GetResourceIdentitySchemasResponse_Identity = Message<"tfplugin6.GetResourceIdentitySchemasResponse.Identity"> & {
+  /**
+   * @generated from field: repeated tfplugin6.GetResourceIdentitySchemasResponse.Attribute attributes = 2;
+   */
+  attributes: GetResourceIdentitySchemasResponse_Attribute[];
+};
+
+/**
+ * Describes the message tfplugin6.GetResourceIdentitySchemasResponse.Identity.
+ * Use `create(GetResourceIdentitySchemasResponse_IdentitySchema)` to create a new message.
+ */
+export const GetResourceIdentitySchemasResponse_IdentitySchema: GenMessage<GetResourceIdentitySchemasResponse_Identity> = /*@__PURE__*/
+  messageDesc(file_tfplugin6, 23, 1);
+
+/**
+ * @generated from message tfplugin6.UpgradeResourceIdentityResponse
+ */
+export type UpgradeResourceIdentityResponse = Message<"tfplugin6.UpgradeResourceIdentityResponse"> & {
+  /**
+   * @generated from field: tfplugin6.ResourceIdentity upgraded_identity = 1;
+   */
+  upgradedIdentity?: ResourceIdentity | undefined;
+
+  /**
+   * @generated from field: repeated tfplugin6.Diagnostic diagnostics = 2;
+   */
+  diagnostics: Diagnostic[];
+};
+
+/**
+ * Describes the message tfplugin6.UpgradeResourceIdentityResponse.
+ * Use `create(UpgradeResourceIdentityResponseSchema)` to create a new message.
+ */
+export const UpgradeResourceIdentityResponseSchema: GenMessage<UpgradeResourceIdentityResponse> = /*@__PURE__*/
+  messageDesc(file_tfplugin6, 24);
+
+/**
  * @generated from message tfplugin6.ReadResourceRequest
  */
 export type ReadResourceRequest = Message<"tfplugin6.ReadResourceRequest"> & {
@@ -781,7 +893,7 @@ export type ReadResourceRequest = Message<"tfplugin6.ReadResourceRequest"> & {
  * Use `create(ReadResourceRequestSchema)` to create a new message.
  */
 export const ReadResourceRequestSchema: GenMessage<ReadResourceRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 22);
+  messageDesc(file_tfplugin6, 25);
 
 /**
  * @generated from message tfplugin6.ReadResourceResponse
@@ -801,6 +913,11 @@ export type ReadResourceResponse = Message<"tfplugin6.ReadResourceResponse"> & {
    * @generated from field: bytes private = 3;
    */
   private: Uint8Array;
+
+  /**
+   * @generated from field: tfplugin6.ResourceIdentity new_identity = 5;
+   */
+  newIdentity?: ResourceIdentity | undefined;
 };
 
 /**
@@ -808,7 +925,7 @@ export type ReadResourceResponse = Message<"tfplugin6.ReadResourceResponse"> & {
  * Use `create(ReadResourceResponseSchema)` to create a new message.
  */
 export const ReadResourceResponseSchema: GenMessage<ReadResourceResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 23);
+  messageDesc(file_tfplugin6, 26);
 
 /**
  * Field 3, the engine's proposed state, is ignored. The engine merges prior and configured values by rules that do not
@@ -843,7 +960,7 @@ export type PlanResourceChangeRequest = Message<"tfplugin6.PlanResourceChangeReq
  * Use `create(PlanResourceChangeRequestSchema)` to create a new message.
  */
 export const PlanResourceChangeRequestSchema: GenMessage<PlanResourceChangeRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 24);
+  messageDesc(file_tfplugin6, 27);
 
 /**
  * @generated from message tfplugin6.PlanResourceChangeResponse
@@ -868,6 +985,11 @@ export type PlanResourceChangeResponse = Message<"tfplugin6.PlanResourceChangeRe
    * @generated from field: repeated tfplugin6.Diagnostic diagnostics = 4;
    */
   diagnostics: Diagnostic[];
+
+  /**
+   * @generated from field: tfplugin6.ResourceIdentity planned_identity = 7;
+   */
+  plannedIdentity?: ResourceIdentity | undefined;
 };
 
 /**
@@ -875,7 +997,7 @@ export type PlanResourceChangeResponse = Message<"tfplugin6.PlanResourceChangeRe
  * Use `create(PlanResourceChangeResponseSchema)` to create a new message.
  */
 export const PlanResourceChangeResponseSchema: GenMessage<PlanResourceChangeResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 25);
+  messageDesc(file_tfplugin6, 28);
 
 /**
  * @generated from message tfplugin6.ApplyResourceChangeRequest
@@ -912,7 +1034,7 @@ export type ApplyResourceChangeRequest = Message<"tfplugin6.ApplyResourceChangeR
  * Use `create(ApplyResourceChangeRequestSchema)` to create a new message.
  */
 export const ApplyResourceChangeRequestSchema: GenMessage<ApplyResourceChangeRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 26);
+  messageDesc(file_tfplugin6, 29);
 
 /**
  * @generated from message tfplugin6.ApplyResourceChangeResponse
@@ -932,6 +1054,11 @@ export type ApplyResourceChangeResponse = Message<"tfplugin6.ApplyResourceChange
    * @generated from field: repeated tfplugin6.Diagnostic diagnostics = 3;
    */
   diagnostics: Diagnostic[];
+
+  /**
+   * @generated from field: tfplugin6.ResourceIdentity new_identity = 5;
+   */
+  newIdentity?: ResourceIdentity | undefined;
 };
 
 /**
@@ -939,7 +1066,7 @@ export type ApplyResourceChangeResponse = Message<"tfplugin6.ApplyResourceChange
  * Use `create(ApplyResourceChangeResponseSchema)` to create a new message.
  */
 export const ApplyResourceChangeResponseSchema: GenMessage<ApplyResourceChangeResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 27);
+  messageDesc(file_tfplugin6, 30);
 
 /**
  * @generated from message tfplugin6.ImportResourceStateRequest
@@ -954,6 +1081,11 @@ export type ImportResourceStateRequest = Message<"tfplugin6.ImportResourceStateR
    * @generated from field: string id = 2;
    */
   id: string;
+
+  /**
+   * @generated from field: tfplugin6.ResourceIdentity identity = 4;
+   */
+  identity?: ResourceIdentity | undefined;
 };
 
 /**
@@ -961,7 +1093,7 @@ export type ImportResourceStateRequest = Message<"tfplugin6.ImportResourceStateR
  * Use `create(ImportResourceStateRequestSchema)` to create a new message.
  */
 export const ImportResourceStateRequestSchema: GenMessage<ImportResourceStateRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 28);
+  messageDesc(file_tfplugin6, 31);
 
 /**
  * @generated from message tfplugin6.ImportResourceStateResponse
@@ -983,7 +1115,7 @@ export type ImportResourceStateResponse = Message<"tfplugin6.ImportResourceState
  * Use `create(ImportResourceStateResponseSchema)` to create a new message.
  */
 export const ImportResourceStateResponseSchema: GenMessage<ImportResourceStateResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 29);
+  messageDesc(file_tfplugin6, 32);
 
 /**
  * @generated from message tfplugin6.ImportResourceStateResponse.ImportedResource
@@ -1003,6 +1135,11 @@ export type ImportResourceStateResponse_ImportedResource = Message<"tfplugin6.Im
    * @generated from field: bytes private = 3;
    */
   private: Uint8Array;
+
+  /**
+   * @generated from field: tfplugin6.ResourceIdentity identity = 4;
+   */
+  identity?: ResourceIdentity | undefined;
 };
 
 /**
@@ -1010,7 +1147,7 @@ export type ImportResourceStateResponse_ImportedResource = Message<"tfplugin6.Im
  * Use `create(ImportResourceStateResponse_ImportedResourceSchema)` to create a new message.
  */
 export const ImportResourceStateResponse_ImportedResourceSchema: GenMessage<ImportResourceStateResponse_ImportedResource> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 29, 0);
+  messageDesc(file_tfplugin6, 32, 0);
 
 /**
  * @generated from message tfplugin6.MoveResourceStateRequest
@@ -1032,7 +1169,7 @@ export type MoveResourceStateRequest = Message<"tfplugin6.MoveResourceStateReque
  * Use `create(MoveResourceStateRequestSchema)` to create a new message.
  */
 export const MoveResourceStateRequestSchema: GenMessage<MoveResourceStateRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 30);
+  messageDesc(file_tfplugin6, 33);
 
 /**
  * @generated from message tfplugin6.MoveResourceStateResponse
@@ -1054,7 +1191,7 @@ export type MoveResourceStateResponse = Message<"tfplugin6.MoveResourceStateResp
  * Use `create(MoveResourceStateResponseSchema)` to create a new message.
  */
 export const MoveResourceStateResponseSchema: GenMessage<MoveResourceStateResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 31);
+  messageDesc(file_tfplugin6, 34);
 
 /**
  * @generated from message tfplugin6.DataSourceRequest
@@ -1076,7 +1213,7 @@ export type DataSourceRequest = Message<"tfplugin6.DataSourceRequest"> & {
  * Use `create(DataSourceRequestSchema)` to create a new message.
  */
 export const DataSourceRequestSchema: GenMessage<DataSourceRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 32);
+  messageDesc(file_tfplugin6, 35);
 
 /**
  * @generated from message tfplugin6.ReadDataSourceResponse
@@ -1098,7 +1235,7 @@ export type ReadDataSourceResponse = Message<"tfplugin6.ReadDataSourceResponse">
  * Use `create(ReadDataSourceResponseSchema)` to create a new message.
  */
 export const ReadDataSourceResponseSchema: GenMessage<ReadDataSourceResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 33);
+  messageDesc(file_tfplugin6, 36);
 
 /**
  * @generated from message tfplugin6.EphemeralResourceRequest
@@ -1120,7 +1257,7 @@ export type EphemeralResourceRequest = Message<"tfplugin6.EphemeralResourceReque
  * Use `create(EphemeralResourceRequestSchema)` to create a new message.
  */
 export const EphemeralResourceRequestSchema: GenMessage<EphemeralResourceRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 34);
+  messageDesc(file_tfplugin6, 37);
 
 /**
  * Field 2, the time at which the engine must renew the resource, is never sent, because no result expires.
@@ -1149,7 +1286,7 @@ export type OpenEphemeralResourceResponse = Message<"tfplugin6.OpenEphemeralReso
  * Use `create(OpenEphemeralResourceResponseSchema)` to create a new message.
  */
 export const OpenEphemeralResourceResponseSchema: GenMessage<OpenEphemeralResourceResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 35);
+  messageDesc(file_tfplugin6, 38);
 
 /**
  * @generated from message tfplugin6.EphemeralResourceHandle
@@ -1171,7 +1308,7 @@ export type EphemeralResourceHandle = Message<"tfplugin6.EphemeralResourceHandle
  * Use `create(EphemeralResourceHandleSchema)` to create a new message.
  */
 export const EphemeralResourceHandleSchema: GenMessage<EphemeralResourceHandle> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 36);
+  messageDesc(file_tfplugin6, 39);
 
 /**
  * @generated from message tfplugin6.GetFunctionsResponse
@@ -1193,7 +1330,7 @@ export type GetFunctionsResponse = Message<"tfplugin6.GetFunctionsResponse"> & {
  * Use `create(GetFunctionsResponseSchema)` to create a new message.
  */
 export const GetFunctionsResponseSchema: GenMessage<GetFunctionsResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 37);
+  messageDesc(file_tfplugin6, 40);
 
 /**
  * @generated from message tfplugin6.CallFunctionRequest
@@ -1215,7 +1352,7 @@ export type CallFunctionRequest = Message<"tfplugin6.CallFunctionRequest"> & {
  * Use `create(CallFunctionRequestSchema)` to create a new message.
  */
 export const CallFunctionRequestSchema: GenMessage<CallFunctionRequest> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 38);
+  messageDesc(file_tfplugin6, 41);
 
 /**
  * @generated from message tfplugin6.CallFunctionResponse
@@ -1237,7 +1374,7 @@ export type CallFunctionResponse = Message<"tfplugin6.CallFunctionResponse"> & {
  * Use `create(CallFunctionResponseSchema)` to create a new message.
  */
 export const CallFunctionResponseSchema: GenMessage<CallFunctionResponse> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 39);
+  messageDesc(file_tfplugin6, 42);
 
 /**
  * @generated from message tfplugin6.CallFunctionResponse.FunctionError
@@ -1254,7 +1391,7 @@ export type CallFunctionResponse_FunctionError = Message<"tfplugin6.CallFunction
  * Use `create(CallFunctionResponse_FunctionErrorSchema)` to create a new message.
  */
 export const CallFunctionResponse_FunctionErrorSchema: GenMessage<CallFunctionResponse_FunctionError> = /*@__PURE__*/
-  messageDesc(file_tfplugin6, 39, 0);
+  messageDesc(file_tfplugin6, 42, 0);
 
 /**
  * @generated from enum tfplugin6.Severity
@@ -1434,6 +1571,22 @@ export const Provider: GenService<{
     methodKind: "unary";
     input: typeof MoveResourceStateRequestSchema;
     output: typeof MoveResourceStateResponseSchema;
+  },
+  /**
+   * @generated from rpc tfplugin6.Provider.GetResourceIdentitySchemas
+   */
+  getResourceIdentitySchemas: {
+    methodKind: "unary";
+    input: typeof EmptySchema;
+    output: typeof GetResourceIdentitySchemasResponseSchema;
+  },
+  /**
+   * @generated from rpc tfplugin6.Provider.UpgradeResourceIdentity
+   */
+  upgradeResourceIdentity: {
+    methodKind: "unary";
+    input: typeof UpgradeResourceStateRequestSchema;
+    output: typeof UpgradeResourceIdentityResponseSchema;
   },
   /**
    * @generated from rpc tfplugin6.Provider.ValidateDataResourceConfig

@@ -21,11 +21,12 @@ const oldestTofuFiles = findTestFiles(
   ),
 );
 
-/** Terraform and OpenTofu share the protocol, so Terraform only repeats functions, data sources and the installation. */
+/** Terraform and OpenTofu share the protocol, so Terraform only repeats functions, data sources, identities and the installation. */
 const terraformFiles = findTestFiles([
   "test/engines/inventories",
   "test/engines/registry/install",
   "test/e2e/engines/data-sources",
+  "test/e2e/engines/resource-identity",
 ]);
 
 const contractFiles = findTestFiles(tiers.lab).filter((file) =>

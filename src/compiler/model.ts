@@ -344,6 +344,8 @@ export interface RemovedBlock {
 }
 
 export interface ImportBlock {
+  /** Whether `id` holds the `identity` argument. */
+  readonly isIdentity?: boolean;
   /** The address of the resource instance to import into. Its instance key may be any expression. */
   readonly to: Expression;
   readonly id: Expression;

@@ -24,6 +24,7 @@ import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
+import { findIdentitySchema } from "./import/resource-identity.ts";
 import { EngineWalk } from "./login/engine-walk.ts";
 import { applyInstance, planInstance } from "./login/plan-and-apply.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./login/provider-settings.ts";
@@ -58,6 +59,10 @@ function createProviderSchema(kinds: ReadonlyMap<string, Kind>): ProviderSchema 
   return {
     provider: providerBlock,
     dataSources: new Map([...dataSources].map(([type, { schema }]) => [type, schema])),
+    findIdentity(type) {
+      const kind = kinds.get(type);
+      return kind && findIdentitySchema(kind);
+    },
     get resources() {
       if (generation !== kindsGeneration())
         resources = new Map([...kinds].map(([type, kind]) => [type, kind.schema]));

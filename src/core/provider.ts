@@ -20,6 +20,7 @@ import type { StepIdentity } from "../values/step-name.ts";
 import type { Value } from "../values/value.ts";
 import type { AppliedInstance, ApplyMemory } from "./apply/apply-memory.ts";
 import type { EphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
+import type { IdentitySchema } from "./import/resource-identity.ts";
 
 /** The progress of a running step: its uploaded bytes, or its latest output line, which is masked, shortened and safe to print. */
 export type StepProgress = UploadProgress | { readonly output: string };
@@ -30,6 +31,8 @@ export interface ProviderSchema {
   readonly resources: ReadonlyMap<string, ResourceSchema>;
   /** The data source schemas, keyed by type name. */
   readonly dataSources: ReadonlyMap<string, ResourceSchema>;
+  /** Returns the identity schema of a resource type, or undefined if the type cannot be imported. */
+  findIdentity?(type: string): IdentitySchema | undefined;
 }
 
 /** Whether an external engine is applying a plan. The plugin protocol does not report this, so it can be uncertain. */

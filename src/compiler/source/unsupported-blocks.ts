@@ -56,9 +56,7 @@ export function explainUnsupportedBlock(block: Block): string | undefined {
     case "import":
       return hasItem(block, "attribute", "provider")
         ? notSupportedReason("Multiple provider configurations")
-        : hasItem(block, "attribute", "identity")
-          ? notSupportedReason('"identity" arguments in import blocks')
-          : undefined;
+        : undefined;
     case "check":
       return explainUnsupportedCheck(block);
     case "terraform":

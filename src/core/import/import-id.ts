@@ -1,8 +1,9 @@
 /**
  * @module Parses import IDs, which identify a host and an object on it. The two forms are
  * `ssh://USER@ADDRESS:PORT/IDENTITY` and `CIRCUIT/HOST:IDENTITY`. `conn3x import` also accepts `IDENTITY` alone.
+ * The `identity` of an `import` block is passed as a third form, which is a JSON object.
  */
-import type { PlainObject } from "../../values/plain-data.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 
 export interface ImportTarget {
   /** The settings for the `ssh` block of the imported instance. */
@@ -53,8 +54,30 @@ export function parseCircuitImportId(
 
 /** Returns the identity in an import ID that names no host. Returns undefined for any other form. */
 export const parseHostlessImportId = (id: string): string | undefined =>
-  id === "" || /^\w+:\/\//.test(id) || parseCircuitImportId(id) !== undefined
+  id === "" ||
+  parseIdentityImportId(id) !== undefined ||
+  /^\w+:\/\//.test(id) ||
+  parseCircuitImportId(id) !== undefined
     ? undefined
     : withLeadingSlash(id);
+
+/** Converts a resource identity to an import ID. The result is the same before and after an engine's type conversion. */
+export function formatIdentityImportId(identity: PlainObject): string {
+  const names = Object.keys(identity)
+    .filter((name) => identity[name] !== null)
+    .sort();
+  return JSON.stringify(Object.fromEntries(names.map((name) => [name, identity[name]])), (_, value: Plain) =>
+    typeof value === "object" ? value : String(value),
+  );
+}
+
+/** Parses the result of {@link formatIdentityImportId}. Returns undefined for any other form. */
+export function parseIdentityImportId(id: string): PlainObject | undefined {
+  try {
+    return id.startsWith("{") ? (JSON.parse(id) as PlainObject) : undefined;
+  } catch {
+    return undefined;
+  }
+}
 
 const withLeadingSlash = (identity: string): string => (identity.startsWith("/") ? identity : `/${identity}`);

@@ -10,11 +10,14 @@ import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { toOnboardedRevision } from "../../revision/onboarded-revision.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { isEntries } from "../../values/compact-entries.ts";
+import { convert } from "../../values/convert.ts";
+import { friendlyTypeName } from "../../values/format-type.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { type BlockSchema, schemaType, showValues } from "../../values/schema/schema.ts";
+import { dynamicType } from "../../values/type.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
 import { findImportSettings } from "../credentials/import-settings.ts";
 import type { ImportedInstance } from "../provider.ts";
@@ -23,7 +26,13 @@ import { isOnHost } from "../read/step-facts.ts";
 import { untrustedFailure } from "../read/untrusted-reads.ts";
 import { encodePrivate, noPrivateData } from "../stored/private-data.ts";
 import { flagSecretVariants, hashImportedSecrets } from "../stored/write-only-settings.ts";
-import { parseCircuitImportId, parseHostlessImportId, parseSshImportId } from "./import-id.ts";
+import {
+  parseCircuitImportId,
+  parseHostlessImportId,
+  parseIdentityImportId,
+  parseSshImportId,
+} from "./import-id.ts";
+import { findIdentitySchema } from "./resource-identity.ts";
 
 export interface ImportResponse {
   readonly imported: readonly ImportedInstance[];
@@ -68,9 +77,10 @@ async function importOne(
       `${type} cannot be imported, because it has no object on the host that an import ID could identify. Apply the configuration instead. Anything that is already in the desired state is not changed.`,
     );
   }
-  const form = describeIdFormat(kind);
-  const { identity, ssh } = resolveImportTarget(context, id, login, form);
-  const settings = withoutUndefined(kind.import.parse({ id: identity }));
+  const identity = parseIdentityImportId(id);
+  const { settings, ssh, form } = identity
+    ? resolveIdentity(kind, identity, id, login)
+    : resolveId(context, kind, id, login);
   const { schema } = kind;
   checkSettings(schema, settings, id, form);
   const unset = Object.fromEntries(Object.keys(schema.attributes).map((name) => [name, null]));
@@ -100,6 +110,56 @@ async function importOne(
     state: withSsh(withoutWriteOnly(schema, fromPlain(state, schemaType(schema))), ssh),
     private: encodePrivate(schema, { ...noPrivateData, imported: true, secrets }),
   };
+}
+
+interface ResolvedImport {
+  /** The settings that select the object. */
+  readonly settings: PlainObject;
+  readonly ssh: Value;
+  /** A sentence that describes the expected input, for use in errors. */
+  readonly form: string;
+}
+
+function resolveId(
+  context: ProviderContext,
+  kind: StepKind,
+  id: string,
+  login: Value | undefined,
+): ResolvedImport {
+  const form = describeIdFormat(kind);
+  const { identity, ssh } = resolveImportTarget(context, id, login, form);
+  return { settings: withoutUndefined(kind.import!.parse({ id: identity })), ssh, form };
+}
+
+/** @throws InstanceFailure if the identity does not conform to the kind's identity schema */
+function resolveIdentity(
+  kind: StepKind,
+  identity: PlainObject,
+  id: string,
+  login: Value | undefined,
+): ResolvedImport {
+  const { attributes } = findIdentitySchema(kind)!;
+  const names = attributes.map(({ name, isRequired }) => (isRequired ? name : `${name} (optional)`));
+  const form = `For ${kind.name}, an identity has these attributes: ${names.join(", ")}.`;
+  const invalid = (name: string, problem: string) =>
+    importFailure(
+      "invalid-import-id",
+      "Invalid import identity",
+      `The attribute "${name}" ${problem}. ${form}`,
+    );
+  const entries = Object.entries(identity).map(([name, value]) => {
+    const type = attributes.find((one) => one.name === name)?.type;
+    if (type === undefined) throw invalid(name, "is not supported");
+    const converted = convert(fromPlain(value, dynamicType), type);
+    if (!("value" in converted)) throw invalid(name, `must be a ${friendlyTypeName(type)}`);
+    return [name, toPlain(converted.value)] as const;
+  });
+  const missing = attributes.find(({ name, isRequired }) => isRequired && (identity[name] ?? null) === null);
+  if (missing !== undefined) throw invalid(missing.name, "is required");
+  const { ssh_address: address, ssh_port: port, ...settings } = Object.fromEntries(entries);
+  const host = withoutUndefined({ address, port, bastion: [] });
+  checkSettings(sshBlock, host, id);
+  return { settings, ssh: mergeImportLogin(host, login), form };
 }
 
 /**

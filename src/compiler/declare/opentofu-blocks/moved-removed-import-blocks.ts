@@ -66,7 +66,22 @@ export function declareImport(block: Block, report: DiagnosticCallback): ImportB
   const to = requireArgument(content, "to", block, report);
   const id = attributes.get("identity")?.expression ?? requireArgument(content, "id", block, report);
   if (to === undefined || id === undefined) return undefined;
-  return { to, id, forEach: attributes.get("for_each")?.expression, range: block.header };
+  if (attributes.has("identity") && attributes.has("id"))
+    report(
+      errorDiagnostic(
+        "invalid-import-id",
+        "Invalid import identity",
+        'An import block cannot set both "id" and "identity". Remove one of them.',
+        { range: id },
+      ),
+    );
+  return {
+    to,
+    id,
+    ...(attributes.has("identity") && { isIdentity: true }),
+    forEach: attributes.get("for_each")?.expression,
+    range: block.header,
+  };
 }
 
 function readAddressArgument(

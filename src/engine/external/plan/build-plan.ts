@@ -6,11 +6,11 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import { expandSshSettings, sshSettingsName } from "../../../core/index.ts";
+import { expandSshSettings, formatIdentityImportId, sshSettingsName } from "../../../core/index.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/plan-decision.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
-import { typeFromJson } from "../../../values/json/json.ts";
+import { jsonText, typeFromJson } from "../../../values/json/json.ts";
 import {
   arrayAt,
   fieldOf,
@@ -164,7 +164,7 @@ function buildPlannedChange(
   const { before, after } = decodeBeforeAndAfter(json, parts.type, context);
   const order = readActions(json) === "create,delete" ? { createFirst: true } : {};
   const previous = textAt(json, "previous_address");
-  const importing = textAt(objectAt(objectAt(json, "change"), "importing"), "id");
+  const importing = readImportId(objectAt(objectAt(json, "change"), "importing"));
   return {
     ...parts,
     ...subject,
@@ -401,4 +401,11 @@ function orderModuleResources(module: Json): readonly string[] {
       ? orderModuleResources(objectAt(calls.get(name), "module")).map((inner) => `${name}.${inner}`)
       : [name],
   );
+}
+
+function readImportId(importing: ReturnType<typeof objectAt>): string | undefined {
+  const identity = objectAt(importing, "identity");
+  return Object.keys(identity).length === 0
+    ? textAt(importing, "id")
+    : formatIdentityImportId(JSON.parse(jsonText(identity)));
 }

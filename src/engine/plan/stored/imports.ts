@@ -5,6 +5,7 @@
 
 import { type ImportBlock, parseAddress, type ResourceOrModuleAddress } from "../../../compiler/index.ts";
 import {
+  formatIdentityImportId,
   type ImportedInstance,
   type Provider,
   parseCircuitImportId,
@@ -31,9 +32,10 @@ import { BigFloat } from "../../../values/big-float.ts";
 import { containsAnyMark, containsMark } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
+import { isPlainObject, type Plain, toPlain } from "../../../values/plain-data.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { maskIfSecret } from "../../../values/secrets/secret-registry.ts";
-import { isUnknown, type Value } from "../../../values/value.ts";
+import type { Value } from "../../../values/value.ts";
 import type { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
@@ -91,7 +93,7 @@ export function evaluateImportTargets(
     problems.reportAll(diagnostics);
     for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
       const scope = scopes.scope(getInstanceBindings(expansion!, key));
-      if (unknown === "passed" && isUnknown(evaluate(block.id, scope).value)) continue;
+      if (unknown === "passed" && !isWhollyKnown(evaluate(block.id, scope).value)) continue;
       const target = evaluateImportTarget(block, scope, problems);
       if (target === undefined) continue;
       const address = instanceAddress(target.resource, target.key);
@@ -119,7 +121,7 @@ function hasUnknownKeys({ forEach }: ImportBlock, scope: Scope): boolean {
 }
 
 function evaluateImportTarget(
-  { to, id, range }: ImportBlock,
+  { to, id, isIdentity, range }: ImportBlock,
   scope: Scope,
   problems: DiagnosticCollector,
 ): ImportTarget | undefined {
@@ -136,18 +138,25 @@ function evaluateImportTarget(
   }
   const { value, diagnostics } = evaluate(id, scope);
   if (!problems.reportAll(diagnostics)) return undefined;
+  const text = toImportId(toPlain(value), isIdentity);
   const errorDetail = containsAnyMark(value)
     ? `The import ID cannot be ${containsMark(value, "sensitive") ? "sensitive" : "ephemeral"}, because it is shown in the plan.`
-    : isUnknown(value)
+    : !isWhollyKnown(value)
       ? "The import ID depends on values that are known only after apply. Apply the resources that it depends on first."
-      : typeof value.data !== "string" || value.data === ""
-        ? "The import ID must be a non-empty string."
+      : text === ""
+        ? `The import ${isIdentity ? "identity must be an object" : "ID must be a non-empty string"}.`
         : undefined;
   if (errorDetail !== undefined) {
     problems.report(errorDiagnostic("invalid-import-id", "Invalid import ID", errorDetail, { range: id }));
     return undefined;
   }
-  return { ...toInstanceRef(address, address.resource), id: value.data as string, range };
+  return { ...toInstanceRef(address, address.resource), id: text, range };
+}
+
+/** Returns the import ID for the value of `id` or `identity`, or an empty string if the value has the wrong type. */
+function toImportId(value: Plain, isIdentity = false): string {
+  if (isIdentity) return isPlainObject(value) ? formatIdentityImportId(value) : "";
+  return typeof value === "string" ? value : "";
 }
 
 const toInstanceRef = (
