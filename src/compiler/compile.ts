@@ -26,7 +26,7 @@ import {
 } from "./check/references.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
 import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
-import type { CircuitHostsReference, KindRegistry } from "./declare/declaration.ts";
+import type { KindRegistry } from "./declare/declaration.ts";
 import { declareFleet } from "./declare/fleet.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { orderEncryptionBlocks } from "./declare/opentofu-blocks/encryption-blocks.ts";
@@ -122,7 +122,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const found = declareAll(resolved.sources, context);
   const { skipped } = found;
   if (incomplete) skipped.blocks.add("anything");
-  const circuits = compileCircuits(found, resolved.references, options, report);
+  const circuits = compileCircuits(found, resolved, options, report);
   const members = collectMembers(circuits, found.locals);
   const overridden = overrideCompiledBlocks(members, parsed.merged.unmatched, found, context);
   const calls = overridden.calls.map((call) =>
@@ -282,7 +282,7 @@ const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles):
 
 function compileCircuits(
   { circuits: declared, variables, locals, ephemeralResources, skipped }: DirectoryDeclarations,
-  references: readonly CircuitHostsReference[],
+  { references, sources }: ReturnType<typeof resolveCircuitHosts>,
   { kinds, isModule = false, hostValues, procedure }: CompileOptions,
   reportAll: DiagnosticCallback,
 ): readonly CircuitCompileResult[] {
@@ -312,8 +312,9 @@ function compileCircuits(
       ]),
     ),
   });
+  const blocks = sources.flatMap(({ body }) => body.items.filter((item) => item.kind === "block"));
   return [...circuits.values()].map((circuit) =>
-    lowerCircuit(circuit, { kinds, values: getValues(circuit.locals), isModule, circuits }, report),
+    lowerCircuit(circuit, { kinds, blocks, values: getValues(circuit.locals), isModule, circuits }, report),
   );
 }
 

@@ -27,18 +27,20 @@ export const listEphemeralInputs = (resources: readonly EphemeralResource[] = []
  * values. A provider configuration that refers to a resource could form a cycle when that resource is replaced.
  *
  * @param names further root names that the expression may use, such as `host`
+ * @param allowsFunction selects the provider functions that the expression may call
  */
 export function isStaticExpression(
   expression: Expression,
   locals: LocalValues,
   names: readonly string[] = [],
+  allowsFunction: (name: string) => boolean = isDecryptionFunction,
 ): boolean {
   const allowed = new Set(["var", "local", "path", "terraform", ...names]);
   return !someSubexpression(
     expression,
     locals,
     (node, bound) =>
-      (node.kind === "call" && node.name.startsWith("provider::") && !isDecryptionFunction(node.name)) ||
+      (node.kind === "call" && node.name.startsWith("provider::") && !allowsFunction(node.name)) ||
       (node.kind === "variable" && !bound.has(node.name) && !allowed.has(node.name)) ||
       (node.kind === "attributeAccess" && node.name === "facts"),
   );

@@ -21,7 +21,7 @@ import {
 } from "../check/provider-inputs.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { collectBodyExpressions } from "../lower/expressions.ts";
-import { rewriteExpression } from "../lower/rewrite-expression.ts";
+import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration } from "../model.ts";
 import { overrideSources, secretsFileNames, withHeader } from "../outputs/generated-file-header.ts";
@@ -140,9 +140,10 @@ export function withSecretsProvider(block: Block, configuration: Configuration):
 
 /**
  * Generates the file that declares `conn3x.secrets` and the override file for OpenTofu. Both use the HCL syntax.
+ * The first file also checks the `.tf` files from which the provider configuration has copied an expression.
  *
  * @param prepare applies the rewrites that every generated block needs
- * @returns the file contents, keyed by file name. It is empty if the provider configuration does not use the provider.
+ * @returns the file contents, keyed by file name. Files without content are omitted.
  */
 export function emitSecretsProvider(
   configuration: Configuration,
@@ -150,7 +151,7 @@ export function emitSecretsProvider(
   prepare: (block: Block) => Block,
 ): ReadonlyMap<string, string> {
   const { selections, calls, isSelectedByUser } = findUses(configuration);
-  if (selections.length + calls.length === 0 && !isSelectedByUser) return new Map();
+  const isUsed = selections.length + calls.length > 0 || isSelectedByUser;
   const isDeclared = listBlocks(configuration, "provider", "conn3x").some(({ body }) => {
     const alias = findAttribute(body, "alias");
     return alias !== undefined && literalString(alias.expression) === secretsAlias;
@@ -159,8 +160,13 @@ export function emitSecretsProvider(
   const copied = new Set(
     calls.flatMap(({ body }) => body.items.filter(isInOpenTofuFile).map(({ file }) => file)),
   );
+  const hosts = configuration.providerSettings.find(({ name }) => name === "circuit_hosts");
+  if (hosts !== undefined)
+    visitExpression(hosts.expression, (node) => {
+      if (isInOpenTofuFile(node)) copied.add(node.file);
+    });
   const declarations = [
-    ...(isDeclared ? [] : [`provider "conn3x" {\nalias = "${secretsAlias}"\n}\n`]),
+    ...(isDeclared || !isUsed ? [] : [`provider "conn3x" {\nalias = "${secretsAlias}"\n}\n`]),
     ...(sourceDirectory === undefined
       ? []
       : [...copied].map((file) => printSourceCheck(file, sourceDirectory))),

@@ -10,10 +10,11 @@ import type { SshDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { createSecretScope } from "../lower/scope.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
+import { deriveHostNames, type HostNameScope } from "./host-names.ts";
 import type { SshSecretsContext } from "./secrets.ts";
 import { circuitHostTarget, resolveLoginSetting, type SshSettingSources } from "./ssh-block.ts";
 
-type CircuitContext = Omit<SshSecretsContext, "report">;
+type CircuitContext = Omit<SshSecretsContext, "report"> & HostNameScope;
 
 /** The maps that one circuit adds to the provider configuration. */
 export interface CurrentHostSettings {
@@ -21,11 +22,11 @@ export interface CurrentHostSettings {
   readonly files: readonly Expression[];
   /** The map for `circuit_hosts`. It is missing unless some circuit sets `on_host_removed = "forget"`. */
   readonly addresses?: Expression;
-  /** Whether the provider's configuration can depend on the hosts. If not, the entry in `circuit_hosts` is null. */
-  readonly hasStaticHosts?: boolean;
+  /** Whether the provider's configuration lists the host names. If not, the entry in `circuit_hosts` is null. */
+  readonly listsHosts?: boolean;
 }
 
-/** Builds the maps of a circuit. Values that depend on a resource or a provider function are left out. */
+/** Builds the maps of a circuit. Values that depend on a resource are left out. */
 export function describeCurrentHosts(context: CircuitContext): CurrentHostSettings {
   const { circuit, hosts, locals, isModule } = context;
   if (isModule || circuit.isCalled || circuit.hosts === undefined) return { files: [] };
@@ -42,19 +43,25 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
       : []),
     ...(isPerHost ? [buildHostEntries(context)] : []),
   ];
-  const addresses = build.forObject({
+  if (!context.namesHosts) return { files };
+  const listed = buildHostList(circuit.hosts, context);
+  const addresses = build.object({ [circuit.name]: listed ?? build.nullValue() });
+  return { files, addresses, listsHosts: listed !== undefined };
+}
+
+/** Builds a map from the host names to their addresses, or to null if only the names are available to the provider. */
+function buildHostList(hosts: Expression, context: CircuitContext): Expression | undefined {
+  const { circuit, locals } = context;
+  // The second provider configuration serves Conn3x's own functions, such as inventories.
+  if (!isStaticExpression(hosts, locals, [], (name) => name.startsWith("provider::conn3x::")))
+    return circuit.fleet.forgetsRemovedHosts ? deriveHostNames(hosts, context) : undefined;
+  const build = buildAt(circuit.nameRange);
+  return build.forObject({
     valueName: "host",
     collection: build.path("local", hostsLocalName(circuit.name)),
     key: build.path("host", "name"),
     value: build.path("host", "address"),
   });
-  return {
-    files,
-    hasStaticHosts,
-    ...(context.namesHosts && {
-      addresses: build.object({ [circuit.name]: hasStaticHosts ? addresses : build.nullValue() }),
-    }),
-  };
 }
 
 function listPathExpressions(ssh: SshDeclaration | undefined): readonly Expression[] {

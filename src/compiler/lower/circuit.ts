@@ -7,7 +7,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
 import { buildCallLocals, lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
@@ -75,6 +75,8 @@ export interface EnclosingConfiguration {
   readonly circuits: CircuitDeclarationsByName;
   readonly kinds: KindRegistry;
   readonly values: VariablesAndLocals;
+  /** The top-level blocks, with their overrides. */
+  readonly blocks: readonly Block[];
   /** Whether the configuration is a child module. */
   readonly isModule: boolean;
 }
@@ -84,7 +86,7 @@ export interface EnclosingConfiguration {
  */
 export function lowerCircuit(
   declared: CircuitDeclaration,
-  { circuits, kinds, values, isModule }: EnclosingConfiguration,
+  { circuits, kinds, values, blocks, isModule }: EnclosingConfiguration,
   report: DiagnosticCallback,
 ): CircuitCompileResult {
   const circuit = withLoginShapes(declared, values);
@@ -150,7 +152,14 @@ export function lowerCircuit(
     factsResource === undefined ? members : [factsResource, ...members],
     circuit,
   );
-  const current = describeCurrentHosts({ circuit, hosts, locals: values.locals, isModule, namesHosts });
+  const current = describeCurrentHosts({
+    circuit,
+    hosts,
+    locals: values.locals,
+    blocks,
+    isModule,
+    namesHosts,
+  });
   // Two calls of a module with its own hosts would use the same entry names.
   const hasUniqueNames = circuit.isCalled || !isModule;
   const resources = all
@@ -171,7 +180,7 @@ export function lowerCircuit(
       locals: ownLocals.map(({ name }) => name),
       moved: lowerMoves(moves, circuit, resources, calls),
       ...circuit.fleet,
-      ...(circuit.fleet.forgetsRemovedHosts && !current.hasStaticHosts && { hidesHostsFromProvider: true }),
+      ...(circuit.fleet.forgetsRemovedHosts && !current.listsHosts && { hidesHostsFromProvider: true }),
       ...(circuit.maintenance.some((block) => block.before.length > 0) && { drainsHosts: true }),
       ...getAnnotations(circuit),
     },

@@ -21,6 +21,7 @@ export const findEmbeddedOnlyFeatures = ({
   original,
 }: Configuration): readonly Diagnostic[] => [
   ...circuits.flatMap(checkCircuit),
+  ...circuits.filter(({ hidesHostsFromProvider }) => hidesHostsFromProvider).map(hiddenHostsWarning),
   ...circuits.filter(({ rollout, drainsHosts }) => rollout && drainsHosts).map(simultaneousDrainWarning),
   ...circuits.flatMap(checkHostMoves),
   ...resources.flatMap(checkStep),
@@ -43,7 +44,6 @@ export const findSettingsIgnoredByExternalEngines = ({
     checkCircuit({
       ...circuit,
       rollout: undefined,
-      hidesHostsFromProvider: false,
       skipsUnreachable: false,
     }),
   ),
@@ -52,18 +52,10 @@ export const findSettingsIgnoredByExternalEngines = ({
   ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
 
-function checkCircuit({
-  name,
-  range,
-  rollout,
-  order,
-  hidesHostsFromProvider,
-  skipsUnreachable,
-}: Circuit): readonly Diagnostic[] {
+function checkCircuit({ name, range, rollout, order, skipsUnreachable }: Circuit): readonly Diagnostic[] {
   const settings = [
     ...(rollout === undefined ? [] : ["rollout"]),
     ...(order === "host" ? ["order"] : []),
-    ...(hidesHostsFromProvider ? ["on_host_removed"] : []),
     ...(skipsUnreachable ? ["on_unreachable"] : []),
   ];
   // External engines always stop after a failure, so on_failure = "stop" needs no warning.
@@ -103,6 +95,14 @@ function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): rea
     ),
   ];
 }
+
+const hiddenHostsWarning = ({ name, range }: Circuit): Diagnostic =>
+  warningDiagnostic(
+    "setting-requires-embedded-engine",
+    "Plain OpenTofu cannot forget the hosts of this circuit",
+    `Under plain OpenTofu and Terraform, on_host_removed works only in the root module, and only if the host names do not come from resource attributes or module outputs. Remove hosts and steps from circuit "${name}" with "conn3x apply -engine=tofu".`,
+    { range },
+  );
 
 const simultaneousDrainWarning = ({ name, range }: Circuit): Diagnostic =>
   warningDiagnostic(

@@ -7,7 +7,6 @@ import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import type { ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
-import { mayBeOnForgottenHost } from "./forget-removed-host.ts";
 
 /** Checks whether the user has named the host of an `ssh` block in `forget_hosts` or `CONN3X_FORGET_HOSTS`. */
 export const isDeclaredGone = ({ configured }: ProviderContext, ssh: Value | undefined): boolean =>
@@ -16,28 +15,21 @@ export const isDeclaredGone = ({ configured }: ProviderContext, ssh: Value | und
   );
 
 /**
- * Checks whether the host of an instance that is being destroyed is gone. A host that the user has not named must not
- * respond at all, because a refused login or a changed host key does not prove that it was removed.
+ * Checks whether the host of an instance that is being destroyed is gone. The user must have named it, and the
+ * connection must fail.
  *
  * @returns the warning for the plan, or undefined if the instance must be destroyed on its host
  */
 export async function findGoneHost(
   context: ProviderContext,
-  stored: Value,
   ssh: Value | undefined,
 ): Promise<Diagnostic | undefined> {
-  const isNamed = isDeclaredGone(context, ssh);
-  const session = isNamed || mayBeOnForgottenHost(context, stored) ? findSession(context, ssh) : undefined;
-  if (session === undefined) return undefined;
-  const failure = await context.machines.findConnectionFailure(session);
-  if (failure === undefined || (!isNamed && failure.code !== "unreachable")) return undefined;
-  const cause = isNamed
-    ? "forget_hosts or CONN3X_FORGET_HOSTS names it"
-    : 'on_host_removed = "forget" is set';
+  const session = isDeclaredGone(context, ssh) ? findSession(context, ssh) : undefined;
+  if (session === undefined || !(await context.machines.findConnectionFailure(session))) return undefined;
   return warningDiagnostic(
     "host-forgotten",
     "Unreachable host will be removed from the state",
-    `Conn3x cannot connect to ${session.login.host}. Because ${cause}, the objects that this plan destroys will be removed from the state and left on the host.`,
+    `Conn3x cannot connect to ${session.login.host}. Because forget_hosts or CONN3X_FORGET_HOSTS names it, the objects that this plan destroys will be removed from the state and left on the host.`,
   );
 }
 
@@ -56,5 +48,6 @@ const connectionCodes: ReadonlySet<string> = new Set([
   "invalid-login-settings",
 ]);
 
-const goneHostAdvice =
+/** The next steps after a destroy has failed to connect. */
+export const goneHostAdvice =
   "A destroy logs in with the SSH settings of the last apply. If they no longer work, restore the step or host, apply the new settings, and then remove it again. If the host no longer exists, set the environment variable CONN3X_FORGET_HOSTS to its address and create a new plan.";

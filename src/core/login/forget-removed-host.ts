@@ -1,6 +1,6 @@
 /** @module Recognises the instances that `on_host_removed = "forget"` removes from the state without a connection. */
 
-import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { Value } from "../../values/value.ts";
@@ -17,9 +17,24 @@ export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("d
 export const isOnForgottenHost = (context: ProviderContext, stored: Value): boolean =>
   checkHost(context, stored) === "yes";
 
-/** Checks whether the circuit of a stored object forgets removed hosts, but the provider cannot tell which they are. */
-export const mayBeOnForgottenHost = (context: ProviderContext, stored: Value): boolean =>
-  checkHost(context, stored) === "possibly";
+/** Returns an error if a stored object may be on a forgotten host, so that neither deleting nor keeping it is safe. */
+export function checkRemovalIsUnambiguous(context: ProviderContext, stored: Value): Diagnostic | undefined {
+  const result = checkHost(context, stored);
+  if (result === "yes" || result === "no") return undefined;
+  const host = formatEndpoint(getEndpoint(getSshBlock(stored)) ?? "");
+  return errorDiagnostic(
+    "host-removal-ambiguous",
+    "Cannot determine whether the host was removed",
+    `With on_host_removed = "forget", this object must be kept if ${host} was removed from its circuit, and destroyed otherwise. ${ambiguityAdvice[result]}`,
+  );
+}
+
+const ambiguityAdvice = {
+  unlisted:
+    'The provider cannot list the hosts, because their names come from resource attributes or module outputs. Run this command through Conn3x, as in "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform".',
+  unnamed:
+    "The state does not have the name of the host yet, because the instance was last applied without the setting. Undo the removal, apply the setting, and then repeat the removal.",
+};
 
 const checkHost = ({ engine, configured }: ProviderContext, stored: Value) =>
   engine === "standalone" && !isDelegated(stored)

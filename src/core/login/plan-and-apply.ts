@@ -12,6 +12,7 @@ import { findSession, type ProviderContext } from "../provider-context.ts";
 import { extractRemovedPrivateData, updatePrivate } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { warnAboutAddressChange } from "./address-change.ts";
+import { checkRemoval } from "./check-removal.ts";
 import { correctPrior } from "./correct-prior.ts";
 import { getCurrentLogin } from "./current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
@@ -57,9 +58,12 @@ async function planRemoval(context: ProviderContext, request: PlanRequest): Prom
       forgets: true,
     });
   if (keeps === "host_replaced") return planResource(context, abandon(context, request, "host_replaced"));
-  const warning = await findGoneHost(context, prior, login ?? getSshBlock(prior));
-  if (warning === undefined) return planResource(context, request);
-  return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
+  const warning = await findGoneHost(context, login ?? getSshBlock(prior));
+  if (warning !== undefined)
+    return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
+  const response = await planResource(context, request);
+  const error = await checkRemoval(context, request, response);
+  return error === undefined ? response : prependDiagnostics([error], response);
 }
 
 async function planWithCorrection(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {

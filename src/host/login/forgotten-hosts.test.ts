@@ -31,14 +31,13 @@ test.for([
 );
 
 test.for([
-  ["web", "no"],
-  ["db", "possibly"],
-] as const)(
-  "if the hosts of db cannot be listed and %s forgets, returns %s without a login",
-  ([name, expected]) => {
-    const web = strings({ web1: "10.0.0.1" });
-    const hosts = objectValue({ web, db: nullValue(web.type), "*": strings({}) });
-    const check = createForgottenHostCheck(hosts, tupleValue([stringValue(name)]));
-    expect(check(strings({ address: "10.0.0.5" }))).toBe(expected);
-  },
-);
+  [{ login: "web/web1" }, "no"],
+  [{ login: "web/web2" }, "yes"],
+  [{ login: "db/db1" }, "unlisted"],
+  [{ address: "10.0.0.5" }, "unnamed"],
+] as const)("for the login %j and hosts from resources, returns %s", ([ssh, expected]) => {
+  const web = objectValue({ web1: nullValue(stringValue("").type) });
+  const hosts = objectValue({ web, db: nullValue(web.type), "*": strings({}) });
+  const check = createForgottenHostCheck(hosts, tupleValue([stringValue("web"), stringValue("db")]));
+  expect(check(strings(ssh))).toBe(expected);
+});

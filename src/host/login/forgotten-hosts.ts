@@ -19,15 +19,16 @@ export const allCircuitsKey = "*";
  * Checks whether a stored `ssh` block belongs to a host that was removed from a circuit with
  * `on_host_removed = "forget"`. It must not be called for delegated steps, which connect to another host.
  *
- * @returns `possibly` if the provider's configuration cannot list the hosts of the circuit
+ * @returns `unlisted` if the provider's configuration lacks the host names of the circuit, and `unnamed` if the instance
+ *   has no host name and the configuration lacks some addresses. In both cases, the host may or may not have been removed.
  */
-export type ForgottenHostCheck = (ssh: Value | undefined) => "yes" | "possibly" | "no";
+export type ForgottenHostCheck = (ssh: Value | undefined) => "yes" | "no" | "unlisted" | "unnamed";
 
 /**
  * Creates the check from the provider's configuration.
  *
  * @param circuitHosts the `circuit_hosts` setting. It maps circuit names to the addresses of their hosts by name, or to
- *   null if the provider's configuration cannot depend on the hosts.
+ *   null if the names depend on a resource. An address that depends on a resource is also null.
  * @param forgets the `circuit_forgets` setting
  */
 export function createForgottenHostCheck(
@@ -37,7 +38,7 @@ export function createForgottenHostCheck(
   const [listed, forgetting] = [circuitHosts && toPlain(circuitHosts), forgets && toPlain(forgets)];
   if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting)) return () => "no";
   const addresses = new Set<Plain | undefined>(
-    Object.values(listed).flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [])),
+    Object.values(listed).flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [null])),
   );
   return (ssh) => {
     const { circuit, host } = parseEntryName(getStringAt(ssh, at("login")) ?? "");
@@ -45,14 +46,11 @@ export function createForgottenHostCheck(
     if (host === undefined) {
       if (!Object.hasOwn(listed, allCircuitsKey) || addresses.has(getStringAt(ssh, at("address"))))
         return "no";
-      const unlisted = Object.keys(listed).filter((name) => !isPlainObject(listed[name]!));
-      // The host may still be in one of these circuits, so each of them must have the setting.
-      if (!unlisted.every((name) => forgetting.includes(name))) return "no";
-      return unlisted.length === 0 ? "yes" : "possibly";
+      return addresses.has(null) ? "unnamed" : "yes";
     }
     if (!forgetting.includes(circuit)) return "no";
     const hosts = listed[circuit] ?? null;
-    if (!isPlainObject(hosts)) return "possibly";
+    if (!isPlainObject(hosts)) return "unlisted";
     return Object.hasOwn(hosts, host) ? "no" : "yes";
   };
 }

@@ -53,7 +53,11 @@ export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undef
   const { circuit, host, member } = parseEntryName(name);
   const subject = member === undefined ? `${circuit}/${host}` : `${member} of ${circuit}/${host}`;
   const stepFlag = member === undefined ? "" : ` -step=${getMemberName(member)}`;
-  return `${subject} was removed from the configuration together with its login secrets, which are not stored in the state. Conn3x needs them to log in and destroy its objects. Add it back to the configuration, run "conn3x destroy -circuit=${circuit} -limit=${host}${stepFlag}", and then remove it again. Alternatively, set the secret for all hosts in the ssh block of the circuit or the provider.`;
+  const forgetAdvice =
+    member === undefined
+      ? ' To leave the objects of a removed host in place instead, set on_host_removed = "forget" in the circuit.'
+      : "";
+  return `${subject} was removed from the configuration together with its login secrets, which are not stored in the state. Conn3x needs them to log in and destroy its objects. Add it back to the configuration, run "conn3x destroy -circuit=${circuit} -limit=${host}${stepFlag}" (with -engine=tofu or -engine=terraform if you use that engine), and then remove it again.${forgetAdvice}`;
 }
 
 function getLoginName(ssh: Value | undefined): string | undefined {

@@ -1,7 +1,7 @@
 /** Changes and revokes the login of a host. The expected results are read from the hosts. */
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import {
   configured,
@@ -94,29 +94,6 @@ describeLab("a changed login", () => {
       );
       expect(await project.run(["destroy", "-auto-approve"])).toMatchObject({ status: 1 });
       expect(await inspect(host)).toBe(configured);
-    },
-  );
-
-  test.each(listRunners("plain"))(
-    "forgets a removed host from a resource if it is down, but not if it refuses the login ($title)",
-    async (runner) => {
-      const [host] = lab.hosts;
-      const project = createProject(runner);
-      const configure = (names: string) =>
-        project.configure(
-          `hosts = { for name in [${names}] : name => terraform_data.machine.output }${renderLogin(lab.lab)}\non_host_removed = "forget"`,
-          { resources: machineResource(1, host.address) },
-        );
-      await configure('"web"');
-      await project.converge();
-      await host.must("rm /home/deploy/.ssh/authorized_keys");
-      expect(await project.plan({ CONN3X_STRICT_REFRESH: "true" })).toMatchObject({ status: 1 });
-      await configure("");
-      expect(await project.run(["apply", "-auto-approve"])).toMatchObject({ status: 1 });
-      expect((await project.run(["state", "list"])).output).toContain("web__config");
-      await host.must("systemctl stop ssh");
-      onTestFinished(() => host.must("systemctl start ssh").then(() => undefined));
-      expect((await project.converge()).output).toContain("Unreachable host will be removed from the state");
     },
   );
 
