@@ -194,6 +194,8 @@ export interface Resource {
   readonly address: string;
   readonly forEach: Expression | undefined;
   readonly count: Expression | undefined;
+  /** The `enabled` argument of the `lifecycle` block. It excludes `for_each` and `count`. */
+  readonly enabled?: Expression;
   /** The arguments and nested blocks that the resource schema defines, without meta-arguments. */
   readonly body: HclBody;
   /**
@@ -340,6 +342,8 @@ export interface RemovedBlock {
    * from the state.
    */
   readonly destroy: boolean;
+  /** Set if the block has no `lifecycle` block, so that it does not override a stored `destroy = false`. */
+  readonly isDestroyImplied?: true;
   readonly range: SourceRange;
 }
 

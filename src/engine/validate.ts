@@ -337,8 +337,8 @@ function tryExpandResource(
   scopes: ScopeFactory,
   problems: DiagnosticCollector,
 ): InstanceExpansion | "unknown" {
-  const { forEach, count } = resource;
-  const expression = forEach ?? count;
+  const { forEach, count, enabled } = resource;
+  const expression = forEach ?? count ?? enabled;
   const scope = scopes.scope({}, undefined, module);
   if (expression !== undefined) {
     const { value, diagnostics } = evaluate(expression, scope);

@@ -122,7 +122,7 @@ export type KeepOnHostReason =
   | "module_kept"
   /** The host's `host_id` has changed, so the object is on a machine that is no longer managed. */
   | "host_replaced"
-  /** A `removed` block removes the resource from the state without destroying it. */
+  /** The resource or a `removed` block sets `destroy = false`. */
   | "forgotten";
 
 /**

@@ -139,7 +139,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   host_removed: 'on_host_removed is "forget"',
   module_kept: 'its module has on_remove = "keep"',
   host_replaced: "it is on the previous machine",
-  forgotten: 'a "removed" block keeps it',
+  forgotten: "destroy = false",
 };
 
 const describeKeptOldObject = ({ decision: { keeps } }: PlannedChange): string =>

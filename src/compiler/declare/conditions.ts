@@ -67,6 +67,8 @@ export function requireArgument(
 const lifecycleArguments = [
   "create_before_destroy",
   "prevent_destroy",
+  "destroy",
+  "enabled",
   "ignore_changes",
   "replace_triggered_by",
 ];
@@ -75,12 +77,29 @@ const lifecycleBlocks = ["precondition", "postcondition"];
 /**
  * Validates a `lifecycle` block. Reports unknown arguments, unknown nested blocks, and malformed preconditions and
  * postconditions.
+ *
+ * @param repetition the source of the instances, if there can be several. It conflicts with `enabled`.
  */
-export function checkLifecycle(block: Block, report: DiagnosticCallback): void {
+export function checkLifecycle(
+  block: Block,
+  repetition: "hosts" | "count" | "for_each" | undefined,
+  report: DiagnosticCallback,
+): void {
   const content = readBody(
     block.body,
     { where: "a lifecycle block", attributes: lifecycleArguments, blocks: lifecycleBlocks },
     report,
   );
   for (const condition of content.blocks) declareCondition(condition, `a ${condition.type}`, report);
+  const range = content.attributes.get("enabled")?.nameRange;
+  if (range === undefined || repetition === undefined) return;
+  const detail =
+    repetition === "hosts"
+      ? 'A step has one instance for each host, but "enabled" requires a single instance. Set "when" in the step instead.'
+      : `The "enabled" argument requires a single instance. Move the condition into "${repetition}".`;
+  report(
+    errorDiagnostic("conflicting-settings", `Invalid combination of "enabled" and "${repetition}"`, detail, {
+      range,
+    }),
+  );
 }

@@ -53,7 +53,7 @@ export function declareStep(
   const [lifecycle, drift, retries] = ["lifecycle", "drift", "retries"].map((type) =>
     readSingleBlock(ofType(type), "a step", report),
   );
-  if (lifecycle !== undefined) checkLifecycle(lifecycle, report);
+  if (lifecycle !== undefined) checkLifecycle(lifecycle, "hosts", report);
   const ignoreErrors = attributes.get("ignore_errors")?.expression;
   checkBoolean("ignore_errors", ignoreErrors, report);
   const action = declareKind(

@@ -73,7 +73,7 @@ function takesEffect(item: BodyItem, blockType: string, report: DiagnosticCallba
   const { name, expression } = item;
   const isEmpty =
     (expression.kind === "tuple" || expression.kind === "object") && expression.items.length === 0;
-  if (blockType === "lifecycle") return name !== "replace_triggered_by" && !isEmpty;
+  if (blockType === "lifecycle") return name !== "replace_triggered_by" && name !== "enabled" && !isEmpty;
   if (blockType === "module" && name === "providers") return !isEmpty;
   if (blockType === "output" && name === "description") return literalString(expression) !== "";
   if (name !== "depends_on") return true;

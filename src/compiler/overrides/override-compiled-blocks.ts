@@ -93,7 +93,7 @@ function overrideResource(resource: Resource, override: Block, context: Declarat
     report,
   );
   const lifecycle = body.items.find(isLifecycle);
-  if (lifecycle !== undefined) checkLifecycle(lifecycle, report);
+  if (lifecycle !== undefined) checkLifecycle(lifecycle, "hosts", report);
   const settings = { ...resource.body, items: body.items.filter((item) => !isLifecycle(item)) };
   const { schema } = kinds.get(resource.type)!;
   checkSettings(settings, schema, { blockName: resource.type, block: override }, report);

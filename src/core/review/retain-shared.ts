@@ -160,6 +160,7 @@ export const mayDeleteContents = (change: Change): boolean =>
 
 /** The reasons that a retention must not replace, because they also keep the apply from contacting the host. */
 const avoidingHost: ReadonlySet<KeepOnHostReason | undefined> = new Set([
+  "forgotten",
   "host_gone",
   "host_removed",
   "host_replaced",

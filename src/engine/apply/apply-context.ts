@@ -92,6 +92,7 @@ export function storeInstance(
     private: response.private,
     dependencies: loaded?.dependencies ?? existing?.stored.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? existing?.stored.createBeforeDestroy ?? false,
+    skipDestroy: loaded?.lifecycle.skipDestroy ?? existing?.stored.skipDestroy,
     usesSshSettings: loaded?.decoder.usesSshSettings,
   });
   const { module, name } = splitResourceAddress(resource);
@@ -116,6 +117,7 @@ export function journalCreate(
     private: plannedPrivate,
     dependencies: loaded?.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? false,
+    skipDestroy: loaded?.lifecycle.skipDestroy,
     usesSshSettings: loaded?.decoder.usesSshSettings,
   });
   const { module, name } = splitResourceAddress(resource);

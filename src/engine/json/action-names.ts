@@ -25,6 +25,7 @@ export function getPlanActions({
   decision: { action, keeps, createFirst },
 }: PlannedChange): readonly string[] {
   if (action === "delete" && (keeps === "forgotten" || keeps === "host_removed")) return ["forget"];
+  if (action === "replace" && keeps === "forgotten") return ["forget", "create"];
   return action === "replace" && createFirst ? ["create", "delete"] : planActions[action];
 }
 
@@ -53,6 +54,7 @@ export function getActionReason({ decision, key, repetition }: PlannedChange): s
   if (repetition === undefined && !isStillConfigured) return "delete_because_no_resource_config";
   if (repetition !== undefined && repetition !== inferRepetition(key))
     return "delete_because_wrong_repetition";
+  if (repetition === "single") return "delete_because_enabled_false";
   return typeof key === "number" ? "delete_because_count_index" : "delete_because_each_key";
 }
 

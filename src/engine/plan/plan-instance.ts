@@ -130,7 +130,7 @@ export async function planInstance(
   )
     return undefined;
   const decision = buildDecision(responses, instance, { existing, forced }, dependencies);
-  if (decision.action === "replace" && loaded.lifecycle.preventDestroy) {
+  if (decision.action === "replace" && loaded.lifecycle.preventDestroy && !loaded.lifecycle.skipDestroy) {
     reportAny([destroyPreventedError(subject, "replaced")]);
     return undefined;
   }
@@ -324,7 +324,11 @@ async function requestPlans(
     return { first: response, final: response };
   }
   const { unsettled } = instance;
-  const first = await provider.planResource({ ...createRequest, prior: existing.object, unsettled });
+  const request = { ...createRequest, prior: existing.object, unsettled };
+  let first = await provider.planResource(request);
+  // The checks and side effects of a removal do not apply to an object that stays.
+  if (first.requiresReplace.length > 0 && instance.loaded.lifecycle.skipDestroy)
+    first = await provider.planResource({ ...request, forgets: true });
   const replaces = first.requiresReplace.length > 0 && !hasErrors(first.diagnostics);
   return { first, final: replaces ? await provider.planResource(createRequest) : first };
 }
@@ -354,7 +358,10 @@ function buildDecision(
       !isObservable(loaded.type.schema) && { reasons: [...decision.reasons, { kind: "last_apply_failed" }] }),
     // The first plan of a replacement inherits unset settings from the old object, which the apply does not enforce.
     ...(forecast && { forecast }),
-    ...(action === "replace" && loaded.createBeforeDestroy ? { createFirst: true } : {}),
+    ...(action === "replace" &&
+      (loaded.lifecycle.skipDestroy
+        ? { keeps: "forgotten" }
+        : loaded.createBeforeDestroy && { createFirst: true })),
     ...(dependencies.length === 0 || action === "none" ? {} : { dependencies }),
   };
 }

@@ -96,7 +96,10 @@ export async function assemblePlan(
   const all = [...deletions, ...withOnboarding(planning, deletions, configured)];
   const { instances, verdicts } = await reviewInstances(planning, all, planning.neighbours, problems);
   const [deletes, others] = [instances.slice(0, deletions.length), instances.slice(deletions.length)];
-  const left = deletes.filter(({ decision }) => isLeftUntouched(decision));
+  const left = [
+    ...deletes.filter(({ decision }) => isLeftUntouched(decision)),
+    ...others.filter(({ decision }) => decision.keeps === "forgotten"),
+  ];
   const dependants = findDependantsOfReplaced(others);
   const deferredReads = reads.flatMap(({ instance, object }) =>
     object === undefined ? [instance.subject.address] : [],

@@ -105,6 +105,7 @@ export function readMatchingInstance(
         private: data,
         dependencies: model.dependencies,
         createBeforeDestroy: model.createBeforeDestroy,
+        ...(model.skipDestroy && { skipDestroy: true }),
       };
   }
   scanner.rewind(start);

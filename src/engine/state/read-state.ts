@@ -309,6 +309,7 @@ export function readInstance(
   let secret = noPrivateData;
   let dependencies: readonly string[] = [];
   let createBeforeDestroy = false;
+  let skipDestroy = false;
   let deposed = "";
   expect(scanner, "object", `an instance of ${address}`);
   scanner.object((name) => {
@@ -322,6 +323,7 @@ export function readInstance(
     else if (name === "private") secret = shared.private(scanner);
     else if (name === "dependencies") dependencies = shared.dependencies(scanner);
     else if (name === "create_before_destroy") createBeforeDestroy = scanner.plain() === true;
+    else if (name === "skip_destroy") skipDestroy = scanner.plain() === true;
     else if (name === "deposed") deposed = expectString(scanner, "deposed");
     else scanner.skip();
   });
@@ -337,6 +339,7 @@ export function readInstance(
     private: secret,
     dependencies,
     createBeforeDestroy,
+    ...(skipDestroy ? { skipDestroy: true } : {}),
     ...(deposed === "" ? {} : { deposed }),
   };
 }

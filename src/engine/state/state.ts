@@ -22,6 +22,8 @@ export interface StateInstance {
   /** The sorted addresses of all resources that the instance depends on, directly or indirectly. */
   readonly dependencies: readonly string[];
   readonly createBeforeDestroy: boolean;
+  /** Set if the resource had `destroy = false`, which still applies after the resource has left the configuration. */
+  readonly skipDestroy?: true;
   /**
    * The deposed key (8 hexadecimal digits). Only set on an old object that is awaiting deletion after a
    * `create_before_destroy` replacement.

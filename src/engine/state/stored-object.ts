@@ -31,6 +31,7 @@ export interface InstanceToStore {
   readonly private: Uint8Array;
   readonly dependencies: readonly string[];
   readonly createBeforeDestroy: boolean;
+  readonly skipDestroy?: boolean | undefined;
   /**
    * Whether the configuration sets `ssh_settings`. The login is then stored in that attribute, because an external
    * engine would otherwise plan an update.
@@ -70,6 +71,7 @@ export function encodeInstance(from: InstanceToStore): StateInstance {
     private: from.private,
     dependencies: from.dependencies,
     createBeforeDestroy: from.createBeforeDestroy,
+    ...(from.skipDestroy && { skipDestroy: true }),
   };
 }
 

@@ -140,6 +140,7 @@ export function serializeInstance(instance: StateInstance): string {
   if (instance.private.length > 0) text += `,"private":"${privateText(instance.private)}"`;
   if (dependencies.length > 0) text += `,"dependencies":${dependenciesText(dependencies)}`;
   if (instance.createBeforeDestroy) text += ',"create_before_destroy":true';
+  if (instance.skipDestroy) text += ',"skip_destroy":true';
   return `${text}}`;
 }
 

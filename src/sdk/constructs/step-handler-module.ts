@@ -96,6 +96,7 @@ export interface StepOptions<Settings = Record<string, unknown>>
   lifecycle?: {
     create_before_destroy?: boolean;
     prevent_destroy?: boolean;
+    destroy?: boolean;
     ignore_changes?: readonly string[] | "all";
     replace_triggered_by?: readonly (Dependency | Expression)[];
     precondition?: readonly Condition[];

@@ -34,7 +34,9 @@ export function declareRemoved(block: Block, report: DiagnosticCallback): Remove
     report,
   );
   const destroy = lifecycle === undefined ? true : readDestroy(lifecycle, report);
-  return from === undefined ? undefined : { from, destroy, range: block.header };
+  return from === undefined
+    ? undefined
+    : { from, destroy, ...(lifecycle === undefined && { isDestroyImplied: true }), range: block.header };
 }
 
 function readDestroy(lifecycle: Block, report: DiagnosticCallback): boolean {

@@ -4,7 +4,13 @@ import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
-import type { Attribute, Block, BlockLabel, Expression } from "../../../lang/hcl/syntax-tree.ts";
+import {
+  type Attribute,
+  type Block,
+  type BlockLabel,
+  type Expression,
+  findAttribute,
+} from "../../../lang/hcl/syntax-tree.ts";
 import { dataSources } from "../../../resources/index.ts";
 import { typeAddress } from "../../../values/address.ts";
 import { isIdentifier } from "../../../values/lexical-rules.ts";
@@ -47,6 +53,7 @@ export function declareResource(
   const dependencies: ReadonlyMap<string, Expression> =
     dependsOn === undefined ? new Map() : findDirectDependencies(readReferenceList(dependsOn, report));
   if (dependsOn !== undefined) reportCircuitNames(dependsOn, report);
+  const enabled = findAttribute(lifecycle?.body, "enabled")?.expression;
   const typed = { type: type.value, ...(isData && { mode: "data" as const }) };
   return {
     ...typed,
@@ -54,6 +61,7 @@ export function declareResource(
     address: `${typeAddress(typed)}.${name.value}`,
     forEach: meta.get("for_each")?.expression,
     count: meta.get("count")?.expression,
+    ...(enabled && { enabled }),
     body,
     dependsOn: [...dependencies.keys()],
     dependsOnRanges: dependencies,
@@ -93,7 +101,8 @@ function splitResourceBody({ body }: Block, report: DiagnosticCallback) {
     else items.push(item);
   }
   const lifecycle = readSingleBlock(lifecycles, "a resource", report);
-  if (lifecycle !== undefined) checkLifecycle(lifecycle, report);
+  const repetition = (["count", "for_each"] as const).find((name) => meta.has(name));
+  if (lifecycle !== undefined) checkLifecycle(lifecycle, repetition, report);
   return { meta, lifecycle, items };
 }
 

@@ -8,7 +8,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import type { Type } from "../../../values/type.ts";
 import { dynamicType } from "../../../values/type.ts";
-import { objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
+import { nullValue, objectValue, tupleValue, unknownValue, type Value } from "../../../values/value.ts";
 import {
   getHostKey,
   hasKey,
@@ -132,7 +132,7 @@ function getInstanceValue(
 function combineInstances(known: ResourceValueEntry): Value {
   const { expansion } = known;
   const values = listAllInstanceKeys(expansion).map((key) => [key, getInstanceValue(known, key)] as const);
-  if (expansion.kind === "single") return values[0]![1];
+  if (expansion.kind === "single") return values[0]?.[1] ?? nullValue(dynamicType);
   if (expansion.kind === "count") return tupleValue(values.map(([, value]) => value));
   return objectValue(new Map(values.map(([key, value]) => [String(key), value])));
 }

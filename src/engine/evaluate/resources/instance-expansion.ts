@@ -1,4 +1,4 @@
-/** @module Evaluates `for_each` and `count` to determine the instances of a resource or module call. */
+/** @module Evaluates `for_each`, `count` and `enabled` to determine the instances of a resource or module call. */
 
 import { isHostsLocalName } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
@@ -13,7 +13,7 @@ import { memoize } from "../../../values/memoize.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { compareText } from "../../../values/set-order.ts";
-import { dynamicType, numberType, stringType } from "../../../values/type.ts";
+import { boolType, dynamicType, numberType, stringType } from "../../../values/type.ts";
 import {
   isMarked,
   isUnknown,
@@ -34,7 +34,7 @@ export type InstanceExpansion = WholeExpansion & {
 };
 
 type WholeExpansion =
-  | { readonly kind: "single" }
+  | { readonly kind: "single"; readonly isDisabled?: boolean }
   | { readonly kind: "count"; readonly count: number }
   | {
       readonly kind: "each";
@@ -56,12 +56,19 @@ export interface InstanceExpansionResult {
 /** The upper limit for `count`. A higher value is almost certainly a mistake. */
 const maxInstances = 1_000_000;
 
-/** Determines the instances of a resource by evaluating its `for_each` or `count`. */
+/** Determines the instances of a resource by evaluating its `for_each`, `count` or `enabled`. */
 export function expandResource(
-  { forEach, count, origin, shard }: Pick<ResourceInShard, "forEach" | "count" | "origin" | "shard">,
+  {
+    forEach,
+    count,
+    enabled,
+    origin,
+    shard,
+  }: Pick<ResourceInShard, "forEach" | "count" | "enabled" | "origin" | "shard">,
   scope: Scope,
 ): InstanceExpansionResult {
-  const { expansion, diagnostics } = expand(forEach, count, scope);
+  const { expansion, diagnostics } =
+    enabled === undefined ? expand(forEach, count, scope) : evaluateAndExpand(enabled, scope, expandEnabled);
   const whole: InstanceExpansion | undefined =
     origin === undefined || expansion?.kind !== "each"
       ? expansion
@@ -135,13 +142,13 @@ export const listInstanceKeys = (expansion: InstanceExpansion): readonly Instanc
 
 /** Returns the instance keys in order, including those that belong to other shards. */
 export function listAllInstanceKeys(expansion: InstanceExpansion): readonly InstanceKey[] {
-  if (expansion.kind === "single") return [undefined];
+  if (expansion.kind === "single") return expansion.isDisabled ? [] : [undefined];
   if (expansion.kind === "each") return [...expansion.entries.keys()];
   return Array.from({ length: expansion.count }, (_, index) => index);
 }
 
 export function hasKey(expansion: InstanceExpansion, key: InstanceKey): boolean {
-  if (expansion.kind === "single") return key === undefined;
+  if (expansion.kind === "single") return key === undefined && !expansion.isDisabled;
   if (expansion.kind === "count")
     return Number.isInteger(key) && (key as number) >= 0 && (key as number) < expansion.count;
   return typeof key === "string" && expansion.entries.has(key);
@@ -175,6 +182,22 @@ const ephemeralKeysError = (name: "count" | "for_each", range: Expression): Inst
     ),
   ],
 });
+
+function expandEnabled(value: Value, range: Expression): InstanceExpansionResult {
+  const fail = (detail: string) =>
+    expansionError(range, "invalid-value", 'Invalid "enabled" argument', detail);
+  if (isMarked(value, "ephemeral"))
+    return fail("The state records whether the instance exists. Use a value that is not ephemeral.");
+  if (isMarked(value, "sensitive"))
+    return fail(
+      "The plan shows whether the instance exists, so the value cannot be sensitive. If it is safe to reveal, wrap it in nonsensitive().",
+    );
+  const converted = convert(value, boolType);
+  if (isConversionError(converted)) return fail(`${capitalize(converted.error)}.`);
+  if (converted.value.data === null) return fail("The value is null, but it must be true or false.");
+  if (isUnknown(converted.value)) return fail(notKnownYetDetail);
+  return { expansion: { kind: "single", isDisabled: converted.value.data === false }, diagnostics: [] };
+}
 
 function expandCount(value: Value, range: Expression): InstanceExpansionResult {
   if (isMarked(value, "ephemeral")) return ephemeralKeysError("count", range);

@@ -21,6 +21,8 @@ import { type ReplaceTrigger, readTriggers } from "./replace-triggers.ts";
 
 export interface Lifecycle {
   readonly preventDestroy: boolean;
+  /** Whether `destroy = false` is set, so that objects are forgotten instead of destroyed. It overrides `preventDestroy`. */
+  readonly skipDestroy: boolean;
   /**
    * The value of `create_before_destroy` in this block. A resource can also inherit the behaviour from its dependents.
    */
@@ -41,6 +43,7 @@ export interface Lifecycle {
 
 const defaultLifecycle: Lifecycle = {
   preventDestroy: false,
+  skipDestroy: false,
   createBeforeDestroy: false,
   ignoreChanges: [],
   replaceTriggeredBy: [],
@@ -63,7 +66,7 @@ export function readLifecycle(
   if (body === undefined) return defaultLifecycle;
   let lifecycle = defaultLifecycle;
   for (const item of body.items) {
-    if (item.kind === "block") lifecycle = withCondition(lifecycle, item, report);
+    if (item.kind === "block") lifecycle = withCondition(lifecycle, item);
     else lifecycle = { ...lifecycle, ...readArgument(item, schema, addresses, report) };
   }
   return lifecycle;
@@ -73,15 +76,12 @@ export function readLifecycle(
  * Adds a `precondition` or `postcondition` block to the lifecycle. An incomplete block is skipped because the compiler
  * has already reported it.
  */
-function withCondition(lifecycle: Lifecycle, block: Block, report: DiagnosticCallback): Lifecycle {
+function withCondition(lifecycle: Lifecycle, block: Block): Lifecycle {
   const [condition, message] = ["condition", "error_message"].map(
     (name) => findAttribute(block.body, name)?.expression,
   );
   const list = { precondition: "preconditions", postcondition: "postconditions" } as const;
-  if (block.type !== "precondition" && block.type !== "postcondition") {
-    report(unsupportedSettingError(block.type, block.header));
-    return lifecycle;
-  }
+  if (block.type !== "precondition" && block.type !== "postcondition") return lifecycle;
   if (condition === undefined || message === undefined) return lifecycle;
   const name = list[block.type];
   return { ...lifecycle, [name]: [...lifecycle[name], { condition, message, range: block.header }] };
@@ -96,6 +96,8 @@ function readArgument(
   switch (item.name) {
     case "prevent_destroy":
       return { preventDestroy: readFlag(item, report) };
+    case "destroy":
+      return { skipDestroy: !readFlag(item, report) };
     case "create_before_destroy":
       return { createBeforeDestroy: readFlag(item, report) };
     case "ignore_changes":
@@ -103,7 +105,7 @@ function readArgument(
     case "replace_triggered_by":
       return { replaceTriggeredBy: readTriggers(item.expression, addresses, report) };
     default:
-      report(unsupportedSettingError(item.name, item.nameRange));
+      // The compiler reads `enabled` and reports unknown names.
       return {};
   }
 }
@@ -170,11 +172,3 @@ const invalidIgnoreChangesError = (range: Expression, detail: string): Diagnosti
   errorDiagnostic("invalid-ignore-changes", 'Invalid "ignore_changes" argument', detail, {
     range,
   });
-
-const unsupportedSettingError = (name: string, range: Diagnostic["range"]): Diagnostic =>
-  errorDiagnostic(
-    "unsupported-feature",
-    `Unsupported lifecycle setting "${name}"`,
-    `The embedded engine does not support "${name}" in a lifecycle block. Remove it, or use -engine=tofu.`,
-    range === undefined ? {} : { range },
-  );

@@ -18,13 +18,13 @@ export interface ResourceReferences {
 }
 
 export function findResourceReferences(
-  { forEach, count, body, origin }: Resource,
+  { forEach, count, enabled, body, origin }: Resource,
   { decoder, lifecycle }: { readonly decoder: BlockBodyDecoder; readonly lifecycle: Lifecycle },
   module: ModuleInstance,
   index: ResourceDependencyLookup,
 ): ResourceReferences {
   const { preconditions, postconditions, replaceTriggeredBy } = lifecycle;
-  const meta = [forEach, count].filter((expression) => expression !== undefined);
+  const meta = [forEach, count, enabled].filter((expression) => expression !== undefined);
   const conditions = [...preconditions, ...postconditions].flatMap((one) => [one.condition, one.message]);
   const expressions = [...meta, ...decoder.expressions, ...conditions];
   const triggers = replaceTriggeredBy.map(({ resource }) => inModule(module.address, resource));

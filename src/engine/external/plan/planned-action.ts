@@ -23,6 +23,8 @@ export function toPlannedAction(actions: string): PlannedAction | undefined {
       return "delete";
     case "delete,create":
     case "create,delete":
+    case "forget,create":
+    case "create,forget":
       return "replace";
     default:
       return undefined;
@@ -30,6 +32,6 @@ export function toPlannedAction(actions: string): PlannedAction | undefined {
 }
 
 /**
- * Checks whether a change removes an instance from the state without deleting its object, as a `removed` block can do.
+ * Checks whether a change removes an instance from the state without deleting its object, because of `destroy = false`.
  */
-export const isForgotten = (change: Json): boolean => readActions(change) === "forget";
+export const isForgotten = (change: Json): boolean => readActions(change).split(",").includes("forget");

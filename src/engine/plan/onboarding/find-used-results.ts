@@ -29,11 +29,11 @@ export function findUsedResults({
       used.add(address);
   };
   for (const { resource, module, decoder, lifecycle } of resources.values()) {
-    const { address, forEach, count } = resource;
+    const { address, forEach, count, enabled } = resource;
     const [pre, post] = [lifecycle.preconditions, lifecycle.postconditions].map((conditions) =>
       conditions.map(({ condition }) => condition),
     );
-    const meta = [forEach, count].filter((one) => one !== undefined);
+    const meta = [forEach, count, enabled].filter((one) => one !== undefined);
     search(module, [...meta, ...decoder.expressions, ...pre!, ...post!], forEach);
     if (post!.some(readsResult)) used.add(address);
   }

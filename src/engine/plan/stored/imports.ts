@@ -278,7 +278,7 @@ const hostMismatchWarning = (address: string, from: string, to: string): Diagnos
 function toStateInstance(
   { state, private: secret }: ImportedInstance,
   key: InstanceKey,
-  { type, decoder, dependencies, createBeforeDestroy }: LoadedResource,
+  { type, decoder, dependencies, createBeforeDestroy, lifecycle }: LoadedResource,
 ): StateInstance {
   return encodeInstance({
     key,
@@ -290,6 +290,7 @@ function toStateInstance(
     private: secret,
     dependencies,
     createBeforeDestroy,
+    skipDestroy: lifecycle.skipDestroy,
     usesSshSettings: decoder.usesSshSettings,
   });
 }

@@ -45,15 +45,16 @@ export async function planDeletes(
   const deletes = await Promise.all(
     toDelete.map(async (instance) => {
       const keeps = retained.get(instance);
+      const isForgotten = skipsDestroy(planning, removed, instance);
       const deletion = await planDelete(
         instance,
         loaded.resources.get(instance.resource),
         reasons.get(instance)!,
         provider,
         problems,
-        keeps !== undefined ||
-          removed.some((block) => !block.destroy && matchesRemovedBlock(block, instance)),
+        keeps !== undefined || isForgotten,
       );
+      if (deletion && isForgotten) return withKeptObject(deletion, "forgotten");
       return deletion && keeps && overridesDecision(keeps, deletion.decision)
         ? withKeptObject(deletion, keeps)
         : deletion;
@@ -62,10 +63,10 @@ export async function planDeletes(
   const planned = deletes
     .filter((instance) => instance !== undefined)
     .map((one) => (planning.isUnsettled(one.resource, one.key) ? { ...one, unsettled: true } : one));
-  return sortForDestroy(
-    planned.map((instance) => forgetIfRequested(planning, removed, instance, problems)),
-    loaded,
-  );
+  for (const instance of planned)
+    if (planning.refresh && isOnGoneHost(instance) && !isHostListed(loaded, instance.subject))
+      problems.report(goneHostWarning(instance.subject));
+  return sortForDestroy(planned, loaded);
 }
 
 function findRetainedDeletions(
@@ -110,21 +111,19 @@ function removalReason(
 }
 
 /**
- * Changes a planned deletion so that it only removes the instance from the state and does not touch the host. This
- * applies if a `removed` block sets `destroy = false`. Otherwise, it warns if a removed host could not be read.
+ * Checks whether `destroy = false` applies to an instance. As in OpenTofu, a `removed` block takes precedence, and
+ * otherwise it is enough that either the configuration or the state has the setting.
  */
-function forgetIfRequested(
-  planning: PlannerWorkingState,
+function skipsDestroy(
+  { loaded }: PlannerWorkingState,
   removed: readonly DeclaredRemovedBlock[],
-  instance: PlannedInstance,
-  problems: DiagnosticCollector,
-): PlannedInstance {
-  const { loaded } = planning;
+  instance: RefreshedInstance,
+): boolean {
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
-  if (block !== undefined) return block.destroy ? instance : withKeptObject(instance, "forgotten");
-  if (planning.refresh && isOnGoneHost(instance) && !isHostListed(loaded, instance.subject))
-    problems.report(goneHostWarning(instance.subject));
-  return instance;
+  if (block !== undefined && !block.isDestroyImplied) return !block.destroy;
+  return (
+    instance.stored.skipDestroy ?? loaded.resources.get(instance.resource)?.lifecycle.skipDestroy ?? false
+  );
 }
 
 /** Checks whether the engine removes an instance from the state itself, so that the provider cannot connect to its host. */

@@ -32,7 +32,11 @@ export async function planDelete(
   const body = loaded?.resource.body;
   const report = createInstanceReporter(problems, subject, body, loaded?.resource.range);
   // `prevent_destroy` does not apply to a deposed object, because its deletion was approved when it was replaced.
-  if (loaded?.lifecycle.preventDestroy && refreshed.stored.deposed === undefined) {
+  if (
+    loaded?.lifecycle.preventDestroy &&
+    !loaded.lifecycle.skipDestroy &&
+    refreshed.stored.deposed === undefined
+  ) {
     report([destroyPreventedError(subject, "destroyed")]);
     return undefined;
   }

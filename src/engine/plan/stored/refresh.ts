@@ -234,7 +234,7 @@ export function loadStoredInstance(
     changed:
       imports?.has(subject.address) === true ||
       isStoredFormOutdated(type, stored, loaded.resources.get(address)) ||
-      (hasStaleOrdering(stored, loaded.resources.get(address)) && selects(address, subject)),
+      (hasStaleLifecycle(stored, loaded.resources.get(address)) && selects(address, subject)),
   };
 }
 
@@ -246,13 +246,14 @@ export const isStoredFormOutdated = (
 ): boolean => stored.schemaVersion !== schema.version || hasStaleLoginForm(stored, configured);
 
 /**
- * Checks whether the stored dependencies or `create_before_destroy` differ from the configuration. The stored values
- * must be kept current because they determine the destroy order. An unselected instance is not written for this reason,
+ * Checks whether the stored dependencies or lifecycle settings differ from the configuration. The stored values
+ * must be kept current because they control a later destroy. An unselected instance is not written for this reason,
  * because its host may still have the removed steps that it depends on.
  */
-const hasStaleOrdering = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
+const hasStaleLifecycle = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
   configured !== undefined &&
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
+    (stored.skipDestroy ?? false) !== configured.lifecycle.skipDestroy ||
     !isSameData(stored.dependencies, configured.dependencies));
 
 /** Checks whether only one of the state and the configuration has the login in `ssh_settings`. */
@@ -409,5 +410,6 @@ export const refreshedToStateInstance = (
     private: secret,
     dependencies: resources.get(resource)?.dependencies ?? stored.dependencies,
     createBeforeDestroy: resources.get(resource)?.createBeforeDestroy ?? stored.createBeforeDestroy,
+    skipDestroy: resources.get(resource)?.lifecycle.skipDestroy ?? stored.skipDestroy,
     usesSshSettings: resources.get(resource)?.decoder.usesSshSettings,
   });
