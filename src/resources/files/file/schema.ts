@@ -35,7 +35,7 @@ export const fileSettings = {
     // differ. The same applies to `content_base64` and `source`.
     hostEffect: false,
     description:
-      "The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required.",
+      'The content of the file as a string. Exactly one of `content`, `content_base64`, `source` and `secret_content` is required. To allow outside edits, set `drift { ignore = ["content"] }`. In a `resource` block, `ignore_changes = [content]` alone also keeps an edit, but changes `revision` and runs the handlers, because the provider receives the edited content as a new configuration.',
   }),
   content_base64: string({
     optional: true,
