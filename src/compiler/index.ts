@@ -118,3 +118,4 @@ export type { EphemeralResource } from "./ephemeral-model.ts";
 export { findTerraformCycles } from "./emit/secrets-provider.ts";
 export type { FleetBlock } from "./fleet-model.ts";
 export { isGuardedStep } from "./model.ts";
+export { unknownFeatureType } from "./source/unknown-features.ts";

@@ -47,6 +47,7 @@ import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
 import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
+import { isEmbeddedEngineLimit } from "./evaluate/unsupported-blocks.ts";
 import { isDroppedAttributeWarning } from "./evaluate/variables/dropped-attributes.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
@@ -266,7 +267,7 @@ export function validateHosts(options: HostValidationOptions): readonly Diagnost
   const problems = new DiagnosticCollector();
   problems.reportAll(loadProblems.all.filter(isDroppedAttributeWarning));
   problems.reportAll(checkCircuitHosts(modules, evalContext, options.provider.schema));
-  return problems.all;
+  return problems.all.filter((problem) => !isEmbeddedEngineLimit(problem));
 }
 
 /**

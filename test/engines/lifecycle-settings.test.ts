@@ -1,5 +1,5 @@
 /** Compares the `lifecycle` settings of hand-written resources in the embedded engine with OpenTofu. The host is local. */
-import { readdirSync, readFileSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, describe, expect, test } from "vitest";
 import { bundleProgram, type Program } from "../support/program.ts";
@@ -30,7 +30,7 @@ const file = (name: string, lifecycle: string, path = name, more = "") => `resou
 const kept = "destroy = false";
 
 const switched = (isOn: boolean) => `
-${file("follower", "enabled = conn3x_file.switch != null")}
+${file("follower", "enabled = can(conn3x_file.switch.content)")}
 ${file("switch", `enabled = ${isOn}`)}
 ${file("disabled", `enabled = ${isOn}\n${kept}`)}
 ${file("replaced", `${kept}\nprevent_destroy = true\ncreate_before_destroy = true`, isOn ? "old" : "new")}
@@ -85,8 +85,24 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))(
       },
     );
 
+    test("passes the features that only OpenTofu has on to it", async () => {
+      const { apply, listFiles } = setUp();
+      await apply(
+        "driven",
+        `language {}
+variable "protected" {
+  const   = true
+  default = true
+}
+${file("a", "prevent_destroy = var.protected")}`,
+      );
+      expect(listFiles()).toBe("a");
+    });
+
     test("keeps the revision after an outside edit of content that drift.ignore lists", async () => {
       const { workspace, apply, readState } = setUp();
+      // The content of a private file would not be read.
+      chmodSync(workspace.directory, 0o755);
       const text = file("a", "ignore_changes = [content]", "a", 'drift {\nignore = ["content"]\n}');
       const readAttributes = () => JSON.parse(readState()).resources[0].instances[0].attributes;
       await apply("embedded", text);

@@ -4,11 +4,16 @@ import { openAnalyzers } from "../../analyzers/analyze.ts";
 import type { AnalyzerSelection } from "../../analyzers/analyzer-selection.ts";
 import { createFailedAnalysis, mergeFindings, type PlanAnalysisResult } from "../../analyzers/finding.ts";
 import { builtInAnalyzers } from "../../analyzers/loaders/built-in-analyzers.ts";
-import { type Configuration, collectConfigurations, getShadowedName } from "../../compiler/index.ts";
+import {
+  type Configuration,
+  collectConfigurations,
+  getShadowedName,
+  unknownFeatureType,
+} from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { buildStaticPlan } from "../../engine/index.ts";
+import { buildStaticPlan, isEmbeddedEngineLimit } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { compileProcedures, withoutRepetitions } from "../configuration/procedures.ts";
@@ -43,7 +48,9 @@ async function lintConfiguration(
     ...source,
     provider: createProvider({ sessions: createSessionPool() }),
   });
-  if (hasErrors(diagnostics)) return failWithErrors(diagnostics);
+  const invalid = diagnostics.filter((problem) => !isEmbeddedEngineLimit(problem));
+  if (hasErrors(invalid)) return failWithErrors(invalid);
+  const unevaluated = diagnostics.filter(isEmbeddedEngineLimit).map(warnAboutSkippedExpression);
   const analyzers = await openAnalyzers(
     { ...source, mode: "lint" },
     { ...selection, defaults: [...builtInAnalyzers.keys()] },
@@ -53,11 +60,22 @@ async function lintConfiguration(
     const isEnforced = selection.names.length > 0 && selection.allowsOverrides !== true;
     const skipped = isEnforced ? warnAboutSkippedBlocks(source.configuration) : [];
     const shadowed = warnAboutShadowedFiles(source.configuration);
-    return { ...analysis, problems: [...analyzers.problems, ...analysis.problems, ...skipped, ...shadowed] };
+    return {
+      ...analysis,
+      problems: [...analyzers.problems, ...analysis.problems, ...unevaluated, ...skipped, ...shadowed],
+    };
   } finally {
     await analyzers.close();
   }
 }
+
+const warnAboutSkippedExpression = ({ range }: Diagnostic): Diagnostic =>
+  warningDiagnostic(
+    "analysis-skipped",
+    "An expression was not analyzed",
+    "The embedded engine cannot evaluate this expression, so lint cannot check its value. Check a saved plan of OpenTofu or Terraform with -plan.",
+    range && { range },
+  );
 
 /** Returns a warning for each `.tf` file that Terraform reads, but that Conn3x and OpenTofu skip for a `.tofu` file. */
 const warnAboutShadowedFiles = (root: Configuration): readonly Diagnostic[] =>
@@ -74,7 +92,7 @@ const warnAboutShadowedFiles = (root: Configuration): readonly Diagnostic[] =>
     });
 
 /**
- * Returns a warning for each module or Conn3x resource that `conn3x lint` cannot check because only OpenTofu or
+ * Returns a warning for each module, Conn3x resource or unknown feature that `conn3x lint` cannot check because only OpenTofu or
  * Terraform can evaluate it.
  */
 function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
@@ -91,6 +109,8 @@ function warnAboutSkippedBlocks(root: Configuration): readonly Diagnostic[] {
   for (const { unsupportedBlocks, modules } of configurations) {
     for (const { block } of unsupportedBlocks) {
       const [type, name] = block.labels.map(({ value }) => value);
+      if (block.type === unknownFeatureType)
+        warnings.push(warn("An unknown argument or block", block.header));
       if (block.type === "resource" && type?.startsWith("conn3x_"))
         warnings.push(warn(`Resource "${type}.${name}"`, block.header));
     }

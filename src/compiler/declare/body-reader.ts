@@ -7,6 +7,7 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { isNullLiteral } from "../hosts/literal-expressions.ts";
+import { checkUnknownFeature } from "../source/unknown-features.ts";
 import { checkNoLabels } from "./labels.ts";
 
 /** The arguments and nested blocks that a block body may contain. */
@@ -21,6 +22,8 @@ export interface BlockBodySchema {
   readonly later?: readonly string[];
   /** Whether blocks of unlisted types are returned to the caller instead of being reported. */
   readonly otherBlocks?: boolean;
+  /** Whether OpenTofu defines the block, so that an unknown name may be a feature of an external engine. */
+  readonly isOpenTofu?: boolean;
   /** Returns specific advice for a name that is not allowed, or undefined to use the default suggestion. */
   readonly advice?: (name: string) => string | undefined;
 }
@@ -42,7 +45,10 @@ export function readBody(
   const attributes = new Map<string, Attribute>();
   const blocks: Block[] = [];
   for (const item of body.items) {
-    if (item.kind === "block") {
+    const feature =
+      rules.isOpenTofu && checkUnknownFeature(item, [...rules.attributes, ...rules.blocks], rules.where);
+    if (feature) report(feature);
+    else if (item.kind === "block") {
       if (rules.blocks.includes(item.type) || rules.otherBlocks) blocks.push(item);
       else report(unexpectedBlockError(item, rules));
     } else if (!rules.attributes.includes(item.name)) report(unexpectedAttributeError(item, rules));

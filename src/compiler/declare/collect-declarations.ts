@@ -29,6 +29,7 @@ import type {
 import type { ProcedureSummary } from "../procedure-model.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { findSkippedNames, hasGap } from "../source/syntax-error-ranges.ts";
+import { checkUnknownFeature, collectUnknownFeatures } from "../source/unknown-features.ts";
 import { explainUnsupportedBlock, isBackend, topLevelTypes } from "../source/unsupported-blocks.ts";
 import { declareAnalyzer } from "./analyzer.ts";
 import { declareCircuit } from "./circuit.ts";
@@ -90,7 +91,6 @@ export function declareAll(
   sources: readonly ParsedFile[],
   context: DeclarationContext,
 ): DirectoryDeclarations {
-  const { report } = context;
   const found: DirectoryDeclarations = {
     circuits: [],
     procedures: [],
@@ -112,11 +112,12 @@ export function declareAll(
     unsupportedBlocks: [],
     skipped: { blocks: new Set(), members: new Set() },
   };
+  const report = collectUnknownFeatures(found.unsupportedBlocks, context.report);
   for (const { body } of sources) {
     const blocks = readTopLevelBlocks(body, report);
     if (blocks.length < body.items.filter(({ kind }) => kind === "block").length || body.gaps !== undefined)
       found.skipped.blocks.add("anything");
-    for (const block of blocks) declare(block, found, context);
+    for (const block of blocks) declare(block, found, { ...context, report });
   }
   return found;
 }
@@ -147,7 +148,7 @@ function declare(block: Block, found: DirectoryDeclarations, context: Declaratio
   // An ephemeral resource that only external engines can open may still need the second provider configuration.
   const isOwnEphemeral = block.type === "ephemeral" && block.labels[0]!.value.startsWith("conn3x_");
   if (unsupported.length > 0 && !alwaysReadBlockTypes.includes(block.type) && !isOwnEphemeral) return;
-  readerByBlockType[block.type]?.(block, found, context);
+  if (Object.hasOwn(readerByBlockType, block.type)) readerByBlockType[block.type]!(block, found, context);
 }
 
 /** A function that adds the declarations of one block to `found`. */
@@ -253,7 +254,7 @@ const requiredLabels: Readonly<Record<string, readonly string[]>> = {
 function checkLabelCount(block: Block, report: DiagnosticCallback): boolean {
   const { type, labels, header } = block;
   if (type === "terraform" || type === "tofu") checkNoLabels(block, report);
-  const wanted = requiredLabels[type];
+  const wanted = Object.hasOwn(requiredLabels, type) ? requiredLabels[type] : undefined;
   if (wanted === undefined || labels.length === wanted.length) return true;
   const form = [type, ...wanted.map(quoted), "{ … }"].join(" ");
   const range = labels[wanted.length] ?? header;
@@ -311,6 +312,9 @@ function checkInCircuitFile(block: Block, description: string, report: Diagnosti
   );
 }
 
+/** The blocks that end up at the top level if a circuit is closed too early. */
+const circuitBlockTypes: readonly string[] = ["step", "handler", "maintenance", "rollout", "ssh"];
+
 function readTopLevelBlocks(body: HclBody, report: DiagnosticCallback): readonly Block[] {
   return body.items.filter((item): item is Block => {
     if (item.kind === "attribute") {
@@ -325,14 +329,20 @@ function readTopLevelBlocks(body: HclBody, report: DiagnosticCallback): readonly
       return false;
     }
     if (topLevelTypes.includes(item.type)) return true;
-    report(
-      errorDiagnostic(
-        "unsupported-block",
-        `Unknown block ${quoted(item.type)}`,
-        `Blocks of this type are not allowed at the top level of a file. ${suggestOrListChoices(item.type, topLevelTypes)}`,
-        { range: item.typeRange },
-      ),
+    const feature = checkUnknownFeature(
+      item,
+      [...topLevelTypes, ...circuitBlockTypes],
+      "the top level of a file",
     );
-    return false;
+    report(
+      feature ??
+        errorDiagnostic(
+          "unsupported-block",
+          `Unknown block ${quoted(item.type)}`,
+          `Blocks of this type are not allowed at the top level of a file. ${suggestOrListChoices(item.type, topLevelTypes)}`,
+          { range: item.typeRange },
+        ),
+    );
+    return feature !== undefined;
   });
 }

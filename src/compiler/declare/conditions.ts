@@ -18,7 +18,7 @@ export function declareCondition(
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
-    { where, attributes: ["condition", "error_message"], blocks: [] },
+    { where, isOpenTofu: true, attributes: ["condition", "error_message"], blocks: [] },
     report,
   );
   const condition = requireArgument(content, "condition", block, report);
@@ -87,7 +87,7 @@ export function checkLifecycle(
 ): void {
   const content = readBody(
     block.body,
-    { where: "a lifecycle block", attributes: lifecycleArguments, blocks: lifecycleBlocks },
+    { where: "a lifecycle block", isOpenTofu: true, attributes: lifecycleArguments, blocks: lifecycleBlocks },
     report,
   );
   for (const condition of content.blocks) declareCondition(condition, `a ${condition.type}`, report);

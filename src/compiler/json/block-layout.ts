@@ -16,7 +16,11 @@ const layoutFromLabelCounts = (types: Readonly<Record<string, number>>): BlockLa
   return (name) => known.get(name);
 };
 
-export const topLevelLayout: BlockLabelCountLookup = layoutFromLabelCounts({
+/** Treats an unknown property as a block if it can be one, because an external engine may support it. */
+export const topLevelLayout: BlockLabelCountLookup = (name, value) =>
+  knownTopLevelLayout(name, value) ?? (mayBeBlock(value) ? 0 : undefined);
+
+const knownTopLevelLayout = layoutFromLabelCounts({
   circuit: 1,
   procedure: 1,
   variable: 1,
@@ -127,7 +131,7 @@ export function getBlockLayout(
       return (name, value) =>
         name === "dynamic" ? 1 : name === "bastion" && mayBeBlock(value) ? 0 : undefined;
     default:
-      return fixedLayouts[type] ?? getKindLayout(type, path, kinds);
+      return Object.hasOwn(fixedLayouts, type) ? fixedLayouts[type]! : getKindLayout(type, path, kinds);
   }
 }
 

@@ -14,7 +14,7 @@ export function collectResourceExpressions({
   return [
     ...[forEach, count].filter((expression) => expression !== undefined),
     ...collectBodyExpressions(body),
-    ...(lifecycle === undefined ? [] : collectBodyExpressions(withoutIgnoreChanges(lifecycle))),
+    ...(lifecycle === undefined ? [] : collectBodyExpressions(selectEvaluatedItems(lifecycle))),
   ];
 }
 
@@ -28,10 +28,20 @@ export const collectEphemeralExpressions = ({
   ...collectBodyExpressions(body),
 ];
 
-/** Removes `ignore_changes` from a `lifecycle` body, because it lists setting names rather than values. */
-const withoutIgnoreChanges = (lifecycle: HclBody): HclBody => ({
+/** The items of a `lifecycle` block that refer to values. `ignore_changes` lists names, and an unknown item may do so too. */
+const evaluatedItems: readonly string[] = [
+  "enabled",
+  "prevent_destroy",
+  "replace_triggered_by",
+  "precondition",
+  "postcondition",
+];
+
+const selectEvaluatedItems = (lifecycle: HclBody): HclBody => ({
   ...lifecycle,
-  items: lifecycle.items.filter((item) => item.kind === "block" || item.name !== "ignore_changes"),
+  items: lifecycle.items.filter((item) =>
+    evaluatedItems.includes(item.kind === "block" ? item.type : item.name),
+  ),
 });
 
 /** Returns the iterator names of all `dynamic` blocks in a body. The name defaults to the block's label. */

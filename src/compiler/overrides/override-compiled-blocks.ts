@@ -2,6 +2,7 @@
  * @module Applies override files to the resources and module calls that circuits compile to. OpenTofu and Terraform
  * merge them into the compiled files, so the embedded engine must merge them into the model.
  */
+
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { sshSettingsName } from "../../host/login/index.ts";
@@ -12,6 +13,7 @@ import { checkLifecycle } from "../declare/conditions.ts";
 import { declareModule } from "../declare/opentofu-blocks/module.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { CompiledMembers, ModuleCall, Resource } from "../model.ts";
+import { collectUnknownFeatures } from "../source/unknown-features.ts";
 import { explainUnsupportedBlock } from "../source/unsupported-blocks.ts";
 import { getItemName, isLifecycle, mergeBlock, reportUnsupportedOverride } from "./merge-block.ts";
 
@@ -28,6 +30,7 @@ export function overrideCompiledBlocks(
   context: DeclarationContext,
 ): CompiledMembers {
   const [resources, calls] = [[...compiled.resources], [...compiled.calls]];
+  const reportOwn = collectUnknownFeatures(found.unsupportedBlocks, context.report);
   for (const override of overrides) {
     if (override.kind === "attribute" && /^conn3x_.*_checksum$/.test(override.name)) {
       const detail = `The local value ${quoted(override.name)} checks that a compiled file is up to date, so it cannot be overridden. Remove the override and run "conn3x compile".`;
@@ -48,7 +51,7 @@ export function overrideCompiledBlocks(
     if (reason !== undefined) found.unsupportedBlocks.push({ block: override, reason });
     // The compiled part of a merged block has already been checked.
     const report: DiagnosticCallback = (problem) => {
-      if (problem.range?.file === override.file) context.report(problem);
+      if (problem.range?.file === override.file) reportOwn(problem);
     };
     if (call !== -1) calls[call] = overrideCall(calls[call]!, override, { ...context, report });
     else if (reason === undefined)

@@ -200,12 +200,12 @@ describe("loading a directory", () => {
     it("loads a module only once when it is called twice", async () => {
       const configuration = await load({
         "main.tf": call("a", "./m") + call("b", "./m/../m"),
-        "m/main.tf": "bad {\n}\n",
+        "m/main.tf": "varible {\n}\n",
       });
       expect(configuration.modules.get("a")!.configuration).toBe(
         configuration.modules.get("b")!.configuration,
       );
-      expect(summaries(configuration)).toEqual(['Unknown block "bad"']);
+      expect(summaries(configuration)).toEqual(['Unknown block "varible"']);
       expect(configuration.diagnostics[0]!.range!.file.name).toBe(join(directory, "m", "main.tf"));
     });
 

@@ -42,7 +42,10 @@ export function explainUnsupportedBlock(block: Block): string | undefined {
         ? explainUnsupportedResource(block)
         : otherProviderReason(block);
     case "data":
-      return isConn3xType(block.labels[0]?.value) ? undefined : otherProviderReason(block);
+      if (!isConn3xType(block.labels[0]?.value)) return otherProviderReason(block);
+      return hasItem(block, "attribute", "provider")
+        ? notSupportedReason("Multiple provider configurations")
+        : undefined;
     case "ephemeral":
       return isConn3xType(block.labels[0]?.value)
         ? explainUnsupportedEphemeral(block)

@@ -307,22 +307,19 @@ function isPrimitive(type: Type): boolean {
 }
 
 function reportFunctionError(
-  { error, argument }: FunctionError,
+  { error, argument, isUnsupported }: FunctionError,
   args: readonly EvaluatedArgument[],
   name: string,
   call: FunctionCall,
   evaluator: Evaluator,
 ): Value {
+  const failure = `Call to function "${name}" failed: ${error}.`;
+  if (isUnsupported)
+    return reportFailure(evaluator, call, "unsupported-feature", "Error in function call", failure);
   const definition = evaluator.scope.functions.get(name.replace(/^core::/, ""));
   const invalidArgument = argument === undefined ? undefined : args[argument];
   if (invalidArgument === undefined || definition === undefined || "callLazily" in definition) {
-    return reportFailure(
-      evaluator,
-      call,
-      "function-call-failed",
-      "Error in function call",
-      `Call to function "${name}" failed: ${error}.`,
-    );
+    return reportFailure(evaluator, call, "function-call-failed", "Error in function call", failure);
   }
   const parameter = getParameter(definition, argument!);
   const detail = `Invalid value for "${parameter.name}" parameter: ${error}.`;

@@ -37,6 +37,8 @@ export interface FunctionParameter {
 
 /** An error that a function returns instead of a result. The message has no trailing full stop. */
 export interface FunctionError {
+  /** Set if the call fails only in the embedded engine. */
+  readonly isUnsupported?: true;
   readonly error: string;
   /** The zero-based index of the invalid argument. */
   readonly argument?: number;

@@ -17,7 +17,7 @@ export function declareCheck(block: Block, report: DiagnosticCallback): CheckBlo
   if (name === undefined) return undefined;
   const { blocks } = readBody(
     block.body,
-    { where: "a check block", attributes: [], blocks: ["assert", "data"] },
+    { where: "a check block", isOpenTofu: true, attributes: [], blocks: ["assert", "data"] },
     report,
   );
   const assertions = blocks.filter(({ type }) => type === "assert");

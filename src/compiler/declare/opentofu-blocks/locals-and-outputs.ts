@@ -35,6 +35,7 @@ export function declareLocals(block: Block, report: DiagnosticCallback): readonl
 
 const outputRules = {
   where: "an output",
+  isOpenTofu: true,
   attributes: ["value", "description", "sensitive", "depends_on", "ephemeral", "deprecated"],
   blocks: ["precondition"],
 };

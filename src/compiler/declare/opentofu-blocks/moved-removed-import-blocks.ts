@@ -13,7 +13,7 @@ export function declareMoved(block: Block, report: DiagnosticCallback): MovedBlo
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
-    { where: "a moved block", attributes: ["from", "to"], blocks: [] },
+    { where: "a moved block", isOpenTofu: true, attributes: ["from", "to"], blocks: [] },
     report,
   );
   const [from, to] = ["from", "to"].map((name) => readAddressArgument(content, name, block, report));
@@ -24,7 +24,7 @@ export function declareRemoved(block: Block, report: DiagnosticCallback): Remove
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
-    { where: "a removed block", attributes: ["from"], blocks: ["lifecycle", "provisioner"] },
+    { where: "a removed block", isOpenTofu: true, attributes: ["from"], blocks: ["lifecycle"] },
     report,
   );
   const from = readAddressArgument(content, "from", block, report);
@@ -40,7 +40,12 @@ export function declareRemoved(block: Block, report: DiagnosticCallback): Remove
 }
 
 function readDestroy(lifecycle: Block, report: DiagnosticCallback): boolean {
-  const rules = { where: "the lifecycle block of a removed block", attributes: ["destroy"], blocks: [] };
+  const rules = {
+    where: "the lifecycle block of a removed block",
+    isOpenTofu: true,
+    attributes: ["destroy"],
+    blocks: [],
+  };
   const destroy = readBody(lifecycle.body, rules, report).attributes.get("destroy")?.expression;
   if (destroy === undefined) return true;
   if (destroy.kind === "keyword" && destroy.value !== null) return destroy.value;
@@ -61,7 +66,12 @@ export function declareImport(block: Block, report: DiagnosticCallback): ImportB
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
-    { where: "an import block", attributes: ["to", "id", "for_each", "provider", "identity"], blocks: [] },
+    {
+      where: "an import block",
+      isOpenTofu: true,
+      attributes: ["to", "id", "for_each", "provider", "identity"],
+      blocks: [],
+    },
     report,
   );
   const { attributes } = content;

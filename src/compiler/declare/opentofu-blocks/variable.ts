@@ -14,6 +14,7 @@ import { readLiteralBoolean, readLiteralString } from "../literal-arguments.ts";
 
 const variableRules = {
   where: "a variable",
+  isOpenTofu: true,
   attributes: ["type", "default", "description", "sensitive", "nullable", "ephemeral", "deprecated"],
   blocks: ["validation"],
 };

@@ -1,4 +1,5 @@
 /** @module Resolves the built-in names that need no declaration: `each`, `count`, `path` and the workspace. */
+import { findClosestName } from "../../../diagnostics/suggestions.ts";
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import { stringValue } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
@@ -68,7 +69,9 @@ export function resolveBuiltinName(
     case "terraform":
     case "tofu":
       if (name === "workspace") return { value: stringValue(workspace), consumed: 1 };
-      return unsupportedAttributeError(root, name, ["workspace"]);
+      return findClosestName(name, ["workspace"]) === undefined
+        ? unsupportedReferenceError(`${root}.${name}`)
+        : unsupportedAttributeError(root, name, ["workspace"]);
     case "self":
       return {
         code: "reference-not-allowed",
@@ -77,10 +80,12 @@ export function resolveBuiltinName(
           "An instance cannot refer to its own attributes in its settings. In a step, use host for the current host and step.NAME for the results of an earlier step.",
       };
     default:
-      return {
-        code: "unsupported-feature",
-        summary: `Unsupported reference to "${root}"`,
-        detail: `The embedded engine does not support "${root}" references. Use -engine=tofu.`,
-      };
+      return unsupportedReferenceError(root);
   }
 }
+
+const unsupportedReferenceError = (name: string): ReferenceResolution => ({
+  code: "unsupported-feature",
+  summary: `Unsupported reference to "${name}"`,
+  detail: `The embedded engine does not support "${name}" references. Use -engine=tofu.`,
+});

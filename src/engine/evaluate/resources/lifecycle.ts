@@ -7,6 +7,7 @@ import type { CustomCondition } from "../../../compiler/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../../diagnostics/suggestions.ts";
+import { findReferences } from "../../../lang/eval/references.ts";
 import {
   type Attribute,
   type Block,
@@ -95,7 +96,9 @@ function readArgument(
 ): Partial<Lifecycle> {
   switch (item.name) {
     case "prevent_destroy":
-      return { preventDestroy: readFlag(item, report) };
+      if (findReferences(item.expression).length === 0) return { preventDestroy: readFlag(item, report) };
+      report(computedPreventDestroyError(item.expression));
+      return {};
     case "destroy":
       return { skipDestroy: !readFlag(item, report) };
     case "create_before_destroy":
@@ -172,3 +175,11 @@ const invalidIgnoreChangesError = (range: Expression, detail: string): Diagnosti
   errorDiagnostic("invalid-ignore-changes", 'Invalid "ignore_changes" argument', detail, {
     range,
   });
+
+const computedPreventDestroyError = (range: Expression): Diagnostic =>
+  errorDiagnostic(
+    "unsupported-feature",
+    'Unsupported reference in "prevent_destroy"',
+    "The embedded engine supports only the literals true and false here. Use -engine=tofu.",
+    { range },
+  );

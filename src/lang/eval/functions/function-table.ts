@@ -87,6 +87,6 @@ const unsupportedFunctions = Object.entries(unsupportedReasons).map(
     params: [],
     variadic: parameter("args", dynamicType, { allowNull: true, allowUnknown: true }),
     returnType: stringType,
-    call: () => functionError(`this function is not available: ${reason}`),
+    call: () => ({ ...functionError(`this function is not available: ${reason}`), isUnsupported: true }),
   }),
 );
