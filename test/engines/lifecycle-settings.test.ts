@@ -85,6 +85,16 @@ describe.each(withTitles(findEngines().filter(({ name }) => name === "tofu")))(
       },
     );
 
+    test.for(["embedded", "driven"] as const)(
+      "%s: a destroy that leaves an object behind succeeds",
+      async (runner) => {
+        const { apply, listFiles } = setUp();
+        await apply("embedded", file("a", kept));
+        expect(await apply(runner, file("a", kept), "-destroy")).toContain("1 left on the host");
+        expect(listFiles()).toBe("a");
+      },
+    );
+
     test("passes the features that only OpenTofu has on to it", async () => {
       const { apply, listFiles } = setUp();
       await apply(

@@ -122,6 +122,9 @@ export const runEngineApply = (
   events: EventSink,
 ): Promise<StreamedCommandResult> => {
   const options = [...ephemeralVariableArguments(engine, settings), ...commonArguments(settings)];
+  const { product, version } = engine.program;
+  // Since 1.12, OpenTofu fails a destroy that leaves objects behind, although the approved plan has shown them.
+  if (product === "OpenTofu" && !version.startsWith("1.11.")) options.push("-suppress-forget-errors");
   return attached.whileApplying(file, () =>
     engine.stream(["apply", "-input=false", "-json", ...options, file], events),
   );
