@@ -5,7 +5,7 @@
  * Source: `internal/plans/internal/planproto/planfile.proto` in OpenTofu 1.12.
  */
 import { BinaryReader, WireType } from "@bufbuild/protobuf/wire";
-import { expandSshSettings } from "../src/core/index.ts";
+import { normalizeLogin } from "../src/core/index.ts";
 import { readRegular } from "../src/platform/files/read-regular.ts";
 import { readZipEntry } from "../src/platform/files/zip.ts";
 import { decodeMsgpack } from "../src/values/msgpack/msgpack.ts";
@@ -60,7 +60,7 @@ function decodeChanges(plan: Uint8Array, name: string, type: Type): readonly Sav
     const isReplacement = replaceActions.includes(action);
     if (!isReplacement && !createAndUpdateActions.includes(action)) return [];
     const [after] = readFields(readFields(change, field.values).at(-1)!, field.msgpack);
-    return [{ planned: expandSshSettings(decodeMsgpack(after!, type)), isReplacement }];
+    return [{ planned: normalizeLogin(decodeMsgpack(after!, type)), isReplacement }];
   });
 }
 

@@ -10,7 +10,7 @@ import { containsAnyMark, unmarkDeep } from "../../src/values/marks.ts";
 import type { ResourceSchema } from "../../src/values/schema/schema.ts";
 import { dynamicType } from "../../src/values/type.ts";
 import { toWireDiagnostics } from "../wire/diagnostics.ts";
-import { type SchemaVariant, toWireSchema, wireSignatures } from "../wire/schemas.ts";
+import { type SchemaVariant, toWireProviderSchema, toWireSchema, wireSignatures } from "../wire/schemas.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { fromKnownWireValue, fromWireValue, toWireValue } from "../wire/values.ts";
 import { diagnosticsResponse, providerType, type RpcContext, rpc } from "./rpc.ts";
@@ -48,7 +48,7 @@ const toWireSchemas = (schemas: ReadonlyMap<string, ResourceSchema>, variant: Sc
 /** Returns the schemas of the provider, its resource types and its data sources. */
 export const getProviderSchema = rpc(Provider.method.getProviderSchema, {
   handle: (_, { provider, schemaVariant }) => ({
-    provider: toWireSchema(provider.schema.provider, schemaVariant),
+    provider: toWireProviderSchema(provider.schema.provider, schemaVariant),
     resources: toWireSchemas(provider.schema.resources, schemaVariant),
     dataSources: toWireSchemas(provider.schema.dataSources, schemaVariant),
     ephemeralResources: toWireSchemas(listEphemeralSchemas(provider), schemaVariant),

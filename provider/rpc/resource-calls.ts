@@ -1,12 +1,6 @@
 /** @module Implements the plugin protocol's RPCs for resources and data sources. */
 
-import {
-  conflictingLoginFormsError,
-  formatIdentityImportId,
-  getResourceIdentity,
-  getSshSettings,
-  sshSettingsName,
-} from "../../src/core/index.ts";
+import { formatIdentityImportId, getResourceIdentity, normalizeLogin } from "../../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
@@ -15,10 +9,10 @@ import { writeOnlySettings } from "../../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
-import { inLoginForm, inPlannedLoginForm, toSentPath, withSentPaths } from "../wire/login-form.ts";
+import { keepUnknownLogin } from "../wire/keep-unknown-login.ts";
 import { toWireType } from "../wire/schemas.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
-import { encodeUpgradedState, toCoreObject } from "../wire/upgraded-state.ts";
+import { encodeUpgradedState } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
 import { dataSourceType, diagnosticsResponse, type RpcContext, resourceType, rpc } from "./rpc.ts";
 
@@ -30,20 +24,11 @@ export const validateResourceConfig = rpc(Provider.method.validateResourceConfig
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
       : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
-    const problems = context.provider.validateResourceConfig(typeName, toCoreObject(object));
-    return diagnosticsResponse([
-      ...refused,
-      ...checkOneLoginForm(object),
-      ...withSentPaths(object, problems),
-    ]);
+    const problems = context.provider.validateResourceConfig(typeName, normalizeLogin(object));
+    return diagnosticsResponse([...refused, ...problems]);
   },
   failed: diagnosticsResponse,
 });
-
-const checkOneLoginForm = (object: Value): readonly Diagnostic[] =>
-  getSshSettings(object) === undefined || isNull(getPath(object, at("ssh"))!)
-    ? []
-    : [conflictingLoginFormsError({ attribute: at(sshSettingsName) })];
 
 /**
  * Returns an error for each write-only attribute in the configuration. This applies to OpenTofu and Terraform before
@@ -77,7 +62,7 @@ export const upgradeResourceState = rpc(Provider.method.upgradeResourceState, {
     const json = Buffer.from(rawState.json).toString("utf8");
     const upgraded = context.provider.upgradeState(typeName, Number(version), json);
     return {
-      upgradedState: upgraded.value && { msgpack: encodeUpgradedState(upgraded.value, json, type) },
+      upgradedState: upgraded.value && { msgpack: encodeUpgradedState(upgraded.value, type) },
       diagnostics: toWireDiagnostics(upgraded.diagnostics),
     };
   },
@@ -98,12 +83,12 @@ export const readResource = rpc(Provider.method.readResource, {
     const current = fromKnownWireValue(request.currentState, type);
     const read = await context.provider.readResource({
       type: request.typeName,
-      current: toCoreObject(current),
+      current,
       private: request.private,
     });
     return {
-      newState: toWireResult(inLoginForm(current, read.state), type, current, request.currentState),
-      diagnostics: toWireDiagnostics(withSentPaths(current, read.diagnostics)),
+      newState: toWireResult(read.state, type, current, request.currentState),
+      diagnostics: toWireDiagnostics(read.diagnostics),
       private: read.private,
       newIdentity: toWireIdentity(request.typeName, read.state, context),
     };
@@ -119,23 +104,18 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
     const config = fromWireValue(request.config, type);
     const plan = await context.provider.planResource({
       type: request.typeName,
-      prior: toCoreObject(prior),
-      config: toCoreObject(config),
+      prior,
+      config: normalizeLogin(config),
       priorPrivate: request.priorPrivate,
       // OpenTofu plans each resource separately, so assume that this run may destroy other resources as well.
       mayFollow: true,
     });
     return {
-      plannedState: toWireResult(
-        inPlannedLoginForm(config, prior, plan.planned),
-        type,
-        prior,
-        request.priorState,
-      ),
-      requiresReplace: plan.requiresReplace.map((path) => toWirePath(toSentPath(config, path))),
+      plannedState: toWireResult(keepUnknownLogin(config, plan.planned), type, prior, request.priorState),
+      requiresReplace: plan.requiresReplace.map(toWirePath),
       plannedPrivate: plan.private,
       plannedIdentity: toWireIdentity(request.typeName, plan.planned, context),
-      diagnostics: toWireDiagnostics(withSentPaths(config, plan.diagnostics)),
+      diagnostics: toWireDiagnostics(plan.diagnostics),
     };
   },
   failed: diagnosticsResponse,
@@ -149,17 +129,16 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     const planned = fromWireValue(request.plannedState, type);
     const applied = await context.provider.applyResource({
       type: request.typeName,
-      prior: toCoreObject(prior),
-      planned: toCoreObject(planned),
-      config: toCoreObject(fromKnownWireValue(request.config, type)),
+      prior,
+      planned,
+      config: normalizeLogin(fromKnownWireValue(request.config, type)),
       plannedPrivate: request.plannedPrivate,
     });
-    const sent = isNull(planned) ? prior : planned;
     return {
-      newState: toWireValue(inLoginForm(sent, applied.state), type),
+      newState: toWireValue(applied.state, type),
       private: applied.private,
       newIdentity: toWireIdentity(request.typeName, applied.state, context),
-      diagnostics: toWireDiagnostics(withSentPaths(sent, applied.diagnostics)),
+      diagnostics: toWireDiagnostics(applied.diagnostics),
     };
   },
   // On failure, return only diagnostics. OpenTofu keeps the prior state if the response does not include a new one.
@@ -234,7 +213,7 @@ export const moveResourceState = rpc(Provider.method.moveResourceState, {
 export const validateDataResourceConfig = rpc(Provider.method.validateDataResourceConfig, {
   handle: ({ typeName, config }, context) => {
     const object = fromWireValue(config, dataSourceType(typeName, context));
-    return diagnosticsResponse(context.provider.validateDataConfig(typeName, object));
+    return diagnosticsResponse(context.provider.validateDataConfig(typeName, normalizeLogin(object)));
   },
   failed: diagnosticsResponse,
 });
@@ -245,7 +224,7 @@ export const readDataSource = rpc(Provider.method.readDataSource, {
     const type = dataSourceType(typeName, context);
     const read = await context.provider.readData({
       type: typeName,
-      config: fromKnownWireValue(config, type),
+      config: normalizeLogin(fromKnownWireValue(config, type)),
     });
     return { state: toWireValue(read.state, type), diagnostics: toWireDiagnostics(read.diagnostics) };
   },

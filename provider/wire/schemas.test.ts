@@ -1,8 +1,8 @@
 import { fromBinary } from "@bufbuild/protobuf";
 import { expect, test } from "vitest";
 import { providerSchema } from "../../src/core/index.ts";
-import { toWireSchema } from "./schemas.ts";
-import { BlockSchema } from "./tfplugin6.generated.ts";
+import { toWireProviderSchema, toWireSchema } from "./schemas.ts";
+import { BlockSchema, NestedTypeSchema } from "./tfplugin6.generated.ts";
 
 const file = providerSchema.resources.get("conn3x_file")!;
 
@@ -13,7 +13,7 @@ test("encodes a schema only once", () => {
 
 test("encodes every attribute of a schema", () => {
   const { attributes } = fromBinary(BlockSchema, toWireSchema(file).block!);
-  expect(attributes.map(({ name }) => name)).toEqual(Object.keys(file.attributes));
+  expect(attributes.map(({ name }) => name)).toEqual([...Object.keys(file.attributes), "ssh"]);
 });
 
 test("encodes every nested block with its own attributes", () => {
@@ -22,11 +22,21 @@ test("encodes every nested block with its own attributes", () => {
     typeName,
     fromBinary(BlockSchema, block).attributes.map(({ name }) => name),
   ]);
-  const declared = Object.entries(file.blocks).map(([name, { attributes }]) => [
-    name,
-    Object.keys(attributes),
-  ]);
+  const declared = Object.entries(file.blocks)
+    .filter(([name]) => name !== "ssh")
+    .map(([name, { attributes }]) => [name, Object.keys(attributes)]);
   expect(sent).toEqual(declared);
+});
+
+test("describes the login's settings only in the provider's schema, and keeps their flags everywhere", () => {
+  const [block] = fromBinary(BlockSchema, toWireProviderSchema(providerSchema.provider).block!).blocks;
+  const described = fromBinary(BlockSchema, block!.block).attributes;
+  expect(described.filter(({ description }) => description === "")).toEqual([]);
+  const login = fromBinary(BlockSchema, toWireSchema(file).block!).attributes.at(-1)!;
+  expect(fromBinary(NestedTypeSchema, login.nestedType).attributes).toEqual([
+    ...described.map((one) => ({ ...one, description: "" })),
+    expect.objectContaining({ name: "bastion" }),
+  ]);
 });
 
 test("omits only the descriptions from a minimal schema", () => {

@@ -3,7 +3,6 @@
  */
 
 import { create, type MessageInitShape, toBinary } from "@bufbuild/protobuf";
-import { sshSettingsName, sshSettingsSchema } from "../../src/core/index.ts";
 import type { ProviderFunctionParameter } from "../../src/host/inventory/provider-function.ts";
 import { providerFunctions } from "../../src/host/inventory/provider-functions.ts";
 import { jsonText, typeToJson } from "../../src/values/json/json.ts";
@@ -27,9 +26,8 @@ import {
 export type SchemaVariant = "documented" | "minimal";
 
 /**
- * Converts a schema to its plugin protocol message. Each schema is encoded only once.
- *
- * @param schema the schema of a resource type, or of the provider configuration, which has no version
+ * Converts the schema of a resource type or data source to its plugin protocol message. Each schema is encoded only
+ * once. The login becomes an attribute, because HCL cannot fill a block from a value that resources share.
  */
 export function toWireSchema(
   schema: BlockSchema & { readonly version?: number },
@@ -38,21 +36,47 @@ export function toWireSchema(
   return { version: BigInt(schema.version ?? 0), block: blockEncoders[variant](schema) };
 }
 
+/** Converts the schema of the provider configuration, in which the login is a block with descriptions. */
+export const toWireProviderSchema = (
+  schema: BlockSchema,
+  variant: SchemaVariant = "documented",
+): MessageInitShape<typeof SchemaSchema> => ({ block: encodeBlock(schema, variant) });
+
 /** Encodes a type as JSON. The result is cached, because about a thousand attributes share a few types. */
 export const toWireType = memoize((type: Type): Uint8Array => Buffer.from(jsonText(typeToJson(type))));
 
-/**
- * Caches the protobuf encoding of schema blocks. Every resource type includes the same `ssh` block, and the engine
- * requests the schemas several times per run.
- */
+/** Caches the protobuf encoding of schema blocks, because the engine requests the schemas several times per run. */
 const blockEncoders: Readonly<Record<SchemaVariant, (schema: BlockSchema) => Uint8Array>> = {
-  documented: memoize((schema) => encodeBlock(schema, "documented")),
-  minimal: memoize((schema) => encodeBlock(schema, "minimal")),
+  documented: memoize((schema) => encodeResourceBlock(schema, "documented")),
+  minimal: memoize((schema) => encodeResourceBlock(schema, "minimal")),
 };
 
-function encodeBlock({ attributes, blocks, description }: BlockSchema, variant: SchemaVariant): Uint8Array {
+const loginDescription =
+  "The host and how to log in to it, as an object with the settings of the provider's `ssh` block, which also supplies the defaults.";
+
+function encodeResourceBlock(schema: BlockSchema, variant: SchemaVariant): Uint8Array {
+  const { ssh, ...blocks } = schema.blocks;
+  if (ssh === undefined) return encodeBlock(schema, variant);
+  const login = {
+    name: "ssh",
+    nestedType: encodeNestedType(ssh),
+    optional: true,
+    description: variant === "documented" ? loginDescription : "",
+    descriptionKind: StringKind.MARKDOWN,
+  };
+  return encodeBlock({ ...schema, blocks }, variant, [login]);
+}
+
+function encodeBlock(
+  { attributes, blocks, description }: BlockSchema,
+  variant: SchemaVariant,
+  nestedAttributes: readonly MessageInitShape<typeof AttributeMessage>[] = [],
+): Uint8Array {
   const message = create(BlockMessage, {
-    attributes: Object.entries(attributes).map(([name, one]) => toWireAttribute(name, one, variant)),
+    attributes: [
+      ...Object.entries(attributes).map(([name, one]) => toWireAttribute(name, one, variant)),
+      ...nestedAttributes,
+    ],
     blocks: Object.entries(blocks).map(([typeName, block]) => ({
       typeName,
       block: blockEncoders[variant](block),
@@ -66,7 +90,7 @@ function encodeBlock({ attributes, blocks, description }: BlockSchema, variant: 
 
 /**
  * Encodes the settings of a block as the type of a nested attribute, so that a configuration can omit any of them. The
- * descriptions are left out, because the block has them and every resource type would repeat them.
+ * descriptions are left out, because the provider's block has them and every resource type would repeat them.
  */
 const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema): Uint8Array => {
   const nested = create(NestedTypeSchema, {
@@ -76,6 +100,8 @@ const encodeNestedType = memoize(({ attributes, blocks, repeated }: BlockSchema)
         name,
         nestedType: encodeNestedType(block),
         optional: true,
+        // An omitted list is planned as empty, so that all engines store the same value.
+        computed: true,
       })),
     ],
     nesting: repeated ? Nesting.LIST : Nesting.SINGLE,
@@ -90,9 +116,7 @@ function toWireAttribute(
 ): MessageInitShape<typeof AttributeMessage> {
   return {
     name,
-    ...(name === sshSettingsName
-      ? { nestedType: encodeNestedType(sshSettingsSchema) }
-      : { type: toWireType(attribute.type) }),
+    type: toWireType(attribute.type),
     description: variant === "documented" ? attribute.description : "",
     required: attribute.required ?? false,
     optional: attribute.optional ?? false,

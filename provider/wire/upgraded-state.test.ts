@@ -7,34 +7,23 @@ import { getStringAt } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { DynamicValueSchema } from "./tfplugin6.generated.ts";
-import { encodeUpgradedState, prepareUpgradedState, toCoreObject } from "./upgraded-state.ts";
+import { encodeUpgradedState, prepareUpgradedState } from "./upgraded-state.ts";
 import { fromWireValue } from "./values.ts";
 
 const schema = providerSchema.resources.get("conn3x_file")!;
 const type = schemaType(schema);
-const receive = (msgpack: Uint8Array) =>
-  toCoreObject(fromWireValue(create(DynamicValueSchema, { msgpack }), type));
+const receive = (msgpack: Uint8Array) => fromWireValue(create(DynamicValueSchema, { msgpack }), type);
 
-describe.each([
-  ["ssh", false],
-  ["ssh", true],
-  ["ssh_settings", false],
-  ["ssh_settings", true],
-])("a state with its login in %s (prepared: %s)", (form, isPrepared) => {
-  const stored = {
-    path: `/${form}/${isPrepared}`,
-    ssh: null,
-    ssh_settings: null,
-    [form]: { address: "web1" },
-  };
+describe.each([false, true])("an upgraded state (prepared: %s)", (isPrepared) => {
+  const stored = { path: `/${isPrepared}`, ssh: { address: "web1" } };
   const json = JSON.stringify(stored);
   const upgraded = upgradeState("conn3x_file", schema, schema.version, json).value!;
   const send = () => {
-    if (isPrepared) prepareUpgradedState(upgraded, json, type);
-    return decode(encodeUpgradedState(upgraded, json, type)) as object;
+    if (isPrepared) prepareUpgradedState(upgraded, type);
+    return decode(encodeUpgradedState(upgraded, type)) as object;
   };
 
-  test("is sent with the login in the stored form", () => {
+  test("is sent with the stored values", () => {
     expect(send()).toMatchObject(stored);
   });
 

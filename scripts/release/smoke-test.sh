@@ -25,7 +25,7 @@ resource "conn3x_file" "skipped" {
   path     = "/etc/motd"
   content  = "Welcome"
 
-  ssh {
+  ssh = {
     address = each.value.address
   }
 }

@@ -39,6 +39,9 @@ export const hostObjectsLocalName = (circuit: string, withFacts: boolean): strin
 /** Returns the name of the generated local value that holds the hosts of a circuit. */
 export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_hosts`;
 
+/** Returns the name of the local value in compiled files that holds the login for each host of a circuit. */
+export const loginsLocalName = (circuit: string): string => `conn3x_${circuit}_ssh`;
+
 /** Returns the name of the generated local value that holds the hosts and logins that a circuit passes to modules. */
 export const moduleHostsLocalName = (circuit: string): string => `conn3x_${circuit}__module_hosts`;
 

@@ -114,6 +114,8 @@ export interface Circuit extends AnalyzerAnnotations {
   readonly hosts: Expression;
   /** Whether this `circuit` block omits `hosts` because it is called as a module and runs on its caller's hosts. */
   readonly isCalled: boolean;
+  /** The login of a step that overrides no SSH setting. It refers to the host as `each`. */
+  readonly login?: HclBody["items"][number];
   /** The addresses of the steps, modules and handlers in execution order, such as `conn3x_file.web__config`. */
   readonly sequence: readonly string[];
   /** The steps, in execution order. */

@@ -87,20 +87,8 @@ export {
 export { ownObject } from "../model/created-keys.ts";
 export type { Key } from "../model/key.ts";
 
-// The `ssh_settings` attribute, for the layers that exchange objects with an external engine.
-export {
-  collapseSshBlock,
-  collapseSshPath,
-  conflictingLoginFormsError,
-  expandSshSettings,
-  getSshSettings,
-  sshSettingsName,
-  sshSettingsSchema,
-  storesSshSettings,
-  toSshBlock,
-  withSshSettings,
-  trustSettings,
-} from "../host/login/index.ts";
+// Logins, for the layers that exchange objects with an external engine.
+export { normalizeLogin, trustSettings } from "../host/login/index.ts";
 export { addressChangedWarning } from "./login/address-change.ts";
 export { isDelegated } from "./login/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";

@@ -4,7 +4,6 @@ import type { Configuration } from "../compiler/index.ts";
 import type { ProviderSchema } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { SourceFile } from "../diagnostics/source.ts";
-import { expandSshSettings, storesSshSettings } from "../host/login/index.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import { parseExpression } from "../lang/hcl/parse/parse.ts";
 import type { InstanceKey } from "../values/address.ts";
@@ -89,13 +88,11 @@ function loadStateValues(
   for (const [address, resource] of resources) {
     const type = types.get(resource.type);
     if (type === undefined) continue;
-    const [first] = resource.instances.values();
-    const usesSshSettings = first !== undefined && storesSshSettings(first.attributes);
-    values.declare(address, inferExpansion(resource), type.objectType, usesSshSettings);
+    values.declare(address, inferExpansion(resource), type.objectType);
     for (const { key, attributes, sensitivePaths } of resource.instances.values()) {
       const read = fromJson(parseJson(attributes), type.objectType);
       if (isConversionError(read)) continue;
-      const object = expandSshSettings(read.value);
+      const object = read.value;
       const marks = [...readSensitivePaths(sensitivePaths), ...findSensitivePaths(type, object)];
       values.set(address, key, markPaths(object, withDerivedMarks(type.schema, marks)));
     }

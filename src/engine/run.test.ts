@@ -28,7 +28,7 @@ resource "test_file" "web__a" {
   for_each = local.hosts
   path     = "/a"
   content  = "a"
-  ssh {
+  ssh = {
     address = each.value
   }
 }
@@ -37,7 +37,7 @@ resource "test_file" "web__b" {
   path       = "/b"
   content    = "${content}"
   depends_on = [test_file.web__a]
-  ssh {
+  ssh = {
     address = each.value
   }
 }
@@ -46,7 +46,7 @@ resource "test_action" "web__reload" {
   name       = "nginx"
   triggers   = [test_file.web__b[each.key].revision]
   depends_on = [test_file.web__b]
-  ssh {
+  ssh = {
     address = each.value
   }
 }
@@ -436,7 +436,7 @@ test("plans a new instance on an unreachable host and fails during the apply", a
     for_each   = local.hosts
     path       = "/c"
     depends_on = [test_file.web__b]
-    ssh {
+    ssh = {
       address = each.value
     }
   }`;

@@ -239,12 +239,7 @@ function validateResources(
     const expansion = tryExpandResource(resource, context.scopes, context.problems);
     // A resource with zero instances is validated using a placeholder instance. References to it stay unknown.
     if (expansion !== "unknown" && listInstanceKeys(expansion).length > 0)
-      values.declare(
-        resource.resource.address,
-        expansion,
-        resource.type.objectType,
-        resource.decoder.usesSshSettings,
-      );
+      values.declare(resource.resource.address, expansion, resource.type.objectType);
     for (const instance of listInstancesToValidate(expansion))
       if (isSelected(resource.resource.address, instance.key, instance.expansion))
         holders.push(...validateInstance(resource, instance, context, share));

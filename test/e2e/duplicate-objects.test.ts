@@ -100,7 +100,7 @@ ${steps.map(([kind, text], i) => `  step "s${i}" {\n    ${kind} {\n${settings(te
 `;
   const resource = (name: string, kind: string, text: string) => `resource "conn3x_${kind}" "${name}" {
 ${settings(text)}
-  ssh {
+  ssh = {
     address          = "${lab.hosts[0].address}"
     ${login()}
   }

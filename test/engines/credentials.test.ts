@@ -204,7 +204,7 @@ circuit "child" {
 resource "conn3x_custom" "a" {
   ${customSettings("a", "var.token")}
   credentials = "api"
-  ssh {
+  ssh = {
     address   = "a"
     transport = "local"
   }

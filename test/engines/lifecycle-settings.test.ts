@@ -16,7 +16,7 @@ const open = providerWorkspaces();
 const file = (name: string, lifecycle: string, path = name, more = "") => `resource "conn3x_file" "${name}" {
   path    = "\${path.cwd}/${path}.txt"
   content = "x"
-  ssh {
+  ssh = {
     address   = "a"
     transport = "local"
   }

@@ -1,6 +1,6 @@
 /**
- * Tests `ssh_settings`, through which a compiled module passes its caller's login to its steps. A local directory acts
- * as the host.
+ * Tests the `ssh` argument, through which the steps of a module and hand-written resources share a login. A local
+ * directory acts as the host.
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -42,7 +42,7 @@ circuit "outer" {
   }
 }
 output "port" {
-  value = conn3x_file.outer__plain["a"].ssh_settings.port
+  value = conn3x_file.outer__plain["a"].ssh.port
 }`,
   "inner/inner.circuit.hcl": `circuit "inner" {\nssh {\nretries = 3\n}\n${file("nested")}\n}`,
 };
@@ -65,33 +65,19 @@ output "port" {
 ${outside}`,
 });
 
-type Login = Readonly<Record<string, unknown>>;
-
 interface StoredInstance {
-  attributes: { ssh: Login | null; ssh_settings?: Login | null; revision: string };
-  sensitive_attributes: { value: unknown }[][];
+  attributes: { ssh: unknown };
 }
 
 function readState({ directory }: Workspace) {
   const state = JSON.parse(readFileSync(join(directory, "terraform.tfstate"), "utf8")) as {
     resources: { name: string; instances: StoredInstance[] }[];
   };
-  return { state, instances: state.resources.flatMap(({ instances }) => instances) };
+  return state;
 }
 
 const withoutNulls = (value: unknown): unknown =>
   JSON.parse(JSON.stringify(value, (_, inner) => inner ?? undefined));
-
-/** Rewrites the state as it is stored for resources that have an `ssh` block. */
-function storeAsBlocks(workspace: Workspace): void {
-  const { state, instances } = readState(workspace);
-  for (const { attributes, sensitive_attributes } of instances) {
-    attributes.ssh = { ...attributes.ssh_settings, bastion: attributes.ssh_settings!.bastion ?? [] };
-    delete attributes.ssh_settings;
-    for (const [first] of sensitive_attributes) if (first!.value === "ssh_settings") first!.value = "ssh";
-  }
-  workspace.write("terraform.tfstate", JSON.stringify(state));
-}
 
 async function conn3x({ directory }: Workspace, ...args: readonly string[]): Promise<string> {
   const { status, stdout, stderr } = await program.run(args, {
@@ -120,12 +106,12 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
   test("stores the same logins as the embedded engine, and hides a sensitive setting", async () => {
     const workspace = await compile(root(secretUser, '{ address = "b" }'));
     expect(await conn3x(workspace, "apply", "-auto-approve")).not.toContain("hush");
-    const shared = { transport: "local", become_user: "hush" };
+    const shared = { transport: "local", become_user: "hush", bastion: [] };
     const host = { ...shared, address: "a", port: 2222 };
     const bastion = [{ address: "jump", port: 23 }];
-    const logins = readState(workspace).state.resources.map(({ name, instances }) => [
+    const logins = readState(workspace).resources.map(({ name, instances }) => [
       name,
-      withoutNulls(instances[0]!.attributes.ssh_settings),
+      withoutNulls(instances[0]!.attributes.ssh),
     ]);
     expect(Object.fromEntries(logins)).toEqual({
       outer__plain: { ...host, bastion },
@@ -148,22 +134,30 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     await conn3x(workspace, "plan", `-engine=${engine.program}`, "-detailed-exitcode");
   });
 
-  test("keeps revisions and runs no handler if the state has ssh blocks", async () => {
-    const workspace = await compile(root(secretUser, "null"));
-    expect(await direct(workspace, "apply", "-auto-approve")).not.toContain("hush");
-    await conn3x(workspace, "plan", "-detailed-exitcode");
-    const readObjects = () => readState(workspace).instances.map(({ attributes }) => attributes.revision);
-    const revisions = readObjects();
-    for (const apply of [
-      () => direct(workspace, "apply", "-auto-approve"),
-      () => conn3x(workspace, "apply", "-auto-approve"),
-    ]) {
-      storeAsBlocks(workspace);
-      await conn3x(workspace, "plan", "-detailed-exitcode");
-      expect(await apply()).not.toContain("hush");
-      expect(readObjects()).toEqual(revisions);
-      await direct(workspace, "plan", "-detailed-exitcode");
+  test("shares a login between hand-written resources, even if it is unknown, and hides its secrets", async () => {
+    const resource = (name: string, login: string) =>
+      `resource "conn3x_file" "${name}" {\npath = "\${path.cwd}/${name}"\ncontent = "x"\nssh = ${login}\n}\n`;
+    const workspace = await compile({
+      "main.tf": `locals {
+  ssh  = { address = "a", transport = "local" }
+  late = jsondecode(conn3x_file.shared.revision == "" ? "" : jsonencode({ ssh = local.ssh, hop = { address = "j" } }))
+}
+data "conn3x_facts" "a" {
+  ssh = local.ssh
+}
+${resource("shared", "local.ssh")}
+${resource("secret", 'merge(local.ssh, { password = "hush", bastion = [{ address = "j", password = "hush" }] })')}
+${resource("sensitive", 'sensitive(merge(local.ssh, { become_user = "hush" }))')}
+${resource("unknown", "local.late.ssh")}
+${resource("hop", "merge(local.ssh, { bastion = [local.late.hop] })")}`,
+    });
+    for (const [first, second] of [
+      [direct, conn3x],
+      [conn3x, direct],
+    ] as const) {
+      expect(await first(workspace, "apply", "-auto-approve")).not.toContain("hush");
+      await second(workspace, "plan", "-detailed-exitcode");
+      expect(await second(workspace, "destroy", "-auto-approve")).not.toContain("hush");
     }
-    expect(readFileSync(join(workspace.directory, "handler.log"), "utf8")).toBe("ran\n");
   });
 });

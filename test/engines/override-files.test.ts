@@ -13,7 +13,7 @@ const conn3x = ({ directory }: Workspace, ...args: readonly string[]) =>
 
 const file = (name: string, content: string): string =>
   `path = "\${abspath(path.root)}/${name}.txt"\ncontent = ${content}`;
-const local = 'ssh {\naddress = "localhost"\ntransport = "local"\n}';
+const local = 'ssh = {\naddress = "localhost"\ntransport = "local"\n}';
 const calledCircuit = (prefix: string): string =>
   `variable "text" { default = "default" }\ncircuit "inner" {\nstep "note" {\nfile {\n${file("inner", `"${prefix} \${var.text}"`)}\n}\n}\n}\n`;
 
@@ -54,7 +54,7 @@ module "plain" {
 }
 resource "conn3x_file" "plain" {
   ${file("plain", "var.name")}
-  ssh {
+  ssh = {
     address = "unreachable.invalid"
     port    = 2222
   }
@@ -98,9 +98,9 @@ interface ComparedPlan {
   readonly output_changes: Record<string, { after: unknown; after_sensitive: unknown }>;
 }
 
-/** Returns the overridden login settings. An external engine plans a module's step with `ssh_settings`. */
+/** Returns the overridden login settings. */
 function getEndpoint(after: Record<string, unknown>): readonly unknown[] {
-  const { address, port, transport } = (after.ssh ?? after.ssh_settings) as Record<string, unknown>;
+  const { address, port, transport } = after.ssh as Record<string, unknown>;
   return [address, port, transport];
 }
 

@@ -37,7 +37,7 @@ const input = "input-HUSH-4714";
  * Returns a configuration in which each resource makes a program print its own secrets or those of another resource.
  */
 function main(): string {
-  const ssh = (more = "") => `ssh {
+  const ssh = (more = "") => `ssh = {
     address          = "${host.address}"
     port             = ${host.port}
     user             = "${host.user}"
@@ -83,7 +83,7 @@ resource "conn3x_wait_for" "other" {
 }
 resource "conn3x_command" "proxy" {
   run = "true"
-  ssh {
+  ssh = {
     address       = "192.0.2.1"
     password      = "${password}"
     transport     = "openssh"

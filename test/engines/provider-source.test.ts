@@ -86,7 +86,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   test.each(["hcl", "json"])("keeps configuration_aliases in %s output", async (format) => {
     const site = openSite(engine, {
       "main.tf": `${requirement(`{ source = "${privateSource}" }`)}provider "conn3x" { alias = "edge" }\nmodule "edge" {\nsource = "./edge"\nproviders = { conn3x.edge = conn3x.edge }\n}\n`,
-      "edge/main.tf": `${requirement(`{ source = "${privateSource}", configuration_aliases = [conn3x.edge] }`)}resource "conn3x_file" "a" {\nprovider = conn3x.edge\npath = "\${abspath(path.root)}/edge.txt"\ncontent = "edge"\nssh {\naddress = "localhost"\ntransport = "local"\n}\n}\n`,
+      "edge/main.tf": `${requirement(`{ source = "${privateSource}", configuration_aliases = [conn3x.edge] }`)}resource "conn3x_file" "a" {\nprovider = conn3x.edge\npath = "\${abspath(path.root)}/edge.txt"\ncontent = "edge"\nssh = {\naddress = "localhost"\ntransport = "local"\n}\n}\n`,
     });
     expect(await site.conn3x("compile", `-format=${format}`)).toMatchObject({ status: 0 });
     expect(await site.run(["init"])).toMatchObject({ status: 0 });

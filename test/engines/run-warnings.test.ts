@@ -11,7 +11,7 @@ const resource = (
   name: string,
   settings: string,
   ssh = "address = terraform_data.machine.id",
-): string => `resource "conn3x_${type}" "${name}" {\n${settings}\nssh_settings = { ${ssh} }\n}\n`;
+): string => `resource "conn3x_${type}" "${name}" {\n${settings}\nssh = { ${ssh} }\n}\n`;
 
 const configure = (...resources: readonly string[]): string => `terraform {
   required_providers {

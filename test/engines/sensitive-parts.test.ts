@@ -66,7 +66,7 @@ const unnamedHost = `
 resource "conn3x_file" "unnamed" {
   path    = "/unnamed"
   content = "x"
-  ssh {
+  ssh = {
     address         = "unnamed.\${var.address}"
     ssh_config_file = "none"
   }

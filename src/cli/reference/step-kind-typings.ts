@@ -20,7 +20,7 @@ import {
  * The settings that are left out of the generated TypeScript settings types. Users pass them as step options, or the
  * compiler sets them.
  */
-const stepOptions = ["ssh", "ssh_settings", "drift", "verify", "on_remove", ...compilerSettings];
+const stepOptions = ["ssh", "drift", "verify", "on_remove", ...compilerSettings];
 const commonAttributes = ["id", "revision", "skipped", "applied"];
 
 export function constructKinds(form: GeneratedModuleVariant): string {

@@ -4,6 +4,7 @@
  * Steps before the module pass their revisions in through the variable. Later steps cannot, because they depend on the
  * module. The caller therefore repeats the handler with the settings from the output (see `notify-module-handlers.ts`).
  */
+import { jumpHostSecrets, secretSettings } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, HandlerDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
@@ -74,14 +75,29 @@ function describeHandler(
     item.kind === "attribute" ? [item.name] : [],
   );
   const { attributes, blocks } = handler.kind!.schema;
-  const settings = [...written, "suppressed", "verify", "ssh_settings"].filter(
+  const settings = [...written, "suppressed", "verify", "ssh"].filter(
     (one) => one in attributes || one in blocks,
   );
   // Each setting has its own `try`, whose result is unknown if any part of its argument is.
   const instance = build.object(
     Object.fromEntries(
-      settings.map((one) => [one, orNull(build.attributeOf(build.index(resource, name), one))]),
+      settings.map((one) => {
+        const value = build.attributeOf(build.index(resource, name), one);
+        return [one, orNull(one === "ssh" ? withoutSecrets(value, build) : value)];
+      }),
     ),
   );
   return build.object({ instance, when: orNull(combineWithCallerCondition(undefined, name, build)) });
+}
+
+/** Replaces the secrets of a stored login. They are null, but would still make the module's output sensitive. */
+function withoutSecrets(login: Expression, build: SyntaxNodeBuilder): Expression {
+  const unset = (names: readonly string[]) =>
+    Object.fromEntries(names.map((name) => [name, build.nullValue()]));
+  const bastion = build.forTuple({
+    valueName: "hop",
+    collection: build.attributeOf(login, "bastion"),
+    value: build.call("merge", build.path("hop"), build.object(unset(jumpHostSecrets))),
+  });
+  return build.call("merge", login, build.object({ ...unset(secretSettings), bastion }));
 }

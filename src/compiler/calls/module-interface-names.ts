@@ -22,7 +22,7 @@ import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
  *
  * Each host has `name`, `address`, `port`, `vars`, `groups` and two sets of SSH settings. `ssh` is used to connect to
  * the host itself, and `circuit_ssh` to connect to a `run_on` target that is not in `hosts`. Both have the form of
- * a resource's `ssh_settings`, but only `ssh` has an address. They omit unused settings and all secrets.
+ * a resource's `ssh`, but only `ssh` has an address. They omit unused settings and all secrets.
  * Instead, their `login` attribute names the entry in the provider's `circuit_logins` map that holds the secrets.
  */
 export const callVariable = "conn3x_call";

@@ -28,7 +28,7 @@ import { handlersOutput, hostNameVariable } from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
 /** The arguments that the compiler generates for every handler, and therefore does not copy. */
-const generatedArguments = ["when", "suppressed", "triggers", "ssh_settings"];
+const generatedArguments = ["when", "suppressed", "triggers", "ssh"];
 
 const isBefore = (step: StepOrModuleCall, call: ModuleCallDeclaration): boolean =>
   step.block.start < call.block.start;
@@ -164,7 +164,7 @@ function declareCopy(
     when: build.call("alltrue", build.tuple(conditions)),
     isExposed: false,
     verify: hasChecks ? [buildBlockCopies("verify", kind.schema.blocks.verify!, instance, range)] : [],
-    login: build.attributeOf(instance, "ssh_settings"),
+    login: build.attributeOf(instance, "ssh"),
   };
 }
 

@@ -20,6 +20,8 @@ export interface SettingsValidationContext {
   readonly blockName: string;
   /** The block that an error about a missing setting points to. */
   readonly block: Block;
+  /** Whether the block is a resource or data source, whose login can be an argument. */
+  readonly isResource?: boolean;
   /** Error hints for settings that exist in the schema but are not allowed in this block, keyed by setting name. */
   readonly misplacedAdvice?: Readonly<Record<string, string>>;
 }
@@ -115,6 +117,7 @@ function checkAttribute(
   const misplacedAdvice = getOwnProperty(context.misplacedAdvice, name);
   if (misplacedAdvice !== undefined)
     return fail("misplaced-setting", `Misplaced setting ${quoted(name)}`, misplacedAdvice);
+  if (name === "ssh" && context.isResource && "ssh" in schema.blocks) return item;
   const attribute = getOwnProperty(schema.attributes, name);
   if (attribute === undefined) {
     return getOwnProperty(schema.blocks, name) === undefined

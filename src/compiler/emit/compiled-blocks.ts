@@ -18,6 +18,7 @@ import { getSourceType } from "../source/configuration-files.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
 import { relocateBlock } from "./relocate-block.ts";
 import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from "./resource-block.ts";
+import { shareLogins } from "./share-logins.ts";
 
 /** A block that the compiler generates. */
 export interface CompiledBlock {
@@ -67,7 +68,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
     ...(isFirstCalled ? buildInterfaceBlocks(configuration) : []),
     localsBlock(hosts, ...forCalls),
     ...(firstLocal === undefined ? [] : [localsBlock(firstLocal, ...otherLocals)]),
-    ...buildMemberBlocks(circuit, configuration),
+    ...shareLogins(buildMemberBlocks(circuit, configuration), circuit),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
   ].map((compiled) => ({ block: prepareBlock(compiled, configuration), origin: formatOrigin(compiled) }));
 }

@@ -68,6 +68,10 @@ describe("emitting a configuration with several files", () => {
           "//": "a.circuit.hcl:5",
           conn3x_a_hosts: { h: { name: "h", address: "10.0.0.1", port: null, vars: {} } },
         },
+        {
+          "//": "a.circuit.hcl:4",
+          conn3x_a_ssh: "${{ for name, host in local.conn3x_a_hosts : name => { address = host.address } }}",
+        },
       ],
       resource: {
         conn3x_file: {
@@ -75,7 +79,7 @@ describe("emitting a configuration with several files", () => {
             "//": "a.circuit.hcl:7",
             for_each: "${local.conn3x_a_hosts}",
             path: "/srv/s",
-            ssh: { address: "${each.value.address}" },
+            ssh: "${local.conn3x_a_ssh[each.key]}",
           },
         },
       },

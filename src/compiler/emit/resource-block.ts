@@ -1,8 +1,6 @@
 /** @module Converts compiled resources, module calls, values and moves to HCL blocks for output. */
 
-import { sshSettingsName } from "../../host/login/index.ts";
 import type { Attribute, Block, BlockLabel, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
-import { rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
 import type {
   ModuleCall,
@@ -19,27 +17,14 @@ import { addSettingFallbacks } from "./setting-fallbacks.ts";
 
 /** Builds a `resource` block, with `for_each` and `count` first and `depends_on` last. */
 export function resourceBlock(resource: Resource): Block {
-  const { type, name, forEach, count, body, lifecycle, dependsOn, range } = resource;
+  const { type, name, forEach, count, lifecycle, dependsOn, range } = resource;
   const build = buildAt(range);
   const items: (Attribute | Block)[] = [];
   if (forEach !== undefined) items.push(build.attribute("for_each", forEach));
   if (count !== undefined) items.push(build.attribute("count", count));
   items.push(...addSettingFallbacks(resource).items);
-  if (lifecycle !== undefined) items.push(build.block("lifecycle", getLifecycleItems(lifecycle, body)));
+  if (lifecycle !== undefined) items.push(build.block("lifecycle", lifecycle.items));
   return withLabels(build.block("resource", [...items, ...buildDependsOn(dependsOn, build)]), [type, name]);
-}
-
-/** Returns the items of a `lifecycle` block. `ignore_changes` must name the login as the resource's body does. */
-function getLifecycleItems(lifecycle: HclBody, body: HclBody): HclBody["items"] {
-  if (!body.items.some((item) => item.kind === "attribute" && item.name === sshSettingsName))
-    return lifecycle.items;
-  const rename = (node: Expression) =>
-    node.kind === "variable" && node.name === "ssh" ? { ...node, name: sshSettingsName } : undefined;
-  return lifecycle.items.map((item) =>
-    item.kind === "attribute" && item.name === "ignore_changes"
-      ? { ...item, expression: rewriteExpression(item.expression, rename) }
-      : item,
-  );
 }
 
 /**

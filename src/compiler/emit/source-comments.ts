@@ -13,7 +13,7 @@ import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.
 type Anchor = string;
 
 const blockAnchor = ({ start }: SourceRange): Anchor => `block ${start}`;
-const attributeAnchor = ({ name, expression }: Attribute): Anchor =>
+const attributeAnchor = ({ name, expression }: Pick<Attribute, "name" | "expression">): Anchor =>
   `attribute ${splitCircuitLocalName(name)?.local ?? name} ${expression.start}`;
 const itemAnchor = ({ key }: ObjectItem): Anchor => `item ${key.start} ${key.end}`;
 
@@ -95,6 +95,10 @@ function annotateBlock(block: Block, lookUp: CommentLookup): Block {
   return { ...block, comments, body: { ...block.body, items } };
 }
 
+/** Returns the comments of an argument that has become an object attribute, as the settings of an `ssh` block do. */
+const lookUpSetting = ({ key, value }: ObjectItem, lookUp: CommentLookup) =>
+  key.kind === "variable" ? lookUp(attributeAnchor({ name: key.name, expression: value })) : undefined;
+
 const annotateExpression = (expression: Expression, lookUp: CommentLookup): Expression =>
   rewriteExpression(expression, (node) => {
     if (node.kind === "meant") return annotateExpression(node.written, lookUp);
@@ -103,7 +107,7 @@ const annotateExpression = (expression: Expression, lookUp: CommentLookup): Expr
     if (node.kind !== "object") return undefined;
     const items = node.items.map((item) => ({
       key: item.key,
-      comments: lookUp(itemAnchor(item)),
+      comments: lookUp(itemAnchor(item)) ?? lookUpSetting(item, lookUp),
       value: annotateExpression(item.value, lookUp),
     }));
     return { ...node, items };

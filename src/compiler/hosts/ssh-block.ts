@@ -14,7 +14,6 @@ import {
   type JumpHostSettingName,
   jumpPathSettings,
   plainSettings,
-  sshSettingsName,
   trustSettings,
 } from "../../host/login/index.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
@@ -65,7 +64,7 @@ export interface SshTargetHost {
 
 /**
  * Builds the `ssh` block of a resource. Secrets are left out, and the block refers to them by a key in the provider's
- * `circuit_logins` map. In a module that runs on its caller's hosts, it builds the `ssh_settings` argument instead.
+ * `circuit_logins` map. In a module that runs on its caller's hosts, it builds an `ssh` argument instead.
  *
  * @param entry an expression for that key
  * @param origin the source range to assign to the block
@@ -81,7 +80,7 @@ export function buildLogin(
 ): Attribute | Block {
   const build = buildAt(origin);
   if (sources.host?.inheritedLogin !== undefined)
-    return build.attribute(sshSettingsName, buildLoginObject(sources, entry, scope, build, report));
+    return build.attribute("ssh", buildLoginObject(sources, entry, scope, build, report));
   const address = sources.host?.address(build) ?? build.nullValue();
   const { settings, jumpHosts } = resolveNonSecretLogin(sources, entry, scope, build, report);
   return build.block("ssh", [
@@ -90,7 +89,7 @@ export function buildLogin(
   ]);
 }
 
-/** Builds an object with the address and the non-secret SSH settings, in the form of `ssh_settings`. */
+/** Builds an object with the address and the non-secret SSH settings, in the form of an `ssh` argument. */
 export function buildLoginObject(
   sources: SshSettingSources,
   entry: Expression | undefined,

@@ -116,9 +116,7 @@ export function getBlockLayout(
     case "resource":
       return getResourceLayout(path[1] ?? "", kinds);
     case "data":
-      return path.at(-2)?.startsWith("conn3x_")
-        ? layoutFromLabelCounts({ ...resourceBlocks, ssh: 0 })
-        : argumentsOnly;
+      return path.at(-2)?.startsWith("conn3x_") ? layoutFromLabelCounts(resourceBlocks) : argumentsOnly;
     case "ephemeral":
       return path.at(-2)?.startsWith("conn3x_")
         ? layoutFromLabelCounts({ lifecycle: 0, dynamic: 1, approle: 0, jwt: 0 })
@@ -166,7 +164,7 @@ const mayBeBlock = (value: JsonNode): boolean =>
   value.kind === "object" || (value.kind === "array" && value.items.some((item) => item.kind === "object"));
 
 function getResourceLayout(resourceType: string, kinds: KindRegistry): BlockLabelCountLookup {
-  const blocks = Object.keys(kinds.get(resourceType)?.schema.blocks ?? {});
+  const blocks = Object.keys(kinds.get(resourceType)?.schema.blocks ?? {}).filter((name) => name !== "ssh");
   return layoutFromLabelCounts({ ...resourceBlocks, ...Object.fromEntries(blocks.map((name) => [name, 0])) });
 }
 

@@ -46,7 +46,7 @@ import {
 import { checkLateNotifications, type ExecutionOrderEntry, orderMembers } from "./execution-order.ts";
 import { declareFacts, lowerFacts, sharesFacts } from "./facts.ts";
 import { lowerMaintenance } from "./maintenance.ts";
-import { usesTargetLogin } from "./member-login.ts";
+import { buildCircuitLogin, usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { checkModuleOnRemove } from "./removal-settings.ts";
 import { createHostScope } from "./scope.ts";
@@ -173,6 +173,7 @@ export function lowerCircuit(
       range: circuit.block.header,
       hosts: expression,
       isCalled: circuit.isCalled,
+      ...(!circuit.isCalled && { login: buildCircuitLogin(context, circuit.nameRange) }),
       sequence: members.map(getMemberAddress),
       steps: inRole("step"),
       handlers: inRole("handler"),

@@ -5,12 +5,12 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import { type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { CircuitDeclaration, KindRegistry } from "../declare/declaration.ts";
 import { factsMemberName, hostsLocalName, resourceName, factsType as type } from "../generated-names.ts";
-import { buildLogin, circuitHostTarget } from "../hosts/ssh-block.ts";
 import type { Resource } from "../model.ts";
 import { findHostDependencies } from "../per-host/host-dependencies.ts";
 import { collectBodyExpressions } from "./expressions.ts";
+import { buildCircuitLogin } from "./member-login.ts";
 import { visitExpression } from "./rewrite-expression.ts";
-import { type CircuitNameScope, createHostScope } from "./scope.ts";
+import type { CircuitNameScope } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 
@@ -43,14 +43,11 @@ export function declareFacts(circuit: CircuitDeclaration, kinds: KindRegistry): 
 export function lowerFacts(
   range: SourceRange,
   dependsOn: readonly string[],
-  { circuit, hosts, facts, secrets }: StepCompileContext,
+  context: StepCompileContext,
 ): Resource {
+  const { circuit } = context;
   const build = buildAt(range);
   const name = resourceName(circuit.name, factsMemberName);
-  const scope = createHostScope({ circuit, where: "the circuit", steps: new Map(), facts });
-  const sources = { member: undefined, host: circuitHostTarget(hosts, scope.host), circuit: circuit.ssh };
-  const entry = secrets.entry(undefined, sources, scope, build);
-  const login = buildLogin(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
   // A module may use any of its arguments in the `for_each` of a step.
   const decidesInstances = [
     ...[...circuit.steps, ...circuit.calls].flatMap(({ forEach }) => forEach ?? []),
@@ -62,7 +59,7 @@ export function lowerFacts(
     address: `${type}.${name}`,
     forEach: build.path("local", hostsLocalName(circuit.name)),
     count: undefined,
-    body: build.body([login]),
+    body: build.body([buildCircuitLogin(context, range)]),
     dependsOn,
     lifecycle: undefined,
     origin: {

@@ -1,6 +1,6 @@
 /** @module Builds the login of a step or handler, which connects to its own host or to the host that `run_on` names. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { sshSettingsName } from "../../host/login/index.ts";
+import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { HandlerDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { resolveRunOn } from "../declare/run-on.ts";
@@ -9,7 +9,7 @@ import { inheritedHosts } from "../hosts/inherited-login.ts";
 import { isKnownString, literalString } from "../hosts/literal-expressions.ts";
 import { buildLogin, circuitHostTarget } from "../hosts/ssh-block.ts";
 import { resolveExpression } from "./resolve-references.ts";
-import type { CircuitNameScope } from "./scope.ts";
+import { type CircuitNameScope, createHostScope } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt } from "./syntax-builder.ts";
 
@@ -19,7 +19,22 @@ type StepOrHandler = StepDeclaration | HandlerDeclaration;
 export const usesTargetLogin = ({ runOn, ssh }: StepOrHandler, delegation: DelegationHosts): boolean =>
   runOn !== undefined && isKnownString(runOn) && delegation.needsLookup(runOn, ssh);
 
-/** Builds the `ssh` block or the `ssh_settings` argument of a step or handler, and reports an invalid `run_on`. */
+/**
+ * Builds the login that the hosts and the `circuit` block define, for a resource with one instance per host.
+ *
+ * @param range the source range to use if the circuit has no `ssh` settings
+ */
+export function buildCircuitLogin(
+  { circuit, hosts, facts, secrets }: StepCompileContext,
+  range: SourceRange,
+): Attribute | Block {
+  const scope = createHostScope({ circuit, where: "the circuit", steps: new Map(), facts });
+  const sources = { member: undefined, host: circuitHostTarget(hosts, scope.host), circuit: circuit.ssh };
+  const entry = secrets.entry(undefined, sources, scope, buildAt(range));
+  return buildLogin(sources, entry, scope, circuit.ssh?.range ?? range, () => undefined);
+}
+
+/** Builds the `ssh` block or argument of a step or handler, and reports an invalid `run_on`. */
 export function buildMemberLogin(
   member: StepOrHandler,
   scope: CircuitNameScope,
@@ -27,7 +42,7 @@ export function buildMemberLogin(
 ): Attribute | Block {
   const { circuit, hosts, secrets, delegation, report } = context;
   if ("login" in member && member.login !== undefined)
-    return buildAt(member.login).attribute(sshSettingsName, resolveExpression(member.login, scope, report));
+    return buildAt(member.login).attribute("ssh", resolveExpression(member.login, scope, report));
   const { runOn, runOnAttributes: attributes } = member;
   if (runOn !== undefined && delegation.needsLookup(runOn, member.ssh))
     return buildLoginByLookup(member, runOn, scope, context);

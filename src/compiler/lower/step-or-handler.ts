@@ -55,7 +55,6 @@ export interface ExecutionOrderPosition {
 
 const misplacedAdvice = {
   ssh: 'The "ssh" block belongs directly in the step or handler. Move it up one level.',
-  ssh_settings: 'Remove this setting. To change the login, add an "ssh" block to the step or handler.',
   when: 'The "when" argument belongs directly in the step. Move it up one level.',
   drift: 'The "drift" block belongs directly in the step. Move it up one level.',
   skipped: "Conn3x computes this attribute. Remove it.",

@@ -5,11 +5,11 @@
 
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
-import { sshSettingsName } from "../../host/login/index.ts";
 import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
 import { checkSettings } from "../check/settings.ts";
 import type { DeclarationContext, DirectoryDeclarations } from "../declare/collect-declarations.ts";
 import { checkLifecycle } from "../declare/conditions.ts";
+import { readLoginArgument } from "../declare/opentofu-blocks/login-argument.ts";
 import { declareModule } from "../declare/opentofu-blocks/module.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { CompiledMembers, ModuleCall, Resource } from "../model.ts";
@@ -46,7 +46,6 @@ export function overrideCompiledBlocks(
       continue;
     }
     if (!keepsInstances(override, context.report)) continue;
-    if (resource !== -1 && !keepsInheritedLogin(resources[resource]!, override, context.report)) continue;
     const reason = explainUnsupportedBlock(override);
     if (reason !== undefined) found.unsupportedBlocks.push({ block: override, reason });
     // The compiled part of a merged block has already been checked.
@@ -74,17 +73,6 @@ function keepsInstances({ body }: Block, report: DiagnosticCallback): boolean {
   return false;
 }
 
-/** Reports an `ssh` block for a step of a circuit module, whose login is compiled to `ssh_settings` instead. */
-function keepsInheritedLogin(resource: Resource, { body }: Block, report: DiagnosticCallback): boolean {
-  const item = body.items.find((one) => getItemName(one) === "ssh");
-  if (item === undefined || !resource.body.items.some((one) => getItemName(one) === sshSettingsName))
-    return true;
-  const detail =
-    'This step inherits its login from the circuit that calls the module, so an override file cannot set "ssh". Remove this block, and change the "ssh" block of the calling circuit or add one to the step in the circuit file of the module.';
-  reportUnsupportedOverride(detail, item.kind === "block" ? item.header : item, report);
-  return false;
-}
-
 function overrideResource(resource: Resource, override: Block, context: DeclarationContext): Resource {
   const { kinds, report } = context;
   const build = buildAt(resource.range);
@@ -92,14 +80,14 @@ function overrideResource(resource: Resource, override: Block, context: Declarat
     resource.lifecycle === undefined ? [] : [build.block("lifecycle", resource.lifecycle.items)];
   const { body } = mergeBlock(
     build.block("resource", [...resource.body.items, ...ownLifecycle]),
-    override,
+    { ...override, body: readLoginArgument(override.body, report) },
     report,
   );
   const lifecycle = body.items.find(isLifecycle);
   if (lifecycle !== undefined) checkLifecycle(lifecycle, "hosts", report);
   const settings = { ...resource.body, items: body.items.filter((item) => !isLifecycle(item)) };
   const { schema } = kinds.get(resource.type)!;
-  checkSettings(settings, schema, { blockName: resource.type, block: override }, report);
+  checkSettings(settings, schema, { blockName: resource.type, block: override, isResource: true }, report);
   return { ...resource, body: settings, lifecycle: lifecycle?.body };
 }
 

@@ -27,15 +27,15 @@ test.each([
 });
 
 test.each([
-  ["its own hosts", circuit, []],
-  ["the hosts of its caller", circuit.replace('hosts = { a = "a" }', ""), ["unsupported-override"]],
-])("checks an ssh block in the override of a module that runs on %s", (_, text, codes) => {
-  const override = 'resource "conn3x_file" "web__motd" {\nssh { address = "b" }\n}';
+  ["its own hosts", circuit],
+  ["the hosts of its caller", circuit.replace('hosts = { a = "a" }', "")],
+])("overrides the login in a module that runs on %s", (_, text) => {
+  const override = 'resource "conn3x_file" "web__motd" {\nssh = { address = "b" }\n}';
   const { diagnostics } = compile(
     { "m/main.circuit.hcl": text, "m/override.tf": override },
     { directory: "m", isModule: true },
   );
-  expect(diagnostics.map(({ code }) => code)).toEqual(codes);
+  expect(diagnostics).toEqual([]);
 });
 
 test("replaces a cloud block with the backend of an override file", () => {

@@ -1,5 +1,4 @@
 /** @module Builds the local values behind `circuit.NAME.hosts`. */
-import { sshSettingsName } from "../../host/login/index.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { hostNameVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
@@ -70,14 +69,4 @@ function buildFacts(circuit: string, build: SyntaxNodeBuilder): Expression {
  * The attributes of the facts resource that do not describe the host. The login would make a whole host object
  * sensitive under OpenTofu, and the revision would make it unknown in the first plan.
  */
-const resourceAttributes = [
-  "ssh",
-  sshSettingsName,
-  "drift",
-  "when",
-  "known_in_plan",
-  "skipped",
-  "applied",
-  "id",
-  "revision",
-];
+const resourceAttributes = ["ssh", "drift", "when", "known_in_plan", "skipped", "applied", "id", "revision"];

@@ -3,7 +3,6 @@
  * their revision and a few settings, so only those attributes are decoded. The other values are shared.
  */
 
-import { sshSettingsName } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { CompactEntries, compactObject } from "../../values/compact-entries.ts";
@@ -35,7 +34,7 @@ interface DecodedObject {
   readonly value: Value;
 }
 
-/** The decoded `ssh` blocks, by the source text of the members that hold the login. */
+/** The decoded `ssh` blocks, by the source text of the member. */
 type Logins = Map<string, Value>;
 
 /** Creates a function that returns the same results as {@link upgradeState}, but shares equal values between them. */
@@ -58,9 +57,7 @@ export function createStateUpgrader(): typeof upgradeState {
   };
 }
 
-const holdsLogin = (name: string): boolean => name === "ssh" || name === sshSettingsName;
-
-const getLoginKey = ({ name, prefix, text }: Member): string => name + text.slice(prefix.length);
+const getLoginKey = ({ prefix, text }: Member): string => text.slice(prefix.length);
 
 /** Records the members and the login of a valid object. Returns undefined if it has two members with one name. */
 function splitMembers(text: string, value: Value, logins: Logins): DecodedObject | undefined {
@@ -73,7 +70,7 @@ function splitMembers(text: string, value: Value, logins: Logins): DecodedObject
     scanner.skip();
     const member = { name, prefix, text: text.slice(end, scanner.end) };
     members.push(member);
-    if (holdsLogin(name)) loginText += getLoginKey(member);
+    if (name === "ssh") loginText = getLoginKey(member);
     end = scanner.end;
   });
   if (new Set(members.map(({ name }) => name)).size < members.length) return undefined;
@@ -105,7 +102,7 @@ function decodeDifferences(
     const { name } = member;
     members.push(member);
     position += member.text.length;
-    if (holdsLogin(name)) loginText += getLoginKey(member);
+    if (name === "ssh") loginText = getLoginKey(member);
     else if (member !== old) {
       const value = decodeAttribute(schema, member);
       if (value === undefined) return undefined;
@@ -136,7 +133,7 @@ function decodeLogin(
   logins: Logins,
 ): Value | undefined {
   const texts = members.map(({ name, prefix, text }) =>
-    holdsLogin(name) || text.length < minLargeMemberLength ? text : `${prefix}null`,
+    name === "ssh" || text.length < minLargeMemberLength ? text : `${prefix}null`,
   );
   const { value } = upgradeState("", schema, schema.version, `${texts.join("")}}`);
   const login = value && getFields(value)!.get("ssh");

@@ -1,7 +1,6 @@
 /** @module Converts stored objects to values of the current schema. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { expandSshSettings, sshSettingsName, sshSettingsSchema } from "../../host/login/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { fromJson } from "../../values/json/json.ts";
@@ -59,7 +58,7 @@ export const outdatedStateError = errorDiagnostic(
 /** Decodes and validates a stored object that already has the current schema version. */
 function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): StoredObjectUpgradeResult {
   const read = fromJson(normalizeSettings(schema, current), schemaType(schema));
-  if ("value" in read) return validateStoredObject(type, schema, expandSshSettings(read.value));
+  if ("value" in read) return validateStoredObject(type, schema, read.value);
   return invalidObjectResult(
     type,
     `${formatPath(read.path)}: ${read.error}. Restore the state from a backup.`,
@@ -106,9 +105,6 @@ function normalizeSettings(schema: BlockSchema, json: Json): Json {
   // A later version of a kind may make a stored setting write-only.
   for (const [name, { writeOnly }] of attributeEntries(schema))
     normalized[name] = writeOnly === undefined ? (json[name] ?? null) : null;
-  // As in the `ssh` block, settings that this version does not have are dropped.
-  if (isJsonObject(normalized[sshSettingsName]))
-    normalized[sshSettingsName] = normalizeSettings(sshSettingsSchema, normalized[sshSettingsName]);
   for (const [name, block] of Object.entries(schema.blocks))
     normalized[name] = normalizeBlock(block, json[name]);
   return normalized;

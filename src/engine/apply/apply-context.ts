@@ -93,7 +93,6 @@ export function storeInstance(
     dependencies: loaded?.dependencies ?? existing?.stored.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? existing?.stored.createBeforeDestroy ?? false,
     skipDestroy: loaded?.lifecycle.skipDestroy ?? existing?.stored.skipDestroy,
-    usesSshSettings: loaded?.decoder.usesSshSettings,
   });
   const { module, name } = splitResourceAddress(resource);
   store.put(type.name, name, instance, module);
@@ -118,7 +117,6 @@ export function journalCreate(
     dependencies: loaded?.dependencies ?? [],
     createBeforeDestroy: loaded?.createBeforeDestroy ?? false,
     skipDestroy: loaded?.lifecycle.skipDestroy,
-    usesSshSettings: loaded?.decoder.usesSshSettings,
   });
   const { module, name } = splitResourceAddress(resource);
   store.begin(type.name, name, instance, module);

@@ -26,13 +26,13 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
   const { loaded, decided, shard } = options;
   const values = new ResourceValueStore();
   for (const [address, expansion] of decided.expansions) {
-    const { type, decoder } = loaded.resources.get(address)!;
+    const { type } = loaded.resources.get(address)!;
     // An invalid stored object stays unknown, which fails the instances that refer to it.
     const loadBypassed = decided.bypassed.createValueLoader(address, new DiagnosticCollector());
     const load: ValueLoader | undefined = shard
       ? (key) => shard.loadApplied(address, key) ?? loadBypassed?.(key)
       : loadBypassed;
-    values.declare(address, expansion, type.objectType, decoder.usesSshSettings, load);
+    values.declare(address, expansion, type.objectType, load);
   }
   for (const { resource, key, type, decision, planned, marks } of decided.others) {
     if (decision.action === "none") values.set(resource, key, markedObject(type, planned, marks));

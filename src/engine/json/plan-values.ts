@@ -4,7 +4,6 @@
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation
  */
 
-import { sshSettingsName } from "../../core/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { CompactEntries, getLayout } from "../../values/compact-entries.ts";
 import { objectOfType } from "../../values/concrete-type.ts";
@@ -103,9 +102,7 @@ function decodeEntries(from: PlanValueWithMasks, known: JsonObject, type: Type):
       unknown: fieldOf(unknown, name),
       sensitive: fieldOf(sensitive, name),
     };
-    return name === "ssh" || name === sshSettingsName
-      ? decodeLogin(part, inner)
-      : decodePlanValue(part, inner);
+    return name === "ssh" ? decodeLogin(part, inner) : decodePlanValue(part, inner);
   };
   const present = Object.keys(known).concat(isJsonObject(unknown) ? Object.keys(unknown) : []);
   if (type.kind === "object" && present.every((name) => Object.hasOwn(type.attributes, name))) {

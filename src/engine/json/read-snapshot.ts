@@ -3,7 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#values-representation
  */
 
-import { expandSshSettings, providerSchema } from "../../core/index.ts";
+import { normalizeLogin, providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
@@ -70,7 +70,7 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
       const value = decodePlanValue(trees, schema === undefined ? unknownSchema : schemaType(schema));
       return [
         textAt(resource, "address") ?? "",
-        schema === undefined ? value : expandSshSettings(value),
+        schema === undefined ? value : normalizeLogin(value),
       ] as const;
     });
   return { file, objects: new Map(objects), isPartial: fieldOf(json, "complete") === false };

@@ -72,10 +72,20 @@ export function getProviderLogin({ providers }: Configuration): ReadonlyMap<stri
 
 const getLoginSettings = ({ items }: HclBody) =>
   new Map(
-    items.flatMap((item) =>
-      item.kind === "block" && item.type === "ssh" ? [...getArguments(item.body)] : [],
-    ),
+    items.flatMap((item) => {
+      if (item.kind === "block") return item.type === "ssh" ? [...getArguments(item.body)] : [];
+      return item.name === "ssh" ? listWrittenEntries(item.expression) : [];
+    }),
   );
+
+/** Lists the entries of an object literal, or of the literals that `merge` combines. */
+function listWrittenEntries(node: Expression): readonly (readonly [string, Expression])[] {
+  if (node.kind === "call" && node.name === "merge") return node.args.flatMap(listWrittenEntries);
+  return (node.kind === "object" ? node.items : []).flatMap(({ key, value }) => {
+    const name = key.kind === "variable" ? key.name : literalString(key);
+    return name === undefined ? [] : [[name, value] as const];
+  });
+}
 
 const getArguments = ({ items }: HclBody) =>
   new Map(

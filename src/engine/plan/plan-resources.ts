@@ -214,7 +214,7 @@ function expandInstances(
   if (expansion === undefined) return undefined;
   planning.expansions.set(address, expansion);
   const load = planning.bypassed.createValueLoader(address, problems);
-  planning.values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings, load);
+  planning.values.declare(address, expansion, type.objectType, load);
   const stored = planning.refreshed.get(address);
   const dependencies: InstanceToPlan["dependencies"] = (referring) =>
     changingDependencies(referring, (other) => listFleetInstances(planning, other, false));

@@ -13,7 +13,7 @@ const text = `resource "conn3x_file" "web__kept" {
   for_each = { h1 = "192.0.2.1", h2 = "192.0.2.2" }
   path     = "/kept"
   content  = ""
-  ssh {
+  ssh = {
     address          = each.value
     private_key_file = "renewed"
     become           = true

@@ -23,7 +23,7 @@ resource "test_file" "web__a" {
   for_each = toset(["h1", "h2"])
   path     = "/a"
   content  = "${content} ${"${var.mark}"}"
-  ssh {
+  ssh = {
     address = each.key
   }
 }
@@ -32,7 +32,7 @@ resource "test_action" "web__run" {
   name       = "run"
   triggers   = [test_file.web__a[each.key].revision]
   depends_on = [test_file.web__a]
-  ssh {
+  ssh = {
     address = each.key
   }
 }

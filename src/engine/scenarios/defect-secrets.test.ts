@@ -77,7 +77,7 @@ variable "secret" {
 resource "test_breaking" "it" {
   content   = var.secret
   on_remove = "delete"
-  ssh {
+  ssh = {
     address = "192.0.2.1"
   }
 }

@@ -103,7 +103,7 @@ async function run(text: string, modules: Readonly<Record<string, string>> = {},
   return Object.fromEntries(startedRun.plan!.changes.map(({ address, decision }) => [address, decision]));
 }
 
-const ssh = 'ssh {\n address = "192.0.2.1"\n }';
+const ssh = 'ssh = {\n address = "192.0.2.1"\n }';
 const resourceBlock = (type: string, id: string, body: string): string =>
   `resource "test_${type}" "${id}" {\n ${body}\n ${ssh}\n}\n`;
 

@@ -24,7 +24,7 @@ resource "test_file" "web__a" {
   for_each = toset(${JSON.stringify(names)})
   path     = "/a"
   content  = "${content}"
-  ssh {
+  ssh = {
     address = each.key
   }
 }
@@ -34,7 +34,7 @@ resource "test_file" "web__b" {
   path       = "/b"
   content    = "${content}"
   depends_on = [test_file.web__a${more === "" ? "" : ", test_file.between"}]
-  ssh {
+  ssh = {
     address = each.key
   }
 }
@@ -43,7 +43,7 @@ resource "test_action" "web__run" {
   name       = "run"
   triggers   = [test_file.web__b[each.key].revision]
   depends_on = [test_file.web__b]
-  ssh {
+  ssh = {
     address = each.key
   }
 }`;

@@ -24,7 +24,7 @@ resource "test_file" "web__x" {
   for_each = toset(["h1", "h2"])
   path     = "/x"
   content  = "${content}"
-  ssh {
+  ssh = {
     address = each.key
   }
 }

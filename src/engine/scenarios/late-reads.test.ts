@@ -4,7 +4,7 @@ import { type TestEngine, testEngine } from "../testing/engine.ts";
 
 const file = (name: string) => `resource "test_file" "${name}" {\npath = "/${name}"\ncontent = "x"\n}\n`;
 const stored = file("same") + file("edited") + file("gone");
-const start = 'resource "test_file" "start" {\npath = "/start"\ncontent = "x"\nssh { address = "up" }\n}\n';
+const start = 'resource "test_file" "start" {\npath = "/start"\ncontent = "x"\nssh = { address = "up" }\n}\n';
 
 let engine: TestEngine;
 beforeEach(async () => {

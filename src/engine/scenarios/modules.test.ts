@@ -31,7 +31,7 @@ resource "test_file" "web__a" {
   for_each = var.hosts
   path     = var.path
   content  = var.text
-  ssh {
+  ssh = {
     address = each.key
   }
 }
@@ -40,7 +40,7 @@ resource "test_file" "web__b" {
   path       = "\${var.path}.b"
   content    = "after"
   depends_on = [test_file.web__a]
-  ssh {
+  ssh = {
     address = each.key
   }
 }
@@ -104,7 +104,7 @@ describe("module instances", () => {
 });
 
 const file = (name: string, more = "") =>
-  `resource "test_file" "${name}" {\n path = "/${name}"\n content = "x"\n ${more}\n ssh {\n address = "h1"\n }\n}\n`;
+  `resource "test_file" "${name}" {\n path = "/${name}"\n content = "x"\n ${more}\n ssh = {\n address = "h1"\n }\n}\n`;
 
 describe("module variables and outputs", () => {
   test("passes values between modules and uses defaults for unset variables", async () => {
@@ -181,7 +181,7 @@ output "all" { value = module.second }
     resource "test_file" "one" {
       path    = "/\${var.given}"
       content = var.given
-      ssh {
+      ssh = {
         address = "h1"
       }
     }
@@ -288,7 +288,7 @@ module "a" {
 resource "test_action" "run" {
   name     = "run"
   triggers = [module.a.revisions]
-  ssh {
+  ssh = {
     address = "h1"
   }
 }`;

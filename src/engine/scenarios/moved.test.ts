@@ -186,7 +186,7 @@ test("moves all of a step's instances on a host when the host is renamed", async
   for_each = toset(["${host}/x", "${host}/y", "other/x"])
   path     = "/\${split("/", each.key)[1]}"
   content  = "x"
-  ssh {
+  ssh = {
     address = startswith(each.key, "other") ? "h2" : "h1"
   }
 }`;

@@ -10,7 +10,7 @@ beforeEach(() => {
 afterEach(() => engine.remove());
 
 const file = (name: string, path: string, more = ""): string =>
-  `resource "test_file" "${name}" {\n  path = "${path}"\n  content = "x"\n${more}\n  ssh {\n    address = "h"\n  }\n}\n`;
+  `resource "test_file" "${name}" {\n  path = "${path}"\n  content = "x"\n${more}\n  ssh = {\n    address = "h"\n  }\n}\n`;
 const lifecycle = (text: string): string => `  lifecycle {\n    ${text}\n  }`;
 const createBeforeDestroy = lifecycle("create_before_destroy = true");
 
@@ -20,7 +20,7 @@ const createBeforeDestroy = lifecycle("create_before_destroy = true");
  */
 const chain = (version: string, more = createBeforeDestroy): string =>
   `${file("base", `/base${version}`)}${file("a", `/a${version}`, `  depends_on = [test_file.base]\n${more}`)}` +
-  `resource "test_file" "b" {\n  path = "/b"\n  content = test_file.a.path\n  ssh {\n    address = "h"\n  }\n}\n`;
+  `resource "test_file" "b" {\n  path = "/b"\n  content = test_file.a.path\n  ssh = {\n    address = "h"\n  }\n}\n`;
 
 const listStoredObjects = (engine: TestEngine): readonly string[] =>
   engine
@@ -72,7 +72,7 @@ describe("create_before_destroy", () => {
 
   test("U3: lists only the dependents that change because of a replacement", async () => {
     const more = (version: string) =>
-      `resource "test_file" "c" {\n  path = "/c\${test_file.a.path}"\n  ssh {\n    address = "h"\n  }\n}\n${file("free", `/free${version}`)}`;
+      `resource "test_file" "c" {\n  path = "/c\${test_file.a.path}"\n  ssh = {\n    address = "h"\n  }\n}\n${file("free", `/free${version}`)}`;
     await engine.apply(chain("1", "") + more("1"));
     const { changes } = await engine.plan(chain("2", "") + more("2"));
     const dependants = changes.map(({ address, decision: { action }, dependants = [] }) => [
@@ -269,7 +269,7 @@ describe("create_before_destroy", () => {
 
   test("runs the handler of a replaced step before deleting the old object", async () => {
     const text = (version: string) =>
-      `${file("web__a", `/a${version}`, createBeforeDestroy)}resource "test_action" "web__run" {\n  name = "run"\n  triggers = [test_file.web__a.revision]\n  depends_on = [test_file.web__a]\n  ssh {\n    address = "h"\n  }\n}\n`;
+      `${file("web__a", `/a${version}`, createBeforeDestroy)}resource "test_action" "web__run" {\n  name = "run"\n  triggers = [test_file.web__a.revision]\n  depends_on = [test_file.web__a]\n  ssh = {\n    address = "h"\n  }\n}\n`;
     await engine.apply(text("1"));
     await engine.apply(text("2"));
     expect(engine.hosts.log).toEqual(["write h:/a2", "forget h:run", "run h:run", "remove h:/a1"]);
@@ -391,7 +391,7 @@ test("replaces the requested instances as well as any tainted instance", async (
 test("enforces prevent_destroy for -replace, replace_triggered_by and the removal of a host", async () => {
   const text = (hosts: string, content = "x") =>
     `resource "test_file" "t" {\n  path = "/t"\n  content = "${content}"\n}\n` +
-    `resource "test_file" "web__a" {\n  for_each = toset(${hosts})\n  path = "/a"\n  ssh {\n    address = each.key\n  }\n  lifecycle {\n    prevent_destroy = true\n    replace_triggered_by = [test_file.t]\n  }\n}\n`;
+    `resource "test_file" "web__a" {\n  for_each = toset(${hosts})\n  path = "/a"\n  ssh = {\n    address = each.key\n  }\n  lifecycle {\n    prevent_destroy = true\n    replace_triggered_by = [test_file.t]\n  }\n}\n`;
   await engine.apply(text('["h1", "h2"]'));
   const prevented = [expect.stringContaining("Instance cannot be destroyed")];
   expect(await engine.problems(text('["h1", "h2"]'), { replace: ['test_file.web__a["h1"]'] })).toEqual(

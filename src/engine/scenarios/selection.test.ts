@@ -22,7 +22,7 @@ resource "test_file" "web__${name}" {
   path       = "/${name}"
   content    = "${content}"
   depends_on = [${i === 0 ? "" : `test_file.web__${all[i - 1]}`}]
-  ssh {
+  ssh = {
     address = each.value
   }
 }`,
@@ -33,7 +33,7 @@ resource "test_action" "web__reload" {
   name       = "nginx"
   triggers   = [test_file.web__b[each.key].revision]
   depends_on = [test_file.web__c]
-  ssh {
+  ssh = {
     address = each.value
   }
 }

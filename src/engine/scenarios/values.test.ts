@@ -119,7 +119,7 @@ describe("sensitive values", () => {
   });
 
   test("suppress host output only for instances whose content is sensitive", async () => {
-    const more = `${text}${file("b", 'path = "/b"\nsecret = var.token')}${file("c", 'path = "/c"\nssh { address = var.token }')}`;
+    const more = `${text}${file("b", 'path = "/b"\nsecret = var.token')}${file("c", 'path = "/c"\nssh = { address = var.token }')}`;
     await engine.apply(more);
     expect([...engine.hosts.sensitiveApplies]).toEqual(["here:/a"]);
     engine.hosts.sensitiveApplies.clear();
@@ -246,7 +246,7 @@ describe("meta-arguments", () => {
 describe("an object that another resource also manages", () => {
   beforeEach(registerFakeKind);
   const text = (name: string, path = "/a") =>
-    file(name, `path = "${path}"\ncontent = "x"\nssh {\n address = "h1"\n}`);
+    file(name, `path = "${path}"\ncontent = "x"\nssh = {\n address = "h1"\n}`);
 
   test("is not deleted when its step is renamed", async () => {
     await engine.apply(text("old"));

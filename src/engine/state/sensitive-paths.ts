@@ -5,7 +5,6 @@
  * string.
  */
 
-import { expandSshPath } from "../../host/login/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
@@ -30,7 +29,7 @@ function readPaths(text: string): readonly ValuePathWithMarks[] {
   if (!isJsonArray(json)) return [];
   return json.flatMap((item) => {
     const path = isJsonArray(item) ? item.map(readStep) : [undefined];
-    return path.every((step) => step !== undefined) ? [{ path: expandSshPath(path), marks: sensitive }] : [];
+    return path.every((step) => step !== undefined) ? [{ path, marks: sensitive }] : [];
   });
 }
 

@@ -2,7 +2,6 @@
 
 import { providerSchema } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { expandSshSettings } from "../../host/login/index.ts";
 import { instanceAddress } from "../../values/address.ts";
 import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
@@ -47,7 +46,7 @@ export function decodeStoredInstance({ address, type, stored }: StoredInstance):
   const read = schema && fromJson(parseJson(stored.attributes), schemaType(schema));
   if (schema === undefined || read === undefined || isConversionError(read))
     return unsupportedInstanceError(address);
-  const object = expandSshSettings(read.value);
+  const object = read.value;
   // Attributes that the schema declares as sensitive are marked even if the state does not list them.
   const marks = [
     ...readSensitivePaths(stored.sensitivePaths),

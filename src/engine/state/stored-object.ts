@@ -1,6 +1,5 @@
 /** @module Converts resource objects and output values to and from their representation in a state. */
 
-import { collapseSshBlock, collapseSshPath } from "../../host/login/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isConversionError } from "../../values/convert.ts";
 import { fromJson, parseJson, typeFromJson } from "../../values/json/json.ts";
@@ -32,11 +31,6 @@ export interface InstanceToStore {
   readonly dependencies: readonly string[];
   readonly createBeforeDestroy: boolean;
   readonly skipDestroy?: boolean | undefined;
-  /**
-   * Whether the configuration sets `ssh_settings`. The login is then stored in that attribute, because an external
-   * engine would otherwise plan an update.
-   */
-  readonly usesSshSettings?: boolean | undefined;
 }
 
 /**
@@ -49,18 +43,13 @@ const pathsText = memoize((schema: ResourceSchema) =>
   ),
 );
 
-const collapseMarkedPaths = (marks: readonly ValuePathWithMarks[]): readonly ValuePathWithMarks[] =>
-  marks.map((one) => ({ ...one, path: collapseSshPath(one.path) }));
-
 /**
  * Converts an object to a state instance.
  *
  * @throws RangeError if the object contains an unknown value or an infinite number
  */
 export function encodeInstance(from: InstanceToStore): StateInstance {
-  const { schema } = from;
-  const object = from.usesSshSettings ? collapseSshBlock(from.object) : from.object;
-  const marks = from.usesSshSettings ? collapseMarkedPaths(from.marks) : from.marks;
+  const { schema, object, marks } = from;
   const present = marks.filter(({ path }) => getPath(object, path) !== undefined);
   return {
     key: from.key,

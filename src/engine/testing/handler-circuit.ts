@@ -14,7 +14,7 @@ export function circuit({ hosts, steps }: Scenario, content: string): string {
     path       = "/s${i}"
     content    = "${content}"
     depends_on = [${i === 0 ? "" : `test_file.web__s${i - 1}`}]
-    ssh {
+    ssh = {
       address = each.key
     }
   }`;
@@ -25,7 +25,7 @@ export function circuit({ hosts, steps }: Scenario, content: string): string {
     name       = "run"
     triggers   = [${all.map((i) => `test_file.web__s${i}[each.key].revision`).join(", ")}]
     depends_on = [test_file.web__s${steps - 1}]
-    ssh {
+    ssh = {
       address = each.key
     }
   }`;

@@ -237,7 +237,7 @@ describe("a run is refused", () => {
   });
 
   const step = "conn3x_file.plain.id";
-  const plain = 'resource "conn3x_file" "plain" {\npath = "/p"\ncontent = ""\nssh {\naddress = "h"\n}\n}\n';
+  const plain = 'resource "conn3x_file" "plain" {\npath = "/p"\ncontent = ""\nssh = {\naddress = "h"\n}\n}\n';
   const withZone = (zone: string) => formatCircuit("web", `{ a = { address = "a", zone = ${zone} } }`);
   test.each([
     [

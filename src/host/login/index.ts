@@ -16,21 +16,8 @@ export {
   trustSettings,
 } from "./setting-names.ts";
 
-// The `ssh_settings` attribute, which compiled modules set instead of an `ssh` block.
-export {
-  collapseSshBlock,
-  collapseSshPath,
-  conflictingLoginFormsError,
-  expandSshPath,
-  expandSshSettings,
-  getSshSettings,
-  sshSettingsAttribute,
-  sshSettingsName,
-  sshSettingsSchema,
-  storesSshSettings,
-  toSshBlock,
-  withSshSettings,
-} from "./ssh-settings-attribute.ts";
+// The `ssh` argument of resources and data sources.
+export { normalizeLogin, toBlockValue } from "./normalize-login.ts";
 
 // Validation of a configured host.
 export { checkHost, type HostProblemReporter } from "./check-host.ts";

@@ -53,7 +53,7 @@ export function mergeLoginSettings(
   if (address === undefined) {
     return {
       problem:
-        "No address is set in the ssh block of the resource or the provider. Set address to a host name or IP address.",
+        "No address is set in the ssh argument of the resource or the ssh block of the provider. Set address to a host name or IP address.",
       unknown: false,
     };
   }

@@ -2,7 +2,7 @@
  * @module Declares the settings that all host resources share, such as the `ssh` block, `id` and `when`, as well as the
  * common `state` and `on_remove` settings.
  */
-import { sshBlock, sshSettingsAttribute } from "../../host/login/index.ts";
+import { sshBlock } from "../../host/login/index.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -82,7 +82,6 @@ export function buildHostResourceSchema(
         description:
           "The steps for which this instance shows that they are still configured, starting with its own step. Conn3x sets it when it compiles a module with `on_remove`.",
       }),
-      ssh_settings: sshSettingsAttribute,
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({
         computed: true,

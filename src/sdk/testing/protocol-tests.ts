@@ -66,10 +66,7 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
 
   test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
-    // `ssh_settings` cannot be combined with the `ssh` block that these plans use.
-    const names = Object.keys(attributes).filter(
-      (name) => isConfigurable(attributes[name]!) && name !== "ssh_settings",
-    );
+    const names = Object.keys(attributes).filter((name) => isConfigurable(attributes[name]!));
     const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
     const { ssh } = stage();
     const bastionLogin = { ...ssh, bastion: [{ address: new Unknown() }, { address: "b", user: "x" }] };

@@ -32,7 +32,7 @@ resource "conn3x_file" "password" {
   mode           = "0600"
   secret_content = ephemeral.conn3x_sops.secrets.data.db.password
 
-  ssh {
+  ssh = {
     address = "192.0.2.10"
   }
 }`,
@@ -65,7 +65,7 @@ resource "conn3x_file" "tls_key" {
   mode           = "0600"
   secret_content = ephemeral.conn3x_age.tls_key.content
 
-  ssh {
+  ssh = {
     address = "192.0.2.10"
   }
 }`,
@@ -94,7 +94,7 @@ resource "conn3x_file" "password" {
   mode           = "0600"
   secret_content = yamldecode(ephemeral.conn3x_ansible_vault.secrets.content).db_password
 
-  ssh {
+  ssh = {
     address = "192.0.2.10"
   }
 }`,

@@ -35,7 +35,7 @@ resource "conn3x_file" "password" {
   mode           = "0600"
   secret_content = ephemeral.conn3x_vault_secret.db.data.password
 
-  ssh {
+  ssh = {
     address = "192.0.2.10"
   }
 }`,

@@ -142,7 +142,7 @@ circuit "web" {
     });
 
     test("adds a host whose address is known only after apply", async () => {
-      const source = `resource "conn3x_command" "address" {\n run = "echo ${lab.hosts[1].address}"\n ssh {\n address = "localhost"\n transport = "local"\n }\n}\n`;
+      const source = `resource "conn3x_command" "address" {\n run = "echo ${lab.hosts[1].address}"\n ssh = {\n address = "localhost"\n transport = "local"\n }\n}\n`;
       const hosts = `a = ${host(0)}, b = ${host(1, "trimspace(conn3x_command.address.stdout)")}`;
       await apply(source + circuit({ sites, hosts }));
       expect(await files()).toEqual(["config note shop.html", "config note shop.html"]);

@@ -73,7 +73,7 @@ function renderConfiguration(
       : withSudo.replace('"deploy"', `"${given.login}"`).replace(/become +=.*/, "");
   if (kind.startsWith("data.")) {
     const location = `address = "${host.address}"; port = ${host.port}; host_key = "${host.hostKey}"`;
-    const ssh = hosts.slice(hosts.indexOf("ssh {")).replace("{", `{; ${location}`);
+    const ssh = hosts.slice(hosts.indexOf("ssh {")).replace("{", `= {; ${location}`);
     return `data "conn3x_${kind.slice("data.".length)}" "subject" {\n${splitSettings(`${settings}; ${ssh}`)}}\n`;
   }
   const subject = settings === undefined ? "" : renderSubject(kind, settings);

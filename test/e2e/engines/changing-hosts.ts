@@ -18,7 +18,7 @@ export interface Runner {
   readonly engine?: Engine;
   /** Whether the engine runs directly, instead of through `conn3x -engine`. */
   readonly isPlain?: boolean;
-  /** Whether the steps are in a module, where they receive their login as `ssh_settings`. */
+  /** Whether the steps are in a module, where they receive their login as one object. */
   readonly usesModule?: boolean;
 }
 

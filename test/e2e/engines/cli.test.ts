@@ -202,7 +202,7 @@ resource "conn3x_file" "${name}" {
   provider = conn3x.${name}
   path     = "/tmp/of-${name}"
   content  = "${name}"
-  ssh {
+  ssh = {
     address = "${one!.address}"
   }
 }

@@ -15,7 +15,7 @@ beforeAll(async () => {
   program = await bundleProgram();
 });
 
-const ssh = (): string => `ssh {\n address = "${lab.hosts[0]!.address}"\n}`;
+const ssh = (): string => `ssh = {\n address = "${lab.hosts[0]!.address}"\n}`;
 
 function open(text: string) {
   const cwd = mkdtempSync(join(tmpdir(), "conn3x-data-"));

@@ -150,7 +150,7 @@ describeLab("a sharded run", () => {
       const { write, apply, run, inspect } = await createTwins(servers);
       const data = (name: string, path: string, more = "") => `data "conn3x_file" "${name}" {
         path = "${path}"
-        ssh {
+        ssh = {
           address = local.hosts.web2.address
           host_key = local.hosts.web2.host_key
           user = "deploy"

@@ -119,7 +119,7 @@ describeLab("a directory with recurse", () => {
   path    = "/srv/r/secret"
   content = "s"
   mode    = "0600"
-  ssh {
+  ssh = {
     address          = "${host.address}"
     host_key         = "${host.hostKey}"
     user             = "deploy"

@@ -126,7 +126,7 @@ provider "conn3x" {
 resource "conn3x_file" "note" {
   path    = "/etc/through-defaults"
   content = "x"
-  ssh {
+  ssh = {
     address  = "127.0.0.1"
     port     = 2022
     host_key = "${innerKey}"

@@ -38,7 +38,7 @@ afterEach(async () => {
 
 /** Returns the compiled form of a circuit with a directory, a file and a handler. */
 function main(content: string, settings = ""): string {
-  const ssh = `ssh {
+  const ssh = `ssh = {
     address          = each.value.address
     port             = each.value.port
     user             = "${host.user}"

@@ -126,7 +126,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
 resource "conn3x_file" "note" {
   path    = abspath("note")
   content = "from the registry"
-  ssh {
+  ssh = {
     address   = "localhost"
     transport = "local"
   }

@@ -67,7 +67,7 @@ test("analyzes instances while planning is still in progress", { timeout: 120_00
 data "conn3x_command" "waits" {
   run     = "until test -s ${path("each")}; do sleep 0.1; done"
   timeout = 90
-  ssh {
+  ssh = {
     address          = "${address}"
     port             = ${port}
     host_key         = "${hostKey}"

@@ -85,7 +85,7 @@ test("lint warns about the files that Terraform reads instead of a .tofu file", 
 
 test("lint warns about blocks that an enforced analyzer cannot check", slow, async () => {
   const file = (name: string, more: string): string =>
-    `resource "conn3x_file" "${name}" {\npath = "/${name}"\ncontent = ""\nssh {\naddress = "a"\n}\n${more}\n}`;
+    `resource "conn3x_file" "${name}" {\npath = "/${name}"\ncontent = ""\nssh = {\naddress = "a"\n}\n${more}\n}`;
   const blocks = {
     'Module "remote"': 'module "remote" {\nsource = "example.com/a/b/c"\n}',
     'Module "computed"': 'locals {\npath = "./a"\n}\nmodule "computed" {\nsource = local.path\n}',

@@ -132,7 +132,7 @@ describe("state encryption without a method", () => {
     write("copy", readFileSync(join(cwd, "terraform.tfstate"), "utf8"));
     write(
       "a.tf",
-      'resource "conn3x_file" "a" {\n path = "/a"\n content = ""\n ssh { address = "127.0.0.1" }\n}',
+      'resource "conn3x_file" "a" {\n path = "/a"\n content = ""\n ssh = { address = "127.0.0.1" }\n}',
     );
     if (source === "block") write("encryption.tf", settings(`encryption {\n${encryption}\n}`));
     const before = contents();

@@ -164,7 +164,7 @@ circuit "web" {
     const text = written({ of: secret })
       .replace(`hosts = { web1 = { ${at()}`, `hosts = { new1 = conn3x_command.made.stdout, web1 = { ${at()}`)
       .concat(
-        `resource "conn3x_command" "made" {\n  run = "echo 192.0.2.1"\n  ssh {\n    address = "192.0.2.2"\n  }\n}\n`,
+        `resource "conn3x_command" "made" {\n  run = "echo 192.0.2.1"\n  ssh = {\n    address = "192.0.2.2"\n  }\n}\n`,
       );
     writeFileSync(join(directory, "web.circuit.hcl"), text);
     const { status, stdout, stderr } = await program.run(["run", "--", "echo here"], { cwd: directory });

@@ -22,7 +22,7 @@ const main = (steps: string, login = "") => ({
 });
 const output = (expression: string) => ({ "main.tf": `output "a" {\nvalue = ${expression}\n}\n` });
 const ssh = () =>
-  `ssh {\naddress = "${host().address}"\nport = ${host().port}\nhost_key = "${host().hostKey}"\n}`;
+  `ssh = {\naddress = "${host().address}"\nport = ${host().port}\nhost_key = "${host().hostKey}"\n}`;
 const withConfig = (config: string) => ({ ...main(motd(), 'ssh_config_file = "config"'), config });
 
 describe("on the controller", () => {

@@ -12,6 +12,7 @@ import { blockToJson } from "../../../src/compiler/emit/json-body.ts";
 import { expressionToJson } from "../../../src/compiler/emit/json-expression.ts";
 import { resourceBlock } from "../../../src/compiler/emit/resource-block.ts";
 import type { Configuration } from "../../../src/compiler/model.ts";
+import { getItemName } from "../../../src/compiler/overrides/merge-block.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
@@ -47,18 +48,29 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
       resources: resources.map(({ address, dependsOn }) => ({ address, dependsOn })).sort(byAddress),
       locals: [...locals.keys()].sort(),
     });
-    expect(shape(reread)).toEqual(shape(configuration));
+    expect(shape(withoutLogins(reread))).toEqual(shape(configuration));
   });
 
   it("compiles to JSON that the compiler reads as the same resources and values", () => {
     const reread = compile(emitJson(configuration).get("main.circuit.tf.json")!, "main.tf.json");
     expect(reread.diagnostics).toEqual([]);
-    expect(inJson(reread)).toEqual(inJson(configuration));
+    expect(inJson(withoutLogins(reread))).toEqual(inJson(withoutLogins(configuration)));
+    expect(inJson(reread)).toEqual(inJson(compile(read("expected.tf"), "main.tf")));
   });
 
   it("compiles to the same output regardless of its location", () => {
     expect(emitHcl(compile(read("main.circuit.hcl"), "/some/where/main.circuit.hcl"))).toEqual(outputs);
   });
+});
+
+/** Removes the logins, which compiled files share through a local value that the model does not have. */
+const withoutLogins = (configuration: Configuration): Configuration => ({
+  ...configuration,
+  locals: new Map([...configuration.locals].filter(([name]) => !/^conn3x_.+_ssh$/.test(name))),
+  resources: configuration.resources.map(({ body, ...resource }) => ({
+    ...resource,
+    body: { ...body, items: body.items.filter((item) => getItemName(item) !== "ssh") },
+  })),
 });
 
 /** Returns every resource, local value, output and variable default as a sorted list of JSON strings. */

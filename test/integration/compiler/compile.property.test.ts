@@ -181,12 +181,7 @@ describe("any valid circuit", () => {
         const lines = getBlockLines(handler);
         for (const line of ["for_each = local.conn3x_c_hosts", 'name = "x"', 'action = "reload"'])
           expect(lines).toContain(line);
-        const ssh = lines.indexOf("ssh {");
-        expect(lines.slice(ssh, lines.indexOf("}", ssh) + 1)).toEqual([
-          "ssh {",
-          "address = each.value.address",
-          "}",
-        ]);
+        expect(lines).toContain("ssh = local.conn3x_c_ssh[each.key]");
       }
     });
   });

@@ -1,5 +1,5 @@
 /**
- * Tests `dynamic "bastion"` in the `ssh` block of a circuit, a step, a handler and a resource. The expected blocks and
+ * Tests `dynamic "bastion"` in the `ssh` block of a circuit, a step and a handler. The expected blocks and
  * errors match the behaviour of OpenTofu 1.12.6 for the same blocks in a resource.
  */
 import { mkdtempSync, rmSync } from "node:fs";
@@ -49,15 +49,11 @@ const positions: Readonly<Record<string, (ssh: string) => readonly [text: string
   "circuit's handler": (ssh) => [circuit(ssh), 'conn3x_service_action.c__r["h"]'],
   step: (ssh) => [circuit("", ssh), 'conn3x_thing.c__s["h"]'],
   handler: (ssh) => [circuit("", "", ssh), 'conn3x_service_action.c__r["h"]'],
-  resource: (ssh) => [
-    `resource "conn3x_thing" "x" {\n  ${thing("x", ssh.replace("{", '{\n    address = "a"'))}\n}\n`,
-    "conn3x_thing.x",
-  ],
 };
 
 /** Plans a configuration and returns each bastion as `address:port`, or the summary of the first error. */
 async function planBastions(text: string, address: string): Promise<readonly string[] | string> {
-  const made = `resource "conn3x_thing" "made" {\n  ${thing("made", 'ssh {\n address = "a"\n }')}\n}\n`;
+  const made = `resource "conn3x_thing" "made" {\n  ${thing("made", 'ssh = {\n address = "a"\n }')}\n}\n`;
   const run = await startRun({
     configuration: compileFiles([new SourceFile("main.circuit.hcl", made + text)], {
       directory: ".",

@@ -87,7 +87,7 @@ describe("an ephemeral value is rejected", () => {
     ],
     [
       "in count",
-      `${variable}resource "conn3x_file" "a" {\n  count   = length(var.e)\n  path    = "/a"\n  content = "x"\n  ssh {\n    address = "a"\n  }\n}\n`,
+      `${variable}resource "conn3x_file" "a" {\n  count   = length(var.e)\n  path    = "/a"\n  content = "x"\n  ssh = {\n    address = "a"\n  }\n}\n`,
       "length(var.e)",
     ],
   ])("%s", (_, text, underlined) => {

@@ -39,7 +39,7 @@ const stage: ScenarioEnvironment = {
   ssh: 'user = "one"',
   usesConn3xResource: true,
   resource: (name, value) => ({
-    text: `resource "conn3x_thing" "${name}" {\n  name = "${name}"\n  content = "${value}"\n  ssh {\n    address = "own"\n  }\n}\n`,
+    text: `resource "conn3x_thing" "${name}" {\n  name = "${name}"\n  content = "${value}"\n  ssh = {\n    address = "own"\n  }\n}\n`,
     value: value === "any" ? `conn3x_thing.${name}.revision` : `conn3x_thing.${name}.content`,
   }),
 };

@@ -43,6 +43,22 @@ const circuit = (hosts: string, more = "") => `circuit "web" {\n  hosts = ${host
 const unknownPort =
   'Unknown setting "prt" | This setting is not supported in a host. Did you mean "port"? | web1 | ';
 
+it.each([
+  ['ssh = { address = "a", hostkey = "k" }', /^Unknown setting "hostkey".*"host_key".* hostkey$/],
+  ['ssh = merge(local.ssh, { hostkey = "k" })', /^Unknown setting "hostkey".*"host_key"/],
+  ["ssh = merge(local.ssh, { bastion = [merge(local.ssh, { prt = 1 })] })", /^Unknown setting "prt"/],
+  ["ssh = merge(local.ssh, { port = 0 })", /65535.* 0$/],
+  ["ssh = merge(local.ssh, { password = var.e.address })", /"password" is stored in the state/],
+  ["ssh = merge(local.ssh, { bastion = [var.e] })", /"bastion" is stored in the state/],
+  ["ssh = var.e", /"ssh" is stored in the state/],
+  ['ssh { address = "a" }', /^"ssh" must be an argument/],
+])("rejects %s in a resource", (login, error) => {
+  const shared = 'locals {\nssh = { address = "a" }\n}\nvariable "e" {\nephemeral = true\n}\n';
+  const resource = `resource "conn3x_directory" "a" {\npath = "/a"\n${login}\n}\n`;
+  const { text, values } = validate(shared + resource, { e: '{ address = "a" }' });
+  expect(formatDiagnostics([...text, ...values])).toEqual([expect.stringMatching(error)]);
+});
+
 describe("a misspelt host setting", () => {
   it.each([
     [

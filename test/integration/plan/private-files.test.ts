@@ -57,7 +57,7 @@ test("shows a configuration edit as a line diff", async () => {
 });
 
 const resource = (mode: string) =>
-  `resource "conn3x_file" "f" {\npath = "ROOT/f"\n${text}\nmode = "${mode}"\nssh {\naddress = "h1"\ntransport = "local"\n}\nlifecycle {\nignore_changes = [content]\n}\n}\n`;
+  `resource "conn3x_file" "f" {\npath = "ROOT/f"\n${text}\nmode = "${mode}"\nssh = {\naddress = "h1"\ntransport = "local"\n}\nlifecycle {\nignore_changes = [content]\n}\n}\n`;
 
 test.each<[string, (mode: string) => string]>([
   ["ignore", (mode) => owned("file", text, 'drift {\nignore = ["content"]\n}', mode)],

@@ -122,7 +122,7 @@ resource "conn3x_file" "motd" {
   path    = "/etc/motd"
   content = "Welcome\\n"
 
-  ssh {
+  ssh = {
     address = "web1.example.com"
   }
 }`;

@@ -7,7 +7,7 @@ import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import { maintenanceRecordType } from "../../../resources/index.ts";
 
 const hostName = "web1";
-const sshBlock = `ssh {\naddress = "${hostName}.example.com"\n}`;
+const sshBlock = `ssh = {\naddress = "${hostName}.example.com"\n}`;
 
 interface ExampleResource {
   readonly type: string;

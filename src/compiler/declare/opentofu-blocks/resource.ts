@@ -21,6 +21,7 @@ import { readSingleBlock } from "../body-reader.ts";
 import { checkLifecycle } from "../conditions.ts";
 import type { KindRegistry } from "../declaration.ts";
 import { getReferencePath, readReferenceList } from "../reference-list.ts";
+import { readLoginArgument } from "./login-argument.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
@@ -48,7 +49,12 @@ export function declareResource(
     return undefined;
   }
   const { meta, lifecycle, items } = splitResourceBody(block, report);
-  const body = checkSettings({ ...block.body, items }, kind.schema, { blockName: type.value, block }, report);
+  const body = checkSettings(
+    readLoginArgument({ ...block.body, items }, report),
+    kind.schema,
+    { blockName: type.value, block, isResource: true },
+    report,
+  );
   const dependsOn = meta.get("depends_on");
   const dependencies: ReadonlyMap<string, Expression> =
     dependsOn === undefined ? new Map() : findDirectDependencies(readReferenceList(dependsOn, report));

@@ -3,7 +3,6 @@
  * stored value, which is null for a credential, so the step would lose its login.
  */
 
-import { sshSettingsName } from "../../../host/login/index.ts";
 import { type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import {
   credentialSettings,
@@ -50,7 +49,7 @@ export function withoutIgnoredCredentials(resource: Resource, kinds: KindRegistr
 function listIgnored(expression: Expression, schema: BlockSchema): readonly Expression[] {
   if (expression.kind === "tuple") return expression.items;
   if (expression.kind !== "variable" || expression.name !== "all") return [];
-  const excluded = [sshSettingsName, credentialsKeyName, ignoreSecretChangesName];
+  const excluded = [credentialsKeyName, ignoreSecretChangesName];
   const settings = attributeEntries(schema).flatMap(([name, attribute]) =>
     isConfigurable(attribute) && !excluded.includes(name) ? name : [],
   );

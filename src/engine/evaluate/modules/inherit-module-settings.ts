@@ -5,7 +5,6 @@
 
 import type { ModuleCall, Resource } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { sshSettingsName } from "../../../host/login/index.ts";
 import type { Attribute, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import type { SshSettingsArgument } from "../resources/setting-source-range.ts";
 
@@ -37,7 +36,7 @@ export function withCallSettings(
 function withLoginRanges(body: HclBody, ranges: ReadonlyMap<string, SourceRange>): HclBody {
   const annotate = (argument: Attribute): SshSettingsArgument => ({ ...argument, inheritedRanges: ranges });
   const items = body.items.map((item) =>
-    item.kind === "attribute" && item.name === sshSettingsName ? annotate(item) : item,
+    item.kind === "attribute" && item.name === "ssh" ? annotate(item) : item,
   );
   return { ...body, items };
 }

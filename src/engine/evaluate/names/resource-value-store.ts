@@ -2,7 +2,6 @@
  * @module Stores the resource attributes that expressions can read: planned values during planning, and actual values
  * during apply.
  */
-import { collapseSshBlock } from "../../../host/login/index.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
@@ -26,7 +25,6 @@ interface ResourceValueEntry {
   /** The unknown value that is returned for instances that have not been planned or applied yet. */
   readonly pending: Value;
   readonly instances: Map<InstanceKey, Value>;
-  readonly usesSshSettings: boolean;
   readonly load: ValueLoader | undefined;
   /** The results of {@link load}. They are kept apart, because loading a value must not change the version. */
   readonly loaded: Map<InstanceKey, Value>;
@@ -43,22 +41,14 @@ export class ResourceValueStore implements ResourceValueReader {
   /**
    * Registers the instances of a resource. Each instance is unknown until {@link set} assigns its value.
    *
-   * @param usesSshSettings whether expressions find the login in `ssh_settings`, as they do under external engines
    * @param load provides the values of further instances when an expression reads them
    */
-  declare(
-    address: string,
-    expansion: InstanceExpansion,
-    objectType: Type,
-    usesSshSettings = false,
-    load?: ValueLoader,
-  ): void {
+  declare(address: string, expansion: InstanceExpansion, objectType: Type, load?: ValueLoader): void {
     this.#resources.set(address, {
       address,
       expansion,
       pending: unknownValue(objectType),
       instances: new Map(),
-      usesSshSettings,
       load,
       loaded: new Map(),
       whole: undefined,
@@ -112,21 +102,18 @@ export class ResourceValueStore implements ResourceValueReader {
 }
 
 function getInstanceValue(
-  { address, expansion: { owned }, instances, pending, usesSshSettings, load, loaded }: ResourceValueEntry,
+  { address, expansion: { owned }, instances, pending, load, loaded }: ResourceValueEntry,
   key: InstanceKey,
 ): Value {
   const isForeign = owned !== undefined && !owned.keys.has(key);
   if ((isForeign || load !== undefined) && !instances.has(key)) {
     const found = loaded.get(key) ?? (isForeign ? owned.boundary.readForeign(address, key) : load!(key));
     if (found !== undefined) {
-      if (!loaded.has(key)) loaded.set(key, usesSshSettings ? collapseSshBlock(found) : found);
-      return loaded.get(key)!;
+      loaded.set(key, found);
+      return found;
     }
   }
-  const stored = instances.get(key) ?? pending;
-  const value = usesSshSettings ? collapseSshBlock(stored) : stored;
-  if (value !== stored) instances.set(key, value);
-  return value;
+  return instances.get(key) ?? pending;
 }
 
 function combineInstances(known: ResourceValueEntry): Value {

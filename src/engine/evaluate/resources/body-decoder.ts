@@ -12,7 +12,6 @@ import {
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { findClosestName, suggestName } from "../../../diagnostics/suggestions.ts";
 import { unevaluatedVariableError } from "../../../diagnostics/unevaluated-variable.ts";
-import { conflictingLoginFormsError, sshSettingsName } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { createScope, type Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
@@ -46,7 +45,7 @@ export type BlockValuePersistence = "stored" | "used";
 
 /** Evaluates the body of an HCL block to an object. One decoder is reused for all instances of the block. */
 export interface BlockBodyDecoder {
-  /** The body, or the `ssh_settings` argument that stands for one. */
+  /** The body, or the `ssh` argument that stands for one. */
   readonly syntax: HclBody | Attribute;
   /** The structural errors in the body, which do not depend on the values of its expressions. */
   readonly problems: readonly Diagnostic[];
@@ -54,8 +53,6 @@ export interface BlockBodyDecoder {
   readonly expressions: readonly Expression[];
   /** The decoders for nested blocks that may appear only once, such as `ssh`, keyed by block type. */
   readonly blocks: ReadonlyMap<string, BlockBodyDecoder>;
-  /** Whether the body sets `ssh_settings`, which is decoded as the `ssh` block. */
-  readonly usesSshSettings: boolean;
   /**
    * Evaluates the body to an object. Unset attributes and absent blocks are null, and values that fail to evaluate are
    * unknown.
@@ -95,6 +92,8 @@ export function createBodyDecoder(
   for (const item of body.items) {
     if (item.kind === "attribute") {
       if (Object.hasOwn(schema.attributes, item.name)) written.set(item.name, item);
+      else if (item.name === "ssh" && schema.blocks.ssh !== undefined && usage === "stored")
+        blocks.set("ssh", createSshSettingsDecoder(item, schema.blocks.ssh));
       else problems.push(unexpectedAttribute(item, schema));
     } else if (isRepeated(schema, item)) {
       const part = createBlockPart(item, schema, createNestedDecoder, problems);
@@ -106,12 +105,6 @@ export function createBodyDecoder(
     } else {
       blocks.set(item.type, createNestedDecoder(item.body, schema.blocks[item.type]!, item.header));
     }
-  }
-  const sshSettings = "ssh" in schema.blocks ? written.get(sshSettingsName) : undefined;
-  if (sshSettings !== undefined) {
-    if (blocks.has("ssh")) problems.push(conflictingLoginFormsError({ range: sshSettings.nameRange }));
-    written.delete(sshSettingsName);
-    blocks.set("ssh", createSshSettingsDecoder(sshSettings));
   }
   const guard = isGuarded ? written.get("when")?.expression : undefined;
   const readers = Object.entries(schema.attributes).map(
@@ -153,19 +146,17 @@ export function createBodyDecoder(
       ...inner.flatMap((decoder) => decoder.expressions),
     ],
     blocks,
-    usesSshSettings: sshSettings !== undefined,
     decode: (scope, report) => decodeFields((_, read) => read(scope, report)),
     decodeFields,
   };
 }
 
-const createSshSettingsDecoder = (attribute: Attribute): BlockBodyDecoder => ({
+const createSshSettingsDecoder = (attribute: Attribute, schema: BlockSchema): BlockBodyDecoder => ({
   syntax: attribute,
   problems: [],
   expressions: [attribute.expression],
   blocks: new Map(),
-  usesSshSettings: false,
-  decode: createSshSettingsReader(attribute, convertStoredAttribute),
+  decode: createSshSettingsReader(attribute, schema, convertStoredAttribute),
 });
 
 const hasDynamicType = ({ attributes, blocks }: BlockSchema): boolean =>

@@ -1,7 +1,6 @@
 /** @module Maps an attribute path to a source range in the configuration. */
 
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { sshSettingsName } from "../../../host/login/index.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import type { Path } from "../../../values/path.ts";
 import { findSubexpression } from "../variables/input-value.ts";
@@ -16,8 +15,8 @@ export function settingRange(body: HclBody, path: Path | undefined): SourceRange
   const name = step.attribute;
   for (const item of body.items) {
     if (item.kind !== "attribute") continue;
-    if (item.name === name) return findSubexpression(item.expression, rest);
-    if (item.name === sshSettingsName && name === "ssh") return sshSettingRange(item, rest);
+    if (item.name === name)
+      return name === "ssh" ? sshSettingRange(item, rest) : findSubexpression(item.expression, rest);
   }
   const { block, inside } = findBlock(body, name, rest);
   if (block !== undefined) return settingRange(block.body, inside) ?? block.header;
@@ -25,13 +24,13 @@ export function settingRange(body: HclBody, path: Path | undefined): SourceRange
   return list && findInCollection(list, rest);
 }
 
-/** An `ssh_settings` argument, with the source locations of the settings that the calling circuits define. */
+/** An `ssh` argument, with the source locations of the settings that the calling circuits define. */
 export interface SshSettingsArgument extends Attribute {
   readonly inheritedRanges?: ReadonlyMap<string, SourceRange>;
 }
 
 /**
- * Returns the source location of a setting in `ssh_settings`. That is the module's own override in
+ * Returns the source location of a setting in an `ssh` argument. That is the module's own override in
  * `merge(login, { … })` if there is one, and otherwise the definition in the calling circuit.
  */
 export function sshSettingRange(

@@ -1,7 +1,9 @@
-/** @module Evaluates a resource's `ssh_settings` argument to the equivalent `ssh` block. */
-import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
+/** @module Evaluates a resource's `ssh` argument to the value of an equivalent block. */
+import { type DiagnosticCallback, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { sshSettingsSchema, toSshBlock } from "../../../host/login/index.ts";
+import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
+import { toBlockValue } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute } from "../../../lang/hcl/syntax-tree.ts";
@@ -28,11 +30,12 @@ export type SettingConverter = (
 ) => Value;
 
 /**
- * Creates a function that evaluates `ssh_settings` to an `ssh` block. As in OpenTofu, omitted settings are null and
- * other attributes are dropped. Each setting is converted separately, so that an error points to its definition.
+ * Creates a function that evaluates an `ssh` argument. Omitted settings are null. Each setting is converted separately,
+ * so that an error points to its definition. An unknown name is an error, although OpenTofu drops it, because a misspelt
+ * `host_key` would otherwise go unnoticed.
  */
 export const createSshSettingsReader =
-  (attribute: Attribute, convertSetting: SettingConverter) =>
+  (attribute: Attribute, login: BlockSchema, convertSetting: SettingConverter) =>
   (scope: Scope, report: DiagnosticCallback): Value => {
     const { value, diagnostics } = evaluate(attribute.expression, scope);
     for (const diagnostic of diagnostics) report(diagnostic);
@@ -40,8 +43,11 @@ export const createSshSettingsReader =
       convertSetting(name, one, schema, sshSettingRange(attribute, path), report);
     const convertObject = (object: Value, schema: BlockSchema, name: string, path: Path): Value => {
       const { data } = object;
-      if (!isEntries(data))
+      if (!isEntries(data) || object.marks?.has("ephemeral"))
         return convertAt(path, name, object, { type: schemaType(schema), description: "" });
+      for (const key of data.keys())
+        if (!Object.hasOwn(schema.attributes, key) && !Object.hasOwn(schema.blocks, key))
+          report(unknownSettingError(key, name, schema, sshSettingRange(attribute, [...path, ...at(key)])));
       const fields = new Map<string, Value>();
       for (const [setting, declared] of Object.entries(schema.attributes)) {
         const one = data.get(setting) ?? (declared.required ? nullValue(declared.type) : undefined);
@@ -56,11 +62,24 @@ export const createSshSettingsReader =
       return withMarks(objectValue(fields), object.marks ?? []);
     };
     const convertList = (list: Value, block: BlockSchema, name: string, path: Path): Value => {
-      if (!isElements(list.data))
+      if (!isElements(list.data) || list.marks?.has("ephemeral"))
         return convertAt(path, name, list, { type: blockType(block), description: "" });
       const items = list.data.map((one, index) => convertObject(one, block, name, [...path, { index }]));
       return withMarks(tupleValue(items), list.marks ?? []);
     };
-    const settings = convertObject(value, sshSettingsSchema, attribute.name, []);
-    return isNull(settings) ? nullValue(toSshBlock(settings).type) : toSshBlock(settings);
+    const settings = convertObject(value, login, attribute.name, []);
+    return isNull(settings) ? settings : toBlockValue(settings, login);
   };
+
+const unknownSettingError = (
+  name: string,
+  parent: string,
+  { attributes, blocks }: BlockSchema,
+  range: SourceRange,
+) =>
+  errorDiagnostic(
+    "unsupported-argument",
+    `Unknown setting ${quoted(name)}`,
+    `"${parent}" has no setting with this name. ${suggestOrListChoices(name, Object.keys({ ...attributes, ...blocks }).sort())}`,
+    { range },
+  );

@@ -6,7 +6,7 @@
 
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
-import { expandSshSettings, formatIdentityImportId, sshSettingsName } from "../../../core/index.ts";
+import { formatIdentityImportId, normalizeLogin } from "../../../core/index.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/plan-decision.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
@@ -314,14 +314,12 @@ function decodeObject(from: PlanValueWithMasks, type: string, { schema }: PlanCo
   const resource = isConn3xType(type) ? schema.resources.get(type) : undefined;
   // The schemas of other providers are not available, so the type is inferred from the JSON.
   if (resource === undefined) return decodePlanValue(from, unknownSchema);
-  const { value, paths } = unmarkDeep(expandSshSettings(decodePlanValue(from, schemaType(resource))));
+  const { value, paths } = unmarkDeep(normalizeLogin(decodePlanValue(from, schemaType(resource))));
   return markPaths(value, withDerivedMarks(resource, paths));
 }
 
 const readReplacePaths = (json: Json): readonly (readonly Json[])[] =>
-  arrayAt(objectAt(json, "change"), "replace_paths")
-    .filter(isJsonArray)
-    .map((path) => (path[0] === sshSettingsName ? path.with(0, "ssh") : path));
+  arrayAt(objectAt(json, "change"), "replace_paths").filter(isJsonArray);
 
 function buildOutputChange(name: string, change: Json, plan: Json): OutputChange {
   const sensitive = fieldOf(change, "after_sensitive");

@@ -62,7 +62,7 @@ const changeFields: JsonSelection = {
   action_reason: true,
   change: {
     actions: true,
-    before: { "*": true, ssh: "shared", ssh_settings: "shared" },
+    before: { "*": true, ssh: "shared" },
     after: selectUnlessNoOp,
     after_unknown: selectUnlessNoOp,
     before_sensitive: true,

@@ -166,8 +166,7 @@ async function buildPrefetchIndex(
     if (stored.attributes.length <= maxStringKeyLength) {
       upgraded.set(stored.attributes, { stored, value });
       preparedLength += stored.attributes.length;
-      if (preparedLength <= maxPreparedLength)
-        prepareUpgradedState(value, stored.attributes, schemaType(schema));
+      if (preparedLength <= maxPreparedLength) prepareUpgradedState(value, schemaType(schema));
     }
     const others = members.get(group);
     if (others === undefined) members.set(group, [{ key, request }]);

@@ -57,9 +57,7 @@ const formatInstances = (state: Json): readonly string[] =>
     const module = textAt(resource, "module") ?? "";
     const [type, name] = [textAt(resource, "type") ?? "", textAt(resource, "name") ?? ""];
     return arrayAt(resource, "instances").map((instance) => {
-      const readAddress = (login: string) =>
-        textAt(objectAt(objectAt(instance, "attributes"), login), "address");
-      const address = readAddress("ssh") ?? readAddress("ssh_settings");
+      const address = textAt(objectAt(objectAt(instance, "attributes"), "ssh"), "address");
       const where = instanceAddress(resourceAddress({ module, type, name }), keyAt(instance, "index_key"));
       return `    ${where}${address === undefined ? "" : ` on ${maskIfSecret(address)}`}`;
     });

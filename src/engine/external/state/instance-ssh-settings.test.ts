@@ -39,7 +39,7 @@ circuit "web" {
 }
 resource "conn3x_file" "counted" {
   path  = "/srv/counted"
-  ssh {
+  ssh = {
     address = "10.0.1.9"
     user    = "new"
   }

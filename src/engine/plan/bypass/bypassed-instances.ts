@@ -13,7 +13,7 @@ import type { MutableState, StateInstance, StateResource } from "../../state/sta
 import { parseHostKey } from "../../step-address.ts";
 import { type InstanceToPlan, planUnselectedInstance } from "../plan-instance.ts";
 import { markedObject, type PlannedInstance, toPlannedChange } from "../planned-instance.ts";
-import { isStoredFormOutdated, type RefreshedInstance } from "../stored/refresh.ts";
+import type { RefreshedInstance } from "../stored/refresh.ts";
 import type { BypassedKeys } from "./find-bypassed-keys.ts";
 
 /** Decodes a stored instance without reading its host. It returns undefined after reporting an invalid object. */
@@ -136,10 +136,11 @@ export class BypassedInstances {
     });
   }
 
-  /** Decodes the instances that an apply must write again, for example because their schema has changed. */
+  /** Decodes the instances that an apply must write again because their schema has changed. */
   *loadOutdated(problems: DiagnosticCollector): Iterable<RefreshedInstance> {
     for (const [loaded, stored] of this.#iterateStored()) {
-      const found = isStoredFormOutdated(loaded.type, stored, loaded) && this.#load(loaded, stored, problems);
+      const found =
+        stored.schemaVersion !== loaded.type.schema.version && this.#load(loaded, stored, problems);
       if (found) yield found;
     }
   }

@@ -4,7 +4,6 @@
  */
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { collapseSshBlock } from "../../../host/login/index.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedResource } from "../../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../../evaluate/names/instance-bindings.ts";
@@ -82,7 +81,7 @@ export const unmetPreconditions = (
     : findUnmetConditions(lifecycle.preconditions, scopes.scope(self, [], module), preconditionTitles);
 
 export const unmetPostconditions = (
-  { lifecycle, module, decoder }: LoadedResource,
+  { lifecycle, module }: LoadedResource,
   self: InstanceBindings,
   object: Value,
   scopes: ScopeFactory,
@@ -91,11 +90,7 @@ export const unmetPostconditions = (
     ? []
     : findUnmetConditions(
         lifecycle.postconditions,
-        scopes.scope(
-          { ...self, object: decoder.usesSshSettings ? collapseSshBlock(object) : object },
-          [],
-          module,
-        ),
+        scopes.scope({ ...self, object }, [], module),
         postconditionTitles,
       );
 

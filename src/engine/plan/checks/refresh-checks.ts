@@ -71,7 +71,7 @@ function registerObservedInstances(
   const { address } = resource;
   const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
   if (expansion === undefined) return [];
-  values.declare(address, expansion, type.objectType, loaded.decoder.usesSshSettings);
+  values.declare(address, expansion, type.objectType);
   return listInstanceKeys(expansion).flatMap((key) => {
     const stored = refreshed.get(address)?.get(key);
     const exists = stored !== undefined && !isNull(stored.object);

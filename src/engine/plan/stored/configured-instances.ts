@@ -48,7 +48,7 @@ export function configuredInstances(
     if (listCallers(resource.module).some(({ self }) => self === unknownBindings)) continue;
     const { expansion } = expandResource(resource.resource, scopes.scope({}, undefined, resource.module));
     if (expansion === undefined) continue;
-    values.declare(name, expansion, resource.type.objectType, resource.decoder.usesSshSettings);
+    values.declare(name, expansion, resource.type.objectType);
     for (const key of listInstanceKeys(expansion)) {
       const subject = getInstanceSubject(resource.resource, name, key, expansion);
       const object = found.get(subject.address);

@@ -278,7 +278,7 @@ const hostMismatchWarning = (address: string, from: string, to: string): Diagnos
 function toStateInstance(
   { state, private: secret }: ImportedInstance,
   key: InstanceKey,
-  { type, decoder, dependencies, createBeforeDestroy, lifecycle }: LoadedResource,
+  { type, dependencies, createBeforeDestroy, lifecycle }: LoadedResource,
 ): StateInstance {
   return encodeInstance({
     key,
@@ -291,7 +291,6 @@ function toStateInstance(
     dependencies,
     createBeforeDestroy,
     skipDestroy: lifecycle.skipDestroy,
-    usesSshSettings: decoder.usesSshSettings,
   });
 }
 

@@ -13,7 +13,6 @@ import {
 } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
-import { storesSshSettings } from "../../../host/login/index.ts";
 import { adaptOptimization } from "../../../platform/v8/flags.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
@@ -233,17 +232,10 @@ export function loadStoredInstance(
     importing: imports?.get(subject.address)?.id,
     changed:
       imports?.has(subject.address) === true ||
-      isStoredFormOutdated(type, stored, loaded.resources.get(address)) ||
+      stored.schemaVersion !== type.schema.version ||
       (hasStaleLifecycle(stored, loaded.resources.get(address)) && selects(address, subject)),
   };
 }
-
-/** Checks whether an apply must write a stored instance again even if its object is unchanged. */
-export const isStoredFormOutdated = (
-  { schema }: ResourceTypeInfo,
-  stored: StateInstance,
-  configured: LoadedResource | undefined,
-): boolean => stored.schemaVersion !== schema.version || hasStaleLoginForm(stored, configured);
 
 /**
  * Checks whether the stored dependencies or lifecycle settings differ from the configuration. The stored values
@@ -255,10 +247,6 @@ const hasStaleLifecycle = (stored: StateInstance, configured: LoadedResource | u
   (stored.createBeforeDestroy !== configured.createBeforeDestroy ||
     (stored.skipDestroy ?? false) !== configured.lifecycle.skipDestroy ||
     !isSameData(stored.dependencies, configured.dependencies));
-
-/** Checks whether only one of the state and the configuration has the login in `ssh_settings`. */
-const hasStaleLoginForm = (stored: StateInstance, configured: LoadedResource | undefined): boolean =>
-  configured !== undefined && configured.decoder.usesSshSettings !== storesSshSettings(stored.attributes);
 
 const listPaths = memoize((marks: readonly ValuePathWithMarks[]) => marks.map(({ path }) => path));
 
@@ -411,5 +399,4 @@ export const refreshedToStateInstance = (
     dependencies: resources.get(resource)?.dependencies ?? stored.dependencies,
     createBeforeDestroy: resources.get(resource)?.createBeforeDestroy ?? stored.createBeforeDestroy,
     skipDestroy: resources.get(resource)?.lifecycle.skipDestroy ?? stored.skipDestroy,
-    usesSshSettings: resources.get(resource)?.decoder.usesSshSettings,
   });

@@ -10,7 +10,7 @@ export const factsData = defineDataSource({
   description:
     "Reads facts about a host. In circuits, prefer `host.facts`, which falls back to the stored facts if the host is unreachable.",
   example: `data "conn3x_facts" "db" {
-  ssh {
+  ssh = {
     address = "db1.example.org"
   }
 }`,

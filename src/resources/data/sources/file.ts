@@ -19,7 +19,7 @@ export const fileData = defineDataSource({
   example: `data "conn3x_file" "host_key" {
   path = "/etc/ssh/ssh_host_ed25519_key.pub"
 
-  ssh {
+  ssh = {
     address = "db1.example.org"
   }
 }`,

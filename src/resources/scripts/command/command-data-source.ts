@@ -13,7 +13,7 @@ export const commandData = defineDataSource({
   example: `data "conn3x_command" "kernel" {
   run = "uname -r"
 
-  ssh {
+  ssh = {
     address = "db1.example.org"
   }
 }`,

@@ -104,7 +104,7 @@ resource "conn3x_${kind}" "t${n}" {
   count = ${rounds}
   path  = "${home}/t${n}/\${count.index}/sub/${object}"
   ${settings}
-  ssh {
+  ssh = {
     user   = count.index % 2 == 0 ? "root" : "deploy"
     become = count.index % 2 == 1
   }

@@ -27,7 +27,7 @@ export const renderConfiguration = (
 resource "conn3x_command" "first" {
   run      = "true"
   triggers = { always = uuid() }
-  ssh {
+  ssh = {
     user = "root"
   }
 }
@@ -38,7 +38,7 @@ resource "conn3x_${cell.victim.kind}" "${cell.id}" {
   depends_on = [conn3x_command.first]
   path = "${cell.object}"
   ${cell.victim.settings.replaceAll("\n", "\n  ")}
-  ssh {
+  ssh = {
     user   = "${getLoginUser(cell)}"
     become = ${cell.login === "sudo"}
   }
