@@ -344,8 +344,6 @@ export interface RemovedBlock {
    * from the state.
    */
   readonly destroy: boolean;
-  /** Set if the block has no `lifecycle` block, so that it does not override a stored `destroy = false`. */
-  readonly isDestroyImplied?: true;
   readonly range: SourceRange;
 }
 

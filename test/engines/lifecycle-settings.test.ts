@@ -37,7 +37,7 @@ ${file("replaced", `${kept}\nprevent_destroy = true\ncreate_before_destroy = tru
 ${file("late", isOn ? "" : kept)}
 ${file("revoked", isOn ? kept : "")}
 ${file("overruled", kept)}
-${file("listed", kept)}`;
+${file("listed", "")}`;
 
 const removals = `removed {
   from = conn3x_file.overruled

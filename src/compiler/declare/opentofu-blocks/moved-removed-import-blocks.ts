@@ -33,10 +33,9 @@ export function declareRemoved(block: Block, report: DiagnosticCallback): Remove
     "a removed block",
     report,
   );
-  const destroy = lifecycle === undefined ? true : readDestroy(lifecycle, report);
-  return from === undefined
-    ? undefined
-    : { from, destroy, ...(lifecycle === undefined && { isDestroyImplied: true }), range: block.header };
+  // Without a lifecycle block, OpenTofu forgets the object and Terraform destroys it. Forgetting loses nothing.
+  const destroy = lifecycle !== undefined && readDestroy(lifecycle, report);
+  return from === undefined ? undefined : { from, destroy, range: block.header };
 }
 
 function readDestroy(lifecycle: Block, report: DiagnosticCallback): boolean {

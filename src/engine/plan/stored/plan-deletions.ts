@@ -120,7 +120,7 @@ function skipsDestroy(
   instance: RefreshedInstance,
 ): boolean {
   const block = removed.find((one) => matchesRemovedBlock(one, instance));
-  if (block !== undefined && !block.isDestroyImplied) return !block.destroy;
+  if (block !== undefined) return !block.destroy;
   return (
     instance.stored.skipDestroy ?? loaded.resources.get(instance.resource)?.lifecycle.skipDestroy ?? false
   );
