@@ -2,7 +2,8 @@
 import { line, type PlanOutputLine } from "../plan-line.ts";
 
 const maxRemovedLines = 10;
-const commentOrBlank = /^[\s␣␉␍]*(?:#|;|\/\/|$)/;
+// A diff shows a space, a tab and a carriage return as these three symbols.
+const commentOrBlank = /^[\s\u2423\u2409\u240d]*(?:#|;|\/\/|$)/;
 
 /**
  * Returns all added lines of a diff that removes many lines, but only the first removed lines that are not comments. A
