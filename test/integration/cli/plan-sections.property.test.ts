@@ -41,32 +41,35 @@ const plans = steps.map((all) =>
 );
 
 describe.each([80, 100, 120])("at %i columns", (width) => {
-  test("exceeds the width only for a line that consists of a single long word", () => {
+  test("never exceeds the width", () => {
     fc.assert(
       fc.property(plans, (changes) => {
         const lines = render(changes, width).split("\n");
-        expect(lines.filter((line) => displayWidth(line) > width && line.trim().includes(" "))).toEqual([]);
+        expect(lines.filter((line) => displayWidth(line) > width)).toEqual([]);
         expect(lines.filter((line) => line.endsWith(" "))).toEqual([]);
       }),
     );
   });
 
-  test("keeps every word intact and in order when wrapping", () => {
+  test("keeps the text in order, and splits only a word that is longer than a line", () => {
     const words = (text: string) => text.split(/:?\s+/).filter((each) => each !== "on");
     fc.assert(
       fc.property(plans, (changes) => {
-        expect(words(render(changes, width))).toEqual(words(render(changes, Number.POSITIVE_INFINITY)));
+        const wrapped = words(render(changes, width));
+        const whole = words(render(changes, Number.POSITIVE_INFINITY));
+        expect(wrapped.join("")).toBe(whole.join(""));
+        expect(wrapped).toEqual(expect.arrayContaining(whole.filter((each) => each.length <= width - 6)));
       }),
     );
   });
 
-  test("uses the same layout, table or stacked, for every row", () => {
+  test("uses the table layout for every row or for none", () => {
     fc.assert(
       fc.property(plans, (changes) => {
         const rows = render(changes, width).split("\n  + ").slice(1);
         const layouts = rows.map((row) => {
           if (/^.* {2}will be created/.test(row)) return "table";
-          return /\n {6}on .*: will be created/.test(row) ? "stacked" : row;
+          return / {2}on .*: will be created/.test(row) ? "stacked" : row;
         });
         expect([...new Set(layouts)]).toEqual([expect.stringMatching(/^(?:table|stacked)$/)]);
       }),

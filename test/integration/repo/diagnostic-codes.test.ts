@@ -69,6 +69,7 @@ describe("diagnostic codes", () => {
 
 /** The source files that may search a summary or detail, each with the reason. */
 const allowedMatches: Readonly<Record<string, string>> = {
+  "src/cli/render/circuits/settings-in-title.ts": "It searches the title of a plan row, not a diagnostic.",
   "src/core/hosts/host-diagnostics.ts": "It searches for messages of the C library, systemd and polkit.",
   "src/engine/external/plan/located-errors.ts":
     "It searches the engine's error for a string that identifies a module in compiled HCL.",
