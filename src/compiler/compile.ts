@@ -201,7 +201,7 @@ function mergeDeclarations(
   const all = [...members.resources, ...found.resources];
   const inOrder = sortBySourceOrder(all, files);
   const resources = [...indexByName(inOrder, (resource) => resource.address, "resource", report).values()];
-  const generated = generateModuleInterface(found.circuits);
+  const generated = generateModuleInterface(found);
   const calls = [...members.calls, ...found.modules];
   const allLocals = [
     ...generated.locals,

@@ -76,7 +76,7 @@ export { hostEntryAttribute } from "./per-host/host-values.ts";
 export {
   failedWhenPlaceholder,
   hostNameVariable,
-  isGeneratedName,
+  isInternalName,
   whenVariable,
 } from "./calls/module-interface-names.ts";
 export { mayBeSkippedDeclaration } from "./check/references.ts";

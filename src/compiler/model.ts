@@ -381,6 +381,8 @@ export interface NamedExpression {
 
 export interface VariableBlock {
   readonly name: string;
+  /** Set if the compiler has added the block to a circuit module. */
+  readonly isGenerated?: true;
   /** The type constraint as written. Undefined means `any`. */
   readonly type: Expression | undefined;
   readonly default: Expression | undefined;
@@ -400,6 +402,8 @@ export interface VariableBlock {
 }
 
 export interface OutputBlock extends NamedExpression {
+  /** Set if the compiler has added the block to a circuit module. */
+  readonly isGenerated?: true;
   readonly description: string;
   readonly sensitive: boolean;
   /** Whether the output may return ephemeral values. This is allowed only in child modules. */

@@ -1,5 +1,5 @@
 /** @module Formats terminal help for the ready-made circuits, which are reusable modules that ship with Conn3x. */
-import { type Configuration, isGeneratedName, type VariableBlock } from "../../compiler/index.ts";
+import type { Configuration, VariableBlock } from "../../compiler/index.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { formatEntry, formatSummaryList } from "./resource-type-help.ts";
 
@@ -15,8 +15,8 @@ export const formatCircuitList = (pages: readonly (readonly [string, string])[],
 
 /** Formats the help for a bundled module (a ready-made circuit): its README, followed by its variables and outputs. */
 export function formatCircuit(page: string, { variables, outputs }: Configuration, width: number): string {
-  const own = <T extends { readonly name: string }>(all: ReadonlyMap<string, T>) =>
-    [...all.values()].filter(({ name }) => !isGeneratedName(name));
+  const own = <T extends { readonly isGenerated?: true }>(all: ReadonlyMap<string, T>) =>
+    [...all.values()].filter(({ isGenerated }) => !isGenerated);
   return [
     page,
     "\n## Variables\n\n",

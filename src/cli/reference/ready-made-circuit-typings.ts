@@ -3,7 +3,6 @@
  * types are published in `conn3x/constructs`.
  */
 import {
-  isGeneratedName,
   loadConfiguration,
   readyMadeDirectory,
   readyMadeNames,
@@ -34,7 +33,7 @@ export async function constructCircuits(form: GeneratedModuleVariant): Promise<s
  */
 async function circuitProperty(name: string): Promise<string> {
   const { variables, outputs } = await loadConfiguration(readyMadeDirectory(name), { kinds });
-  const isOwn = (one: { readonly name: string }) => !isGeneratedName(one.name);
+  const isOwn = (one: { readonly isGenerated?: true }) => !one.isGenerated;
   const variableProperties = [...variables.values()].filter(isOwn).map(variableProperty);
   const outputProperties = [...outputs.values()]
     .filter(isOwn)

@@ -1,6 +1,6 @@
 /**
- * @module Checks where each module is called. If a module's `circuit` blocks omit `hosts`, it must be called from
- * inside another `circuit` block, which supplies the hosts. All other modules must be called at the top level.
+ * @module Checks where each module is called. If a module's `circuit` blocks omit `hosts`, the hosts come from a
+ * calling circuit or from the `hosts` argument of the call. All other modules must be called at the top level.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -16,6 +16,7 @@ import { literalString } from "../hosts/literal-expressions.ts";
 import type { Configuration, ModuleCall } from "../model.ts";
 import { maskSourceCredentials } from "../packages/remote-source.ts";
 import { collectConfigurations } from "../source/collect-configurations.ts";
+import { readyMadeName } from "../source/module-source.ts";
 
 /**
  * The meta-arguments that a `module` block accepts inside a circuit, in addition to those of an ordinary module call.
@@ -125,22 +126,30 @@ export function selectCalledCircuit(
 }
 
 /**
- * Checks top-level `module` blocks. Reports modules that must be called inside a `circuit` block, and names that could
+ * Checks top-level `module` blocks. Reports modules that receive no hosts, and names that could
  * clash with a module that is called there.
  */
 export function checkTopLevelCalls(calls: readonly ModuleCall[], report: DiagnosticCallback): void {
   const members = new Map(calls.flatMap((call) => (call.member ? [[call.member.name, call] as const] : [])));
-  for (const { name, source, configuration, member, range } of calls) {
+  for (const { name, source, configuration, member, inputs, range } of calls) {
     if (member !== undefined) continue;
     const circuits = configuration?.circuits ?? [];
     const called = circuits.find(({ isCalled }) => isCalled);
     const sameNamedCall = members.get(name);
-    if (called !== undefined) {
-      const detail = `The module's circuit "${called.name}" (${formatFileAndLine(called.range)}) has no hosts, so it can only run on the hosts of a calling circuit. Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${maskSourceCredentials(source!)}" } }.`;
+    // OpenTofu reads a top-level block as written, and cannot resolve the source of a ready-made circuit.
+    const acceptsHosts =
+      configuration?.variables.get("hosts")?.isGenerated && readyMadeName(source!) === undefined;
+    if (called !== undefined && !(acceptsHosts && inputs.has("hosts"))) {
+      const advice = acceptsHosts
+        ? 'Add them to this block, as in hosts = { web1 = "10.0.1.5" }.'
+        : `Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${maskSourceCredentials(source!)}" } }.`;
+      const detail = `The module's circuit "${called.name}" (${formatFileAndLine(called.range)}) has no hosts of its own. ${advice}`;
       report(
         errorDiagnostic(
           "module-call-outside-circuit",
-          `Module "${name}" must be called in a circuit`,
+          acceptsHosts
+            ? `Missing hosts for module "${name}"`
+            : `Module "${name}" must be called in a circuit`,
           detail,
           { range },
         ),

@@ -17,7 +17,10 @@ type Case = readonly [summary: string, advice: string, root: string, module?: st
 
 // biome-ignore format: the table is easier to read with one case per line
 const cases: readonly Case[] = [
-  ['Module "m" must be called in a circuit', "Move this block into a circuit", marked],
+  ['Module "m" must be called in a circuit', "Move this block into a circuit", marked, role() + role("", 'circuit "b"')],
+  ['Module "m" must be called in a circuit', "Move this block into a circuit", call("hosts = {}", '«module "m"»'), `${role()}variable "hosts" {\n}\n`],
+  ['Missing hosts for module "m"', "hosts = {", marked],
+  ['Module "m" has no output "revisions"', "url", inCircuit(call() + validStep("s", "when = module.m.«revisions»"))],
   ['Called circuit "role" must not set hosts', 'Remove the "hosts" argument here', calling("hosts = {}"), role("hosts = «{}»")],
   ['Module "m" has no circuit', "move the module block out", inCircuit(marked), values],
   ['Module "m" has multiple circuits', 'circuit = "role" or circuit = "b"', inCircuit(marked), role() + role("", 'circuit "b"')],

@@ -1,5 +1,5 @@
 /**
- * @module Defines the two generated variables and the generated output through which a `circuit` block communicates
+ * @module Defines the internal variables and outputs through which a `circuit` block communicates
  * with the modules that it calls.
  *
  * A module is compiled independently of its callers, so that it can be reused in many configurations and published with
@@ -69,9 +69,23 @@ export const notifyVariable = "conn3x_notify";
  */
 export const handlersOutput = "conn3x_handlers";
 
-/** Checks whether a variable or output name is one that the compiler generates. */
-export const isGeneratedName = (name: string): boolean =>
-  [callVariable, whenVariable, changesOutput, notifyVariable, handlersOutput].includes(name);
+/** The name of the generated local value that lists the hosts that a module runs on, in rollout order. */
+export const hostNamesLocal = "conn3x_host_names";
+
+/** The name of the generated local value that lists the settings that a module's `hosts` and `ssh` variables accept. */
+export const sshSettingsLocal = "conn3x_ssh_setting_names";
+
+/** Checks whether a variable, output or local value of a module is one that only compiled code uses. */
+export const isInternalName = (name: string): boolean =>
+  [
+    callVariable,
+    whenVariable,
+    changesOutput,
+    notifyVariable,
+    handlersOutput,
+    hostNamesLocal,
+    sshSettingsLocal,
+  ].includes(name);
 
 /**
  * The variable for the host name in generated `for` expressions. The prefix avoids collisions with user-defined names.
@@ -94,7 +108,9 @@ export function combineWithCallerCondition(
   hostName: Expression,
   build: SyntaxNodeBuilder,
 ): Expression {
-  const caller = build.call("tobool", build.index(build.path("var", whenVariable), hostName));
+  // A call outside a circuit has no condition.
+  const entry = build.index(build.path("var", whenVariable), hostName);
+  const caller = build.call("tobool", build.call("try", entry, build.nullValue()));
   if (memberCondition === undefined) return caller;
   return build.conditional(build.equal(caller, build.keyword(false)), build.keyword(false), memberCondition);
 }

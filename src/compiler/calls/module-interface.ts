@@ -4,6 +4,7 @@
  */
 
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { DirectoryDeclarations } from "../declare/collect-declarations.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { inheritedHostsLocalName } from "../generated-names.ts";
 import type { NormalisedHosts } from "../hosts/hosts.ts";
@@ -15,11 +16,13 @@ import {
   callVariable,
   changesOutput,
   handlersOutput,
+  hostNamesLocal,
   hostNameVariable,
   notifyVariable,
   whenVariable,
 } from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
+import { generatePlainCallInterface } from "./plain-call-interface.ts";
 
 /** The variables, local values and outputs that the compiler adds to a module that runs on its caller's hosts. */
 export interface GeneratedModuleInterface {
@@ -32,13 +35,13 @@ export interface GeneratedModuleInterface {
  * Generates the variables, local values and output that let this module run on its caller's hosts. Nothing is generated
  * if every `circuit` block in the module sets `hosts` itself.
  */
-export function generateModuleInterface(circuits: readonly CircuitDeclaration[]): GeneratedModuleInterface {
-  const called = circuits.filter(({ isCalled }) => isCalled);
+export function generateModuleInterface(own: DirectoryDeclarations): GeneratedModuleInterface {
+  const called = own.circuits.filter(({ isCalled }) => isCalled);
   const [first] = called;
   if (first === undefined) return { variables: [], locals: [], outputs: [] };
   const range = first.block.header;
   const build = buildAt(range);
-  const plain = { sensitive: false, ephemeral: false, range };
+  const plain = { sensitive: false, ephemeral: false, isGenerated: true, range } as const;
   const variable = (name: string, description: string, defaultValue: Expression): VariableBlock => ({
     ...plain,
     name,
@@ -52,39 +55,57 @@ export function generateModuleInterface(circuits: readonly CircuitDeclaration[])
     path: build.string(""),
     circuit: build.string(first.name),
     names: build.tuple([]),
-    notifies: build.keyword(false),
+    // The `revisions` output of a call outside a circuit needs the changes of nested modules.
+    notifies: build.keyword(true),
     hosts: build.object({}),
   });
   const description =
-    "The step revisions that trigger the handlers of the calling circuit, keyed by host name.";
+    "Internal. The step revisions that trigger the handlers of the calling circuit, keyed by host name.";
   const notifications = variable(
     notifyVariable,
-    "The changes that trigger the exposed handlers. The calling circuit sets this variable.",
+    "Internal. The changes that trigger the exposed handlers. The calling circuit sets this variable.",
     build.object({}),
   );
   const handlers: OutputBlock = {
     ...plain,
     name: handlersOutput,
-    description: "The settings of the exposed handlers, for the calling circuit.",
+    description: "Internal. The settings of the exposed handlers, for the calling circuit.",
     expression: buildExposedHandlers(called, build),
   };
   const exposesHandlers = listExposedHandlers(called).length > 0;
+  const plainCall = generatePlainCallInterface(own);
+  const hosts = build.path("var", callVariable, "hosts");
+  const names = build.path("var", callVariable, "names");
   return {
     variables: [
+      ...(plainCall?.variables ?? []),
       variable(
         callVariable,
-        "The hosts and their login settings. The calling circuit sets this variable.",
+        "Internal. The hosts and their login settings. The calling circuit sets this variable.",
         noCall,
       ),
       variable(
         whenVariable,
-        "Whether the module applies to each host, keyed by host name. The calling circuit sets this variable.",
+        "Internal. Whether the module applies to each host, keyed by host name. The calling circuit sets this variable.",
         build.object({}),
       ),
       ...(exposesHandlers ? [notifications] : []),
     ],
-    locals: [{ name: inheritedHostsLocalName, expression: build.path("var", callVariable, "hosts"), range }],
+    locals: [
+      ...(plainCall?.locals ?? []),
+      {
+        name: inheritedHostsLocalName,
+        expression: plainCall ? build.call("merge", hosts, plainCall.hosts) : hosts,
+        range,
+      },
+      {
+        name: hostNamesLocal,
+        expression: plainCall ? build.call("concat", names, plainCall.names) : names,
+        range,
+      },
+    ],
     outputs: [
+      ...(plainCall?.outputs ?? []),
       { ...plain, name: changesOutput, description, expression: buildChangesByHost(called, build) },
       ...(exposesHandlers ? [handlers] : []),
     ],
@@ -129,7 +150,7 @@ export function buildCalledCircuitHosts(
   return {
     expression: build.forObject({
       valueName: "name",
-      collection: build.path("var", callVariable, "names"),
+      collection: build.path("local", hostNamesLocal),
       key: build.path("name"),
       value: build.index(build.path("local", inheritedHostsLocalName), build.path("name")),
       ...(choices.length > 1 && { condition: isChosen }),

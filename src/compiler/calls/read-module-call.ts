@@ -93,8 +93,9 @@ function readPlainCall(
   // The module cannot be called here and the error has been reported. Skip checking its inputs to avoid cascading
   // errors.
   if (!checkCallable(unchecked, report)) return { ...unchecked, configuration: undefined, count: undefined };
+  const variables = unchecked.configuration?.variables;
   const isInput = (name: string) =>
-    name !== "count" && (unchecked.configuration?.variables.has(name) ?? true);
+    name !== "count" && (variables?.has(name) ?? true) && !variables?.get(name)?.isGenerated;
   const items = block.body.items.filter((item) => {
     const [name, range] = item.kind === "block" ? [item.type, item.typeRange] : [item.name, item.nameRange];
     const advice =

@@ -3,7 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { AttributeAccess, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { isGeneratedName } from "../calls/module-interface-names.ts";
+import { isInternalName } from "../calls/module-interface-names.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
 import type { ModuleCall } from "../model.ts";
 
@@ -40,11 +40,16 @@ function checkOutputReference(
     whole ?? (node.object.kind === "index" ? findModuleCall(node.object.collection, modules) : undefined);
   const { outputs, skipped } = call?.configuration ?? {};
   if (skipped?.blocks.has("anything")) return undefined;
-  if (call === undefined || outputs === undefined || outputs.has(node.name)) return undefined;
+  if (call === undefined || outputs === undefined) return undefined;
+  // The generated `revisions` output is empty for a call in a circuit, which uses `notify` instead.
+  const names = [...outputs.values()].flatMap(({ name, isGenerated }) =>
+    isGenerated && call.member ? [] : name,
+  );
+  if (names.includes(node.name) || (isInternalName(node.name) && outputs.has(node.name))) return undefined;
   return errorDiagnostic(
     "unknown-output",
     `Module "${getDeclaredName(call)}" has no output "${node.name}"`,
-    `The module does not declare an output with this name. ${suggestOrListChoices(node.name, [...outputs.keys()].filter((name) => !isGeneratedName(name)).sort())}`,
+    `The module does not declare an output with this name. ${suggestOrListChoices(node.name, names.filter((name) => !isInternalName(name)).sort())}`,
     { range: node.nameRange },
   );
 }

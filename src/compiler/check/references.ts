@@ -12,7 +12,7 @@ import {
 import type { AttributeAccess, Expression, VariableExpression } from "../../lang/hcl/syntax-tree.ts";
 import { invalidExpressionRoot } from "../../lang/hcl/syntax-tree.ts";
 import { typeAddress } from "../../values/address.ts";
-import { isGeneratedName } from "../calls/module-interface-names.ts";
+import { isInternalName } from "../calls/module-interface-names.ts";
 import { isHostsLocalName, splitCircuitLocalName } from "../generated-names.ts";
 import {
   collectEphemeralExpressions,
@@ -298,7 +298,7 @@ function checkNameDeclared(
   range: SourceRange,
 ): Diagnostic | undefined {
   if (names.has(name)) return undefined;
-  const all = [...names.keys()].filter((one) => !isGeneratedName(one));
+  const all = [...names.keys()].filter((one) => !isInternalName(one));
   const written =
     category === "local value"
       ? all.filter((one) => !isHostsLocalName(one)).map((one) => splitCircuitLocalName(one)?.local ?? one)

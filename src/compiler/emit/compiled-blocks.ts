@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { findProgramLocation } from "../../diagnostics/program-location.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
-import { isGeneratedName } from "../calls/module-interface-names.ts";
+import { hostNamesLocal, sshSettingsLocal } from "../calls/module-interface-names.ts";
 import {
   delegationHostsLocalName,
   hostsLocalName,
@@ -92,8 +92,11 @@ export const prepareBlock = (block: Block, configuration: Configuration): Block 
 
 /** Returns the generated `variable`, `output` and `locals` blocks that let a module run on its caller's hosts. */
 const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [
-  ...[...variables.values(), ...outputs.values()].filter(({ name }) => isGeneratedName(name)).map(valueBlock),
-  localsBlock(locals.get(inheritedHostsLocalName)!),
+  ...[...variables.values(), ...outputs.values()].filter(({ isGenerated }) => isGenerated).map(valueBlock),
+  localsBlock(
+    locals.get(inheritedHostsLocalName)!,
+    ...[hostNamesLocal, sshSettingsLocal].flatMap((name) => locals.get(name) ?? []),
+  ),
 ];
 
 function buildMemberBlocks({ facts, sequence }: Circuit, configuration: Configuration): readonly Block[] {

@@ -64,6 +64,13 @@ export function valueBlock(value: VariableBlock | OutputBlock): Block {
       : build.block("variable", [
           description,
           build.attribute("default", value.default ?? build.nullValue()),
+          ...(value.nullable ? [] : [build.attribute("nullable", build.keyword(false))]),
+          ...value.validations.map(({ condition, message }) =>
+            build.block("validation", [
+              build.attribute("condition", condition),
+              build.attribute("error_message", message),
+            ]),
+          ),
         ]);
   return withLabels(block, [value.name]);
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
-import { callVariable } from "../calls/module-interface-names.ts";
+import { hostNamesLocal } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { hostsLocalName } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
@@ -24,7 +24,7 @@ export function buildOrderedHostNames(circuit: CircuitDeclaration, build: Syntax
   if (circuit.isCalled)
     return build.call(
       "slice",
-      build.path("var", callVariable, "names"),
+      build.path("local", hostNamesLocal),
       build.number(0),
       build.call("length", hosts),
     );

@@ -231,7 +231,9 @@ export function loadForEvaluation(
 
 const listCircuits = (module: ModuleInstance): readonly (readonly [string, LoadedCircuitBlock])[] =>
   module.configuration.circuits
-    .filter(({ isCalled }) => !isCalled)
+    .filter(
+      ({ isCalled }) => !isCalled || (module.caller !== undefined && module.caller.call.member === undefined),
+    )
     .map((circuit) => {
       const name = inModule(module.address, circuit.name);
       return [name, { circuit: { ...circuit, name }, module }];

@@ -5,7 +5,7 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Expression } from "../../../lang/hcl/syntax-tree.ts";
-import { isGeneratedName } from "../../calls/module-interface-names.ts";
+import { isInternalName } from "../../calls/module-interface-names.ts";
 import { describeLiteral } from "../../check/literal-values.ts";
 import { checkInputAttributes } from "../../check/undeclared-input-attributes.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
@@ -113,7 +113,8 @@ function checkInputs(
 ): void {
   // A variable that appears to be missing may be in a part of the module that could not be parsed.
   if (incomplete || gaps !== undefined) return;
-  const declared = [...variables.keys()].filter((one) => !isGeneratedName(one)).sort();
+  const declared = [...variables.keys()].filter((one) => !isInternalName(one)).sort();
+  const suggested = declared.filter((one) => !variables.get(one)!.isGenerated);
   // Unknown attributes in an input object are an error only for the modules that ship with Conn3x. For other circuit
   // modules, the evaluator warns about them.
   const isReadyMade = readyMadeName(readModuleSource(block) ?? "") !== undefined;
@@ -126,7 +127,7 @@ function checkInputs(
       errorDiagnostic(
         "undeclared-variable",
         `Module "${name}" has no variable ${quoted(input.name)}`,
-        `The module does not declare a variable with this name. ${suggestOrListChoices(input.name, declared)}`,
+        `The module does not declare a variable with this name. ${suggestOrListChoices(input.name, suggested)}`,
         { range: input.nameRange },
       ),
     );

@@ -2,12 +2,7 @@
  * @module Resolves references to input variables. The root module's values are supplied by the user, and a child
  * module's values come from its module call.
  */
-import {
-  hostEntryAttribute,
-  isGeneratedName,
-  type VariableBlock,
-  whenVariable,
-} from "../../../compiler/index.ts";
+import { hostEntryAttribute, type VariableBlock, whenVariable } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { Expression, ObjectExpression } from "../../../lang/hcl/syntax-tree.ts";
@@ -140,7 +135,7 @@ function evaluateModuleVariable(
     rangeOf,
   };
   // Modules without circuits behave as in OpenTofu, where passing a larger object is common.
-  if (argument && module.configuration.circuits.length > 0 && !isGeneratedName(variable.name))
+  if (argument && module.configuration.circuits.length > 0 && !variable.isGenerated)
     problems.reportAll(warnAboutDroppedAttributes(variable, constraint.type, argument, expression!));
   const value = prepareModuleInput(variable, input, { constraint, functions }, problems);
   keep(value);

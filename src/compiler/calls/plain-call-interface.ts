@@ -1,0 +1,142 @@
+/**
+ * @module Generates the variables `hosts` and `ssh` and the output `revisions`, through which a `module` block outside
+ * a circuit uses a circuit module. A calling circuit leaves them empty, because it has already resolved its logins.
+ */
+import type { SourceRange } from "../../diagnostics/source.ts";
+import { hostNamePattern, sharedSshSettings } from "../../host/login/index.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { DirectoryDeclarations } from "../declare/collect-declarations.ts";
+import type { CircuitDeclaration } from "../declare/declaration.ts";
+import { parseGeneratedExpression } from "../lower/parse-generated-expression.ts";
+import { buildAt } from "../lower/syntax-builder.ts";
+import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
+import { hostNameVariable, sshSettingsLocal } from "./module-interface-names.ts";
+import { buildCircuitChanges } from "./notify-triggers.ts";
+
+interface PlainCallInterface {
+  readonly variables: readonly VariableBlock[];
+  readonly locals: readonly NamedExpression[];
+  readonly outputs: readonly OutputBlock[];
+  /** The hosts with their logins, in the form in which a calling circuit passes them. */
+  readonly hosts: Expression;
+  /** The host names in alphabetical order. */
+  readonly names: Expression;
+}
+
+// Each setting has its own `try`, so that an unknown or sensitive value does not affect the others. `coalesce` fails for
+// null, which is the value of an omitted optional attribute.
+const hostsWithLogins = `{ for name, host in var.hosts : name => {
+  name    = name
+  address = try(host.address, host)
+  port    = try(host.port, null)
+  vars    = try(coalesce(host.vars), {})
+  groups  = try([for group in host.groups : group], [])
+  ssh = merge(
+    var.ssh,
+    { for key in try(keys(host), []) : key => try(coalesce(host[key]), var.ssh[key], null) if contains(local.${sshSettingsLocal}, key) },
+    { address = try(host.address, host) }
+  )
+  circuit_ssh = var.ssh
+} }`;
+
+type ValidationRule = readonly [condition: string, message: string];
+
+/** The variables have no object types, because a conversion would silently drop a misspelt setting. */
+function rejectOtherKeys(keys: string): ValidationRule {
+  const others = `setsubtract(${keys}, local.${sshSettingsLocal})`;
+  return [
+    `length(${others}) == 0`,
+    `Unsupported SSH setting: \${join(", ", ${others})}. Use the names in the provider's ssh block.`,
+  ];
+}
+
+const hostsRules: readonly ValidationRule[] = [
+  [
+    `can([for name in keys(var.hosts) : regex("${hostNamePattern}", name)])`,
+    "The hosts must be a map whose keys contain only letters, digits, dots, underscores and dashes.",
+  ],
+  [
+    'can([for host in var.hosts : regex(".", try(host.address, host))])',
+    "Each host must be an address, or an object with an address.",
+  ],
+  rejectOtherKeys(
+    'setsubtract(flatten([for host in var.hosts : try(keys(host), [])]), ["address", "vars", "groups", "zone"])',
+  ),
+];
+
+/**
+ * Generates the interface of a module whose circuit has no hosts. The module's own declarations take precedence.
+ *
+ * @returns undefined if the module has several circuits, or its own variable named `hosts` or `ssh`
+ */
+export function generatePlainCallInterface(own: DirectoryDeclarations): PlainCallInterface | undefined {
+  const [circuit, second] = own.circuits;
+  if (circuit === undefined || second !== undefined) return undefined;
+  if (own.variables.some(({ name }) => name === "hosts" || name === "ssh")) return undefined;
+  const range = circuit.block.header;
+  const build = buildAt(range);
+  const settings = build.call("split", build.string(" "), build.string(sharedSshSettings.join(" ")));
+  return {
+    variables: [
+      buildVariable(
+        "hosts",
+        "The hosts to configure, keyed by name. Each is an address, or an object with an address and optional vars, groups and SSH settings.",
+        hostsRules,
+        range,
+      ),
+      buildVariable(
+        "ssh",
+        "The SSH settings for all hosts, such as user and become. Set secrets in the provider's ssh block to keep them out of the state.",
+        [rejectOtherKeys("keys(var.ssh)")],
+        range,
+      ),
+    ],
+    locals: [{ name: sshSettingsLocal, expression: settings, range }],
+    outputs: own.outputs.some(({ name }) => name === "revisions") ? [] : [buildRevisionsOutput(circuit)],
+    hosts: parseGeneratedExpression(hostsWithLogins, range),
+    names: build.call("keys", build.path("var", "hosts")),
+  };
+}
+
+const flags = { sensitive: false, ephemeral: false, isGenerated: true } as const;
+
+const buildVariable = (
+  name: string,
+  description: string,
+  rules: readonly ValidationRule[],
+  range: SourceRange,
+): VariableBlock => ({
+  ...flags,
+  name,
+  description,
+  type: undefined,
+  default: buildAt(range).object({}),
+  nullable: false,
+  validations: rules.map(([condition, message]) => ({
+    condition: parseGeneratedExpression(condition, range),
+    message: parseGeneratedExpression(`"${message}"`, range),
+    range,
+  })),
+  range,
+});
+
+function buildRevisionsOutput(circuit: CircuitDeclaration): OutputBlock {
+  const range = circuit.block.header;
+  const build = buildAt(range);
+  const host = build.path(hostNameVariable);
+  const { revisions } = buildCircuitChanges(host, [circuit], build);
+  return {
+    ...flags,
+    name: "revisions",
+    description: "A string for each host that changes whenever a step changes that host. Use it in triggers.",
+    expression: build.forObject({
+      keyName: hostNameVariable,
+      valueName: "host",
+      collection: build.path("var", "hosts"),
+      key: host,
+      // Sorting keeps the value when steps are reordered.
+      value: build.call("sha256", build.call("join", build.string(","), build.call("sort", revisions))),
+    }),
+    range,
+  };
+}
