@@ -14,11 +14,12 @@ test.each<[string, boolean, string, PlainObject | null, PlainObject]>([
   ["a stored resource", true, "update", { hostname: "web1" }, {}],
 ])("the plan of %s has a known hostname: %s", async (_, isKnown, action, prior, settings) => {
   const [type, objectType] = ["conn3x_facts", schemaType(factsKind.schema)];
-  const planned = fromPlain({ ...settings, hostname: "web1" }, objectType);
+  const planned = fromPlain({ ...settings, hostname: "web1", ansible: { interfaces: ["lo"] } }, objectType);
   const provider = withDeferredFacts({
     schema: { resources: new Map([[type, factsKind.schema]]) },
     planResource: async () => ({ planned, decision: { action } }) as PlanResponse,
   } as unknown as Provider);
   const response = await provider.planResource({ type, prior: fromPlain(prior, objectType) } as PlanRequest);
   expect(isUnknown(getFields(response.planned)!.get("hostname")!)).toBe(!isKnown);
+  expect(getFields(response.planned)!.get("ansible")!.type.kind).toBe(isKnown ? "object" : "dynamic");
 });

@@ -22,10 +22,11 @@ export const withDeferredFacts = (provider: Provider): Provider => ({
     if (!isFirstRead) return response;
     const planned = new Map(getFields(response.planned));
     if (planned.get("known_in_plan")!.data === true || planned.get("when")?.data === false) return response;
-    for (const [name, { observed }] of Object.entries(
+    // The type of a dynamic fact can change too, so the unknown value has the schema's type.
+    for (const [name, { observed, type }] of Object.entries(
       provider.schema.resources.get(request.type)!.attributes,
     ))
-      if (observed && !stableFacts.has(name)) planned.set(name, unknownValue(planned.get(name)!.type));
+      if (observed && !stableFacts.has(name)) planned.set(name, unknownValue(type));
     return { ...response, planned: objectValue(planned) };
   },
 });
