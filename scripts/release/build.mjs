@@ -17,6 +17,7 @@ import { parseArgs } from "node:util";
 import { nativePackage } from "../bundle-fleet.mjs";
 import { layOutMirror } from "../mirror.mjs";
 import { loadReference } from "../reference.mjs";
+import { writeModuleRelease } from "./modules.mjs";
 import { bundledLicences, nodeLicence, workerLicences } from "./notices.mjs";
 import { signChecksums, writeProviderRelease } from "./provider.mjs";
 import { checkRuntimeSupport, readRuntime } from "./runtime.mjs";
@@ -61,11 +62,13 @@ try {
   const tarball = npmTarball(licences);
   const archive = archiveWithNode(tarball);
   await layOutMirror(join(stage, `${release}-mirror`));
+  const { buildModulePackage } = await loadReference("modules/module-package");
   const names = [
     tarball,
     archive,
     singleFile(archive),
     compress(`${release}-mirror`),
+    writeModuleRelease(target, manifest.version, await buildModulePackage(manifest.version)),
     ...workerPackages(await workerLicences()),
   ];
   const sums = names.map((name) => `${sha256(readFileSync(join(target, name)))}  ${name}\n`).join("");

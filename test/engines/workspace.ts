@@ -134,7 +134,8 @@ export function openWorkspace(options: WorkspaceOptions): Workspace {
  */
 function cliConfiguration({ provider }: WorkspaceOptions): string {
   if ("reattach" in provider) return "";
-  if ("registry" in provider) return provider.registry.impersonate(providerAddress.split("/")[0]!);
+  if ("registry" in provider)
+    return ["registry.opentofu.org", "registry.terraform.io"].map(provider.registry.impersonate).join("");
   if ("mirror" in provider) {
     const mirror = `filesystem_mirror {\n    path = ${JSON.stringify(provider.mirror)}\n  }`;
     return `provider_installation {\n  ${mirror}\n}\n`;

@@ -1,6 +1,7 @@
 /**
- * @module Serves provider releases over HTTPS on loopback, with service discovery and the provider registry protocol.
+ * @module Serves releases of the provider and its modules over HTTPS on loopback, with the registry protocols.
  * Source: https://opentofu.org/docs/internals/provider-registry-protocol/
+ * Source: https://opentofu.org/docs/internals/module-registry-protocol/
  */
 import { once } from "node:events";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -18,7 +19,7 @@ export interface ProviderRegistry {
   readonly environment: NodeJS.ProcessEnv;
   /** The published files by name. A test can replace a file to simulate tampering. */
   readonly files: Map<string, Buffer>;
-  /** Publishes the zips, manifests, checksums and signatures in a directory. Files with the same names are replaced. */
+  /** Publishes the provider's files and the module archives in a directory. Files with the same names are replaced. */
   publish(directory: string): void;
   /** Returns a CLI configuration that redirects another registry, such as `registry.opentofu.org`, to this one. */
   impersonate(host: string): string;
@@ -34,6 +35,7 @@ export async function startProviderRegistry(key: PublicKey): Promise<ProviderReg
   const server = createServer({ cert: certificatePem, key: privateKeyPem }, ({ url = "" }, response) => {
     const body = route(url, files, key);
     if (body === undefined) response.writeHead(404).end();
+    else if (typeof body === "string") response.writeHead(204, { "x-terraform-get": body }).end();
     else if (Buffer.isBuffer(body)) response.writeHead(200, { "content-length": body.length }).end(body);
     else response.writeHead(200, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
@@ -47,10 +49,10 @@ export async function startProviderRegistry(key: PublicKey): Promise<ProviderReg
     files,
     publish(directory) {
       for (const name of readdirSync(directory))
-        if (name.startsWith("terraform-provider-")) files.set(name, readFileSync(join(directory, name)));
+        if (name.startsWith("terraform-")) files.set(name, readFileSync(join(directory, name)));
     },
     impersonate: (other) =>
-      `host "${other}" {\n  services = { "providers.v1" = "https://${host}/v1/providers/" }\n}\n`,
+      `host "${other}" {\n  services = { "providers.v1" = "https://${host}/v1/providers/", "modules.v1" = "https://${host}/v1/modules/" }\n}\n`,
     async close() {
       server.close().closeAllConnections();
       await once(server, "close");
@@ -59,9 +61,15 @@ export async function startProviderRegistry(key: PublicKey): Promise<ProviderReg
   };
 }
 
-/** Returns the file or JSON document at a path, or undefined if there is none. */
-function route(path: string, files: ReadonlyMap<string, Buffer>, key: PublicKey): object | undefined {
-  if (path === "/.well-known/terraform.json") return { "providers.v1": "/v1/providers/" };
+/** Returns the file, JSON document or download location at a path, or undefined if there is none. */
+function route(
+  path: string,
+  files: ReadonlyMap<string, Buffer>,
+  key: PublicKey,
+): object | string | undefined {
+  if (path === "/.well-known/terraform.json")
+    return { "providers.v1": "/v1/providers/", "modules.v1": "/v1/modules/" };
+  if (path.startsWith("/v1/modules/")) return routeModule(path, [...files.keys()]);
   if (path.startsWith("/files/")) return files.get(path.slice("/files/".length));
   const [, type, request] = /^\/v1\/providers\/[^/]+\/([^/]+)\/(.+)$/.exec(path) ?? [];
   const packages = listPackages(files).filter((found) => found.type === type);
@@ -91,6 +99,16 @@ function route(path: string, files: ReadonlyMap<string, Buffer>, key: PublicKey)
     shasums_signature_url: `/files/${checksums}.sig`,
     signing_keys: { gpg_public_keys: [{ key_id: key.id, ascii_armor: key.publicKey }] },
   };
+}
+
+/** Serves the module `NAMESPACE/NAME/SYSTEM` from the archives named `terraform-SYSTEM-NAME-VERSION.tar.gz`. */
+function routeModule(path: string, files: readonly string[]): object | string {
+  const [name, system, request] = path.split("/").slice(4);
+  const [prefix, suffix] = [`terraform-${system}-${name}-`, ".tar.gz"];
+  if (request !== "versions") return `/files/${prefix}${request}${suffix}`;
+  const archives = files.filter((file) => file.startsWith(prefix));
+  const versions = archives.map((file) => ({ version: file.slice(prefix.length, -suffix.length) }));
+  return { modules: [{ versions }] };
 }
 
 /** Lists the packages as the public registries do: from the names in each checksum file, and from the manifest. */

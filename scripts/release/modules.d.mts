@@ -1,0 +1,5 @@
+export function writeModuleRelease(
+  directory: string,
+  version: string,
+  files: ReadonlyMap<string, string>,
+): string;

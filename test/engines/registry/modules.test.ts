@@ -1,0 +1,156 @@
+/** Tests compiled circuit modules that `.tf` files call. A local directory acts as the hosts. */
+import { readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { bundleProvider } from "../../../provider/testing/bundle.ts";
+import { buildModulePackage } from "../../../src/cli/reference/modules/module-package.ts";
+import { readyMadeNames } from "../../../src/compiler/index.ts";
+import { bundleProgram, type Program } from "../../support/program.ts";
+import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
+import { findEngines, withTitles } from "../engine.ts";
+import { createMirror, openWorkspace } from "../workspace.ts";
+
+let root: string;
+let mirror: string;
+let program: Program;
+beforeAll(async () => {
+  const provider = await bundleProvider("provider/main.ts");
+  root = provider.directory;
+  mirror = createMirror(join(root, "mirror"), provider.program);
+  program = await bundleProgram();
+});
+afterAll(() => rmSync(root, { recursive: true }));
+
+const nestedModules = {
+  "site/page/page.circuit.hcl": `variable "text" {}
+circuit "page" {
+  step "page" {
+    file {
+      path    = abspath("\${host.name}.page")
+      content = "\${try(host.vars.text, var.text)} \${join(",", host.groups)} \${host.facts.hostname != ""}"
+    }
+  }
+}
+`,
+  "site/site.circuit.hcl": `variable "text" {}
+circuit "site" {
+  module "page" {
+    source = "./page"
+    text   = var.text
+    notify = [handler.log]
+  }
+  step "once" {
+    run_once = true
+    run_on   = "b"
+    file {
+      path    = abspath("once")
+      content = host.name
+    }
+  }
+  handler "log" {
+    command {
+      run = "echo ran >>\${abspath(host.name)}.log"
+    }
+  }
+}
+output "logins" {
+  value = [for one in [conn3x_file.site__once["a"], conn3x_command_action.site__log["a"]] : "\${one.ssh.address} \${one.ssh.retries}"]
+}
+`,
+};
+
+const call = (hosts: string, ssh = '{ transport = "local", retries = 1 }') => `variable "text" {
+  default = "one"
+}
+module "site" {
+  source = "./site"
+  hosts  = ${hosts}
+  ssh    = ${ssh}
+  text   = var.text
+}
+output "site" {
+  value = { revisions = module.site.revisions, logins = module.site.logins }
+}
+`;
+const twoHosts = (first: string, second: string) =>
+  `{ a = ${first}, b = { address = ${second}, retries = 2, transport = null, groups = ["web"], vars = { text = "own" } } }`;
+
+describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
+  function open(files: Readonly<Record<string, string>>) {
+    const workspace = openWorkspace({ engine, files, provider: { mirror } });
+    onTestFinished(() => workspace.remove());
+    async function succeed(running: ReturnType<Program["run"] | typeof workspace.run>): Promise<string> {
+      const { status, stdout, stderr } = await running;
+      expect(status, stdout + stderr).toBe(0);
+      return stdout;
+    }
+    return {
+      workspace,
+      read: (name: string) => readFileSync(join(workspace.directory, name), "utf8"),
+      run: (...args: string[]) => succeed(workspace.run([...args, "-no-color"])),
+      conn3x: (...args: string[]) => succeed(program.run(args, { cwd: workspace.directory })),
+    };
+  }
+
+  test("validates every published module through its example", async () => {
+    const calls = (await readyMadeNames()).map((name) => [name, `./examples/${name}`] as const);
+    const files = Object.fromEntries(await buildModulePackage("0.1.0"));
+    const listInputs = (name: string) =>
+      [...files[`examples/${name}/main.tf`]!.matchAll(/^variable "(\w+)"/gm)].map(([, one]) => [
+        one,
+        "${var.any}",
+      ]);
+    const module = Object.fromEntries(
+      calls.map(([name, source]) => [name, { source, ...Object.fromEntries(listInputs(name)) }]),
+    );
+    const { run } = open({ ...files, "all.tf.json": JSON.stringify({ variable: { any: {} }, module }) });
+    await run("fmt", "-check", "-diff", "-recursive");
+    await run("init");
+    expect(await run("validate")).toContain("The configuration is valid.");
+  });
+
+  test("tests the guide's module with a mock provider", async () => {
+    const names = ["motd.circuit.hcl", "motd.tftest.hcl"];
+    const { run, conn3x } = open(Object.fromEntries(names.map((name) => [name, readModuleGuideFile(name)])));
+    await conn3x("compile", "-module");
+    await run("init");
+    expect(await run("test")).toContain("1 passed, 0 failed");
+  });
+
+  test("runs nested modules, facts, handlers and run_on on hosts from a resource", async () => {
+    const hosts = twoHosts("terraform_data.machines.output[0]", "terraform_data.machines.output[1]");
+    const machines = 'resource "terraform_data" "machines" {\ninput = ["first", "second"]\n}\n';
+    const { workspace, run, conn3x, read } = open({ ...nestedModules, "main.tf": machines + call(hosts) });
+    const readOutput = async () => JSON.parse(await run("output", "-json", "site"));
+    await conn3x("compile");
+    await run("init");
+    await run("apply", "-auto-approve");
+    expect(["a.page", "b.page", "once"].map(read)).toEqual(["one  true", "own web true", "a"]);
+    const before = await readOutput();
+    expect(before.logins).toEqual(["second 2", "first 1"]);
+
+    // The embedded engine continues with the same state.
+    workspace.write("main.tf", call(twoHosts('"first"', '"second"')));
+    await run("state", "rm", "terraform_data.machines");
+    await conn3x("plan", "-detailed-exitcode", "-var=text=two", "-limit=web");
+    await conn3x("apply", "-auto-approve", "-var=text=two");
+    expect(["a.log", "b.log"].map(read)).toEqual(["ran\nran\n", "ran\n"]);
+    const { revisions } = await readOutput();
+    expect(revisions.a).not.toBe(before.revisions.a);
+    expect(revisions.b).toBe(before.revisions.b);
+    await run("destroy", "-auto-approve");
+    expect(() => read("a.page")).toThrow("ENOENT");
+
+    for (const [main, error] of [
+      [call('{ "a/b" = "a" }'), "keys contain only"],
+      [call("{ a = { port = 22 } }"), "must be an address"],
+      [
+        call('{ a = { address = "a", prot = 22 } }', '{ usr = "deploy" }'),
+        /setting: prot\..*setting: usr\./s,
+      ],
+    ] as const) {
+      workspace.write("main.tf", main);
+      expect((await workspace.plan()).stderr).toMatch(error);
+    }
+  });
+});
