@@ -63,7 +63,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, { progr
     expect(shown).toMatch(/~ m \/ one .*from the imported object\n +- old one\n/);
     expect(shown).toMatch(/\* m \/ two .*imported from .*\n +- old two\n/);
     expect(shown).toMatch(/\* m \/ copy .*\n +- old copy\n +\+ new\n/);
-    expect(shown).toMatch(/\* m \/ site .*\n +- stray\n/);
+    expect(shown).toMatch(/~ m \/ site .*\n +- stray\n/);
     expect(shown).toContain("Warning: Unmanaged files will be removed");
     chmodSync(join(root, "host/two"), 0o600);
     await exits(0, "plan", "-detailed-exitcode");
