@@ -45,6 +45,9 @@ export function readComparableState(
       ...resource,
       instances: instances.map(({ sensitive_attributes: paths = [], ...instance }) => ({
         ...instance,
+        // Only external engines store the identity, which the provider derives from the compared attributes.
+        identity: undefined,
+        identity_schema_version: undefined,
         private: normalizePrivate(withoutChangeRecords(instance.private), instance.index_key),
         // The engines write this set in different orders.
         sensitive_attributes: paths.map((path) => JSON.stringify(path)).sort(),
