@@ -91,7 +91,8 @@ async function providerForRegistries(runtimes, thirdPartyLicences, signingKey) {
   const checksums = writeProviderRelease({ directory, version, program, runtimes, thirdPartyLicences });
   if (signingKey !== undefined) signChecksums(checksums, signingKey);
   const { registryPages } = await loadReference("registry/registry-pages");
-  for (const [path, text] of registryPages()) write(join(directory, "docs", path), text);
+  const pages = registryPages((path) => readFileSync(join(root, "docs", path), "utf8"));
+  for (const [path, text] of pages) write(join(directory, "docs", path), text);
   process.stdout.write(readFileSync(checksums));
 }
 

@@ -114,17 +114,10 @@ const withReleasedVersion = (kind: Kind): Kind => ({
   schema: { ...kind.schema, version: Math.max(kind.schema.version, firstReleasedVersion) },
 });
 
-const registered = new Map<string, Kind>(
-  [
-    // Files
-    fileKind,
-    directoryKind,
-    linkKind,
-    treeKind,
-    fragmentsKind,
-    permissionsKind,
-    absentKind,
-    // Parts of files
+/** The built-in resource types, keyed by the heading under which the documentation lists them. */
+const categories: Readonly<Record<string, readonly Kind[]>> = {
+  Files: [fileKind, directoryKind, linkKind, treeKind, fragmentsKind, permissionsKind, absentKind],
+  "Parts of files": [
     lineKind,
     blockKind,
     replaceKind,
@@ -134,7 +127,8 @@ const registered = new Map<string, Kind>(
     tomlValueKind,
     hostsEntryKind,
     limitsKind,
-    // Software
+  ],
+  Software: [
     packageKind,
     packageUpgradeKind,
     repositoryKind,
@@ -149,12 +143,9 @@ const registered = new Map<string, Kind>(
     gitKind,
     releaseDirectoryKind,
     releaseRetentionKind,
-    // Services and schedules
-    serviceKind,
-    systemdUnitKind,
-    timerKind,
-    cronKind,
-    // System
+  ],
+  "Services and schedules": [serviceKind, systemdUnitKind, timerKind, cronKind],
+  System: [
     sysctlKind,
     kernelModuleKind,
     hostnameKind,
@@ -162,12 +153,9 @@ const registered = new Map<string, Kind>(
     localeKind,
     selinuxKind,
     apparmorProfileKind,
-    // Storage
-    mountKind,
-    swapKind,
-    filesystemKind,
-    lvmKind,
-    // Accounts and access
+  ],
+  Storage: [mountKind, swapKind, filesystemKind, lvmKind],
+  "Accounts and access": [
     userKind,
     groupKind,
     authorizedKeyKind,
@@ -180,41 +168,30 @@ const registered = new Map<string, Kind>(
     aclKind,
     capabilitiesKind,
     certificateKind,
-    // Databases
+  ],
+  Databases: [
     postgresqlDatabaseKind,
     postgresqlRoleKind,
     postgresqlGrantKind,
     mysqlDatabaseKind,
     mysqlUserKind,
     mysqlGrantKind,
-    // Containers
-    containerKind,
-    containerNetworkKind,
-    containerVolumeKind,
-    // Scripts and APIs
-    commandKind,
-    customKind,
-    customFactsKind,
-    httpRequestKind,
-    // Reading from hosts
-    statKind,
-    findKind,
-    getentKind,
-    readFileKind,
-    queryKind,
-    // Run control
-    assertKind,
-    waitForKind,
-    rebootKind,
-    // The resource type that gathers `host.facts`
-    factsKind,
-    // Handlers
-    serviceActionKind,
-    commandActionKind,
-    waitForActionKind,
-    // The resource type that records a `maintenance` block
-    maintenanceActionKind,
-  ].map((kind) => [kind.type, withReleasedVersion(withIdSensitivity(addVerification(kind)))]),
+  ],
+  Containers: [containerKind, containerNetworkKind, containerVolumeKind],
+  "Scripts and APIs": [commandKind, customKind, customFactsKind, httpRequestKind],
+  "Reading from hosts": [statKind, findKind, getentKind, readFileKind, queryKind, factsKind],
+  "Run control": [assertKind, waitForKind, rebootKind],
+  Handlers: [serviceActionKind, commandActionKind, waitForActionKind, maintenanceActionKind],
+};
+
+/** Returns the category of a built-in resource type, such as `Files`. Returns undefined for any other type. */
+export const findCategory = (type: string): string | undefined =>
+  Object.entries(categories).find(([, members]) => members.some((kind) => kind.type === type))?.[0];
+
+const registered = new Map<string, Kind>(
+  Object.values(categories)
+    .flat()
+    .map((kind) => [kind.type, withReleasedVersion(withIdSensitivity(addVerification(kind)))]),
 );
 
 /** All built-in and plug-in resource types, keyed by type name (such as `conn3x_file`). */

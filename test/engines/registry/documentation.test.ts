@@ -1,7 +1,13 @@
 /** Compares the registry documentation with the schemas that a real engine reads from the provider. */
+import { readFileSync } from "node:fs";
+import { join, posix } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { evaluateExample } from "../../../src/cli/reference/registry/evaluate-example.ts";
 import { registryPages } from "../../../src/cli/reference/registry/registry-pages.ts";
+import { withoutUndefined } from "../../../src/resources/framework/hook-requests.ts";
+import { formatId } from "../../../src/resources/framework/instance-id.ts";
+import { kinds } from "../../../src/resources/index.ts";
 import { createEncryptionTools, hasEncryptionTools } from "../decryption/encryption-tools.ts";
 import { findEngines, withTitles } from "../engine.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
@@ -22,7 +28,8 @@ interface ProviderJson {
   readonly functions: Record<string, unknown>;
 }
 
-const pages = registryPages();
+const pages = registryPages((path) => readFileSync(join(import.meta.dirname, "../../../docs", path), "utf8"));
+const isGuide = (path: string): boolean => path.startsWith("guides/");
 const open = providerWorkspaces();
 const tools = createEncryptionTools();
 const getExample = (text: string): string => /^```terraform\n(.*?)^```$/ms.exec(text)?.[1] ?? "";
@@ -49,20 +56,44 @@ function listPageMembers(text: string): readonly string[] {
   for (const line of text.slice(text.indexOf("\n## Schema\n")).split("\n")) {
     prefix = /^### Nested Schema for `(.+)`$/.exec(line)?.[1]?.concat(".") ?? prefix;
     group = /^(?:### )?(Required|Optional|Read-Only):?$/.exec(line)?.[1] ?? group;
+    if (line.includes("Set by the Compiler")) group = "Optional";
     const [, name, traits = ""] = /^- `(\w+)` \((.+?)\)/.exec(line) ?? [];
     if (name !== undefined) members.push([prefix + name, group, ...traits.split(", ").slice(1)].join(" "));
   }
   return members.sort();
 }
 
-test("every page has front matter, and links only to its own sections or to absolute URLs", () => {
+test("every page has front matter, and each relative link has a target", () => {
   for (const [path, text] of pages) {
     expect(parse(/^---\n(.*?)\n---\n/s.exec(text)?.[1] ?? ""), path).toEqual({
-      page_title: expect.stringMatching(/conn3x/i),
+      page_title: isGuide(path) ? /^# (.+)/m.exec(text)![1] : expect.stringMatching(/conn3x/i),
+      ...(/sources\//.test(path) && { subcategory: expect.any(String) }),
       description: expect.stringMatching(/\.$/),
     });
+    const anchors = [...text.matchAll(/^(?:#+ |<a id=")([^"\n]+)/gm)].map(
+      ([, title]) => `#${title!.toLowerCase().replaceAll(" ", "-")}`,
+    );
     for (const [, target = ""] of text.matchAll(/\]\((?!https:)([^)]+)\)/g))
-      expect(text, path).toContain(`<a id="${target.slice(1)}">`);
+      if (target.startsWith("#")) expect(anchors, path).toContain(target);
+      else expect([...pages.keys()], path).toContain(posix.join(path, "..", target.replace(/#.*/, "")));
+  }
+});
+
+test("the arguments that the compiler sets are listed apart from the others", () => {
+  for (const [path, text] of pages)
+    expect(text.replace(/Set by the Compiler.*?(?=\n#|$)/gs, ""), path).not.toMatch(
+      /^- `.*(when it compiles|Conn3x generates this|sets this value automatically)/m,
+    );
+});
+
+test("each import example identifies the object of the page's example", () => {
+  for (const kind of kinds.values()) {
+    if (kind.role !== "step" || kind.import === undefined) continue;
+    const [, id] = /^ {2}id = "ssh:\/\/[^/]+(.+)"$/m.exec(pages.get(`resources/${kind.name}.md`)!)!;
+    const { settings } = evaluateExample(kind);
+    const unset = Object.fromEntries(Object.keys(settings).map((name) => [name, null]));
+    const imported = withoutUndefined(kind.import.parse({ id: JSON.parse(`"${id}"`) }));
+    expect(formatId(kind, { ...unset, ...imported }), kind.name).toBe(formatId(kind, settings));
   }
 });
 
@@ -81,9 +112,16 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       ...inFolder("ephemeral-resources", schema.ephemeral_resource_schemas),
     ]);
     const functions = Object.keys(schema.functions).map((name) => `functions/${name}.md`);
-    expect([...pages.keys()].sort()).toEqual([...blocks.keys(), ...functions].sort());
+    expect([...pages.keys()].filter((path) => !isGuide(path)).sort()).toEqual(
+      [...blocks.keys(), ...functions].sort(),
+    );
     for (const [path, block] of blocks)
-      expect(listPageMembers(pages.get(path)!), path).toEqual(listEngineMembers(block));
+      expect(listPageMembers(pages.get(path)!), path).toEqual(
+        listEngineMembers(block).filter((member) => !member.startsWith("ssh.")),
+      );
+    expect(listPageMembers(pages.get("guides/ssh.md")!)).toEqual(
+      listEngineMembers(schema.provider.block.block_types!.ssh!.block),
+    );
   });
 
   test.skipIf(!hasEncryptionTools)(
@@ -91,10 +129,14 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     async () => {
       const files: Record<string, string> = { "main.tf": getExample(pages.get("index.md")!) };
       for (const [path, text] of pages) {
-        if (path === "index.md") continue;
+        // The guides that are copies of Conn3x's own documentation have their own tests.
+        if (/^(index|guides\/(plain-resources|terraform-modules))\.md$/.test(path)) continue;
         const name = path.slice(0, -".md".length);
-        expect(getExample(text), path).toMatch(new RegExp(`conn3x(_|::)${name.split("/")[1]}\\b`));
-        files[`${name}/main.tf`] = `${requirements}\n${getExample(text).replace("~/.ssh/", "ssh/")}`;
+        if (!isGuide(path))
+          expect(getExample(text), path).toMatch(new RegExp(`conn3x(_|::)${name.split("/")[1]}\\b`));
+        // Only the root module can have an import block.
+        const example = getExample(text).replace(/^import \{.*?^\}\n\n/ms, "");
+        files[`${name}/main.tf`] = `${requirements}\n${example.replace("~/.ssh/", "ssh/")}`;
         files["main.tf"] += `\nmodule "${name.replace("/", "-")}" {\n  source = "./${name}"\n}\n`;
       }
       // The engine calls the functions during validation, so their files must exist.

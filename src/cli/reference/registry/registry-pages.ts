@@ -4,27 +4,36 @@
  */
 
 import { providerSource } from "../../../compiler/index.ts";
-import { describeImportIdentity, providerSchema } from "../../../core/index.ts";
+import { providerSchema } from "../../../core/index.ts";
 import type { ProviderFunction } from "../../../host/inventory/provider-function.ts";
 import { providerFunctions } from "../../../host/inventory/provider-functions.ts";
 import type { Kind } from "../../../resources/framework/kind.ts";
-import { dataSources, kinds } from "../../../resources/index.ts";
+import { dataSources, findCategory, kinds } from "../../../resources/index.ts";
 import { ephemeralResourceTypes } from "../../../secrets/index.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { code, codeBlock, page } from "../markdown.ts";
-import { firstSentence } from "../resource-type-page.ts";
+import { renderFrontMatter } from "./front-matter.ts";
+import { guidePages } from "./guide-pages.ts";
+import { renderImportSection } from "./import-section.ts";
 import { convertToResources } from "./resource-example.ts";
+import { rewriteLinks } from "./rewrite-links.ts";
 import { formatType, renderSchemaSections } from "./schema-sections.ts";
 
-/** Returns the content of each page, keyed by its path relative to the registry's `docs` directory. */
-export function registryPages(): ReadonlyMap<string, string> {
+/**
+ * Returns the content of each page, keyed by its path relative to the registry's `docs` directory.
+ *
+ * @param readPage returns a page of Conn3x's own documentation, given its path below `docs`
+ */
+export function registryPages(readPage: (path: string) => string): ReadonlyMap<string, string> {
   const getFileName = (type: string): string => `${type.replace(/^conn3x_/, "")}.md`;
   const pages: [string, string][] = [
     ["index.md", renderIndexPage()],
+    ...guidePages(readPage),
     ...[...kinds.values()].map((kind): [string, string] => [
       `resources/${getFileName(kind.type)}`,
       page(
         ...renderTypeSections("Resource", kind.type, kind.schema, convertToResources(kind.example ?? "")),
+        ...renderTriggersSection(kind),
         ...renderImportSection(kind),
       ),
     ]),
@@ -41,21 +50,19 @@ export function registryPages(): ReadonlyMap<string, string> {
       renderFunctionPage(definition),
     ]),
   ];
-  return new Map(pages.map(([path, text]) => [path, removeRelativeLinks(text)]));
+  const paths = new Set(pages.map(([path]) => path));
+  return new Map(pages.map(([path, text]) => [path, rewriteLinks(text, path, paths)]));
 }
 
-/** Replaces links to Conn3x's own documentation with their text, because a registry does not have those pages. */
-const removeRelativeLinks = (text: string): string =>
-  text.replace(/\[([^\]]+)\]\((?!https:)[^)]+\.md(?:#[^)]*)?\)/g, "$1");
-
-/** Renders the front matter, title, description and example of a page. A JSON string is also a YAML string. */
+/** Renders the front matter, title, description and example of a page. */
 const renderIntroduction = (
   pageTitle: string,
   heading: string,
   description: string,
   example: string,
+  subcategory?: string,
 ): readonly string[] => [
-  `---\npage_title: ${JSON.stringify(pageTitle)}\ndescription: ${JSON.stringify(firstSentence(description).replaceAll("`", ""))}\n---`,
+  renderFrontMatter(pageTitle, description, subcategory),
   `# ${heading}`,
   description,
   "## Example Usage",
@@ -68,15 +75,26 @@ const renderTypeSections = (
   schema: BlockSchema,
   example: string,
 ): readonly string[] => [
-  ...renderIntroduction(`${type} ${category} - conn3x`, `${type} (${category})`, schema.description, example),
-  ...renderSchemaSections(schema),
+  ...renderIntroduction(
+    `${type} ${category} - conn3x`,
+    `${type} (${category})`,
+    schema.description,
+    example,
+    category === "Ephemeral Resource" ? "Secrets" : findCategory(type),
+  ),
+  ...renderSchemaSections(schema, {
+    ssh: "(Attributes) The `address` of the host, and any [SSH settings](../guides/ssh.md) that differ from the provider's.",
+  }),
 ];
 
-function renderImportSection(kind: Kind): readonly string[] {
-  if (kind.role !== "step" || kind.import === undefined) return [];
+function renderTriggersSection({ role, schema }: Kind): readonly string[] {
+  if (!("triggers" in schema.attributes)) return [];
   return [
-    "## Import",
-    `The import ID has the form ${code("ssh://USER@ADDRESS:PORT/IDENTITY")}. The user and the port are optional, and the provider's ${code("ssh")} block supplies the other login settings. ${code("IDENTITY")} is ${describeImportIdentity(kind)}. An absolute path shares its leading slash with the URL.`,
+    "## Triggers",
+    role === "action"
+      ? "This resource is a handler, so `triggers` is a **list**, such as `[conn3x_file.config.revision]`. A changed entry replaces the resource: destroying it does nothing on the host, and creating it runs the action. Other resources, such as [`conn3x_reboot`](reboot.md), take a map and are updated in place."
+      : "On this resource, `triggers` is a **map** with keys of your choice, such as `{ config = conn3x_file.config.revision }`. A changed value updates the resource in place. Handlers, such as [`conn3x_service_action`](service_action.md), take a list and are replaced.",
+    "See [Run an action after a change](../guides/triggers.md).",
   ];
 }
 
@@ -101,7 +119,9 @@ function renderFunctionPage({ name, description, example, params, variadic }: Pr
 
 const indexDescription = `The Conn3x provider configures Linux hosts over SSH, without an agent. It manages files, packages, services, accounts and other objects, and reports changes that were made on a host as drift.
 
-You can write the resources by hand, or generate them from circuits with \`conn3x compile\`. A circuit is an ordered list of steps and handlers for a group of hosts. On these pages, a *step* is a resource, and a *handler* is a resource that runs when its \`triggers\` change.`;
+You can write the resources by hand, or generate them from circuits with \`conn3x compile\`. A circuit is an ordered list of steps and handlers for a group of hosts. On these pages, a *step* is a resource, and a *handler* is a resource that runs when its \`triggers\` change.
+
+Start with the [ten-minute tutorial](guides/plain-resources.md). Other guides cover [SSH settings](guides/ssh.md), [handlers and triggers](guides/triggers.md) and [existing objects](guides/existing-objects.md).`;
 
 const indexExample = `terraform {
   required_providers {
@@ -130,5 +150,7 @@ resource "conn3x_file" "motd" {
 const renderIndexPage = (): string =>
   page(
     ...renderIntroduction("Conn3x Provider", "Conn3x Provider", indexDescription, indexExample),
-    ...renderSchemaSections(providerSchema.provider),
+    ...renderSchemaSections(providerSchema.provider, {
+      ssh: "(Block) The default [SSH settings](guides/ssh.md) of all resources and data sources.",
+    }),
   );
