@@ -6,7 +6,7 @@ import { renderFrontMatter } from "./front-matter.ts";
 import { renderSchemaSections } from "./schema-sections.ts";
 
 /** The pages of Conn3x's own documentation that are also published as guides. */
-const sharedPages = ["tutorials/plain-resources.md"];
+const sharedPages = ["tutorials/plain-resources.md", "guides/terraform-modules.md"];
 
 /** Returns the path and the content of each guide. */
 export function guidePages(readPage: (path: string) => string): readonly [string, string][] {
