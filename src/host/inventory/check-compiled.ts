@@ -26,7 +26,7 @@ export const checkCompiled: ProviderFunction = {
   description:
     "Fails if a circuit file was changed, added or deleted after it was compiled. Otherwise, it returns `true`. `conn3x compile` writes the calls of this function, so you do not need to call it yourself.",
   example: `locals {
-  is_current = provider::conn3x::check_compiled(path.module, "web.circuit.hcl", var.checksum)
+  is_current = provider::conn3x::check_compiled(path.module, "web.circuit.hcl", "9f86d081...")
 }`,
   params: [
     { name: "module", type: stringType, description: "The directory of the compiled files." },
