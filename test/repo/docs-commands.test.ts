@@ -55,7 +55,8 @@ const others = [
   "-check",
   "-dry",
   "-serial",
-  // The options of `npm run bench`.
+  // The options of `npm run release` and `npm run bench`.
+  "-allow-unsupported-node",
   "-rounds",
   "-only",
   "-hosts",
