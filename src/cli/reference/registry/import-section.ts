@@ -1,5 +1,5 @@
 /** @module Renders the "Import" section of a resource's page, which imports the object of the page's example. */
-import { describeImportIdentity } from "../../../core/index.ts";
+import { describeImportIdentity, providerSchema } from "../../../core/index.ts";
 import { quote } from "../../../lang/hcl/print/quote.ts";
 import { formatId } from "../../../resources/framework/instance-id.ts";
 import type { Kind } from "../../../resources/framework/kind.ts";
@@ -27,5 +27,16 @@ export function renderImportSection(kind: Kind): readonly string[] {
     `The [import ID](../guides/existing-objects.md) has the form ${code("ssh://USER@ADDRESS:PORT/OBJECT")}, where ${code("OBJECT")} is ${describeImportIdentity(kind)}. The user and the port are optional.`,
     codeBlock("terraform", `import {\n  to = ${address}\n  id = ${quote(id)}\n}`),
     codeBlock("shell", `terraform import '${address}' '${id}'`),
+    describeIdentity(kind, settings),
   ];
+}
+
+function describeIdentity({ type }: Kind, settings: PlainObject): string {
+  const { attributes } = providerSchema.findIdentity!(type)!;
+  const values: PlainObject = { ...settings, ssh_address: "web1.example.com" };
+  const example = attributes
+    .filter(({ name }) => (values[name] ?? null) !== null)
+    .map(({ name }) => `${name} = ${JSON.stringify(values[name])}`);
+  const names = attributes.map(({ name, isRequired }) => `${code(name)}${isRequired ? " (required)" : ""}`);
+  return `With Terraform or OpenTofu 1.12 or later, the block can set ${code(`identity = { ${example.join(", ")} }`)} instead of ${code("id")}. The identity has these attributes: ${names.join(", ")}.`;
 }
