@@ -94,10 +94,10 @@ describe("valid references", () => {
     expect(compileText(text).diagnostics).toEqual([]);
   });
 
-  it("accepts the iterator of a generated dynamic block", () => {
+  it("accepts the loop variable of a generated list of jump hosts", () => {
     const text = inCircuit(`  ssh = var.login\n  ${validStep("a")}`);
     const output = emitHcl(compileText(`${text}variable "login" {\n}\n`)).get("main.circuit.tf")!;
-    expect(output).toContain('dynamic "bastion"');
+    expect(output).toContain("bastion = [for hop in");
     expect(compileText(output).diagnostics).toEqual([]);
   });
 });
