@@ -24,6 +24,7 @@ const handwrittenPages = [
   "jinja.md",
   "language.md",
   "opentofu-settings.md",
+  "removal.md",
 ];
 
 const listCommittedPages = (): string[] =>
