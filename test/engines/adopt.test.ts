@@ -130,7 +130,8 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
       "check-bare check-done check-faulty early-bare late-bare late-faulty reload-bare reload-faulty repair-faulty restart-bare",
     );
     expect(output).not.toContain("Assertion will fail");
-    expect(output).toContain("No effect on hosts: 3 to check");
+    for (const host of ["bare", "done", "faulty"])
+      expect(output).toContain(`sane assert ${host} will be checked`);
     expect(output).toMatch(/repair .{0,120} will run if its "when" condition turns out to be true/);
     for (const step of ["repair", "report", "stop"])
       expect(output).toContain(`${step} on done: Skipped (when = false)`);
