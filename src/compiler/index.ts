@@ -115,6 +115,7 @@ export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
 export { maintenanceRecordType } from "../resources/index.ts";
 export { mayDecryptFiles } from "./emit/decryption-calls.ts";
 export type { EphemeralResource } from "./ephemeral-model.ts";
+export { convertLoginToArgument } from "./emit/share-logins.ts";
 export { findTerraformCycles } from "./emit/secrets-provider.ts";
 export type { FleetBlock } from "./fleet-model.ts";
 export { isGuardedStep } from "./model.ts";

@@ -9,7 +9,7 @@
  */
 import { findReferences } from "../../lang/eval/references.ts";
 import { printExpression } from "../../lang/hcl/print/print.ts";
-import { type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { type Block, type Expression, findAttribute, type HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { hostsLocalName, loginsLocalName } from "../generated-names.ts";
 import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -25,22 +25,27 @@ interface HostReference {
 }
 
 /** Returns the members of a circuit with `ssh` arguments, preceded by the local value if any of them uses it. */
-export function shareLogins(members: readonly Block[], { name, login }: Circuit): readonly Block[] {
-  const shared = login?.kind === "block" ? readSettings(login) : undefined;
-  let isUsed = false;
-  const blocks = members.map((member) => {
-    const items = member.body.items.map((item) => {
-      if (item.kind !== "block" || item.type !== "ssh") return item;
-      const [own, build] = [readSettings(item), buildAt(item)];
-      const reference = shared && referToShared(own, shared, name);
-      isUsed ||= reference !== undefined;
-      return build.attribute("ssh", reference ?? build.object(own));
-    });
-    return { ...member, body: { ...member.body, items } };
-  });
-  if (!isUsed) return blocks;
-  const expression = buildLoginsByHost(buildAt(login!).object(shared!), name);
-  return [localsBlock({ name: loginsLocalName(name), expression, range: login! }), ...blocks];
+export function shareLogins(members: readonly Block[], circuit: Circuit): readonly Block[] {
+  const { name, login } = circuit;
+  const converted = members.map(({ body }) => convertLoginToArgument(body, circuit));
+  const blocks = members.map((member, i) => ({ ...member, body: converted[i]!.body }));
+  if (login?.kind !== "block" || !converted.some(({ usesLocal }) => usesLocal)) return blocks;
+  const expression = buildLoginsByHost(buildAt(login).object(readSettings(login)), name);
+  return [localsBlock({ name: loginsLocalName(name), expression, range: login }), ...blocks];
+}
+
+/** Replaces the `ssh` block of a circuit's member with the argument that the compiled file has. */
+export function convertLoginToArgument(
+  body: HclBody,
+  { name, login }: Circuit,
+): { readonly body: HclBody; readonly usesLocal: boolean } {
+  const block = body.items.find((item): item is Block => item.kind === "block" && item.type === "ssh");
+  if (block === undefined) return { body, usesLocal: false };
+  const [own, build] = [readSettings(block), buildAt(block)];
+  const reference = login?.kind === "block" ? referToShared(own, readSettings(login), name) : undefined;
+  const argument = build.attribute("ssh", reference ?? build.object(own));
+  const items = body.items.map((item) => (item === block ? argument : item));
+  return { body: { ...body, items }, usesLocal: reference !== undefined };
 }
 
 /** Returns the settings of a generated `ssh` or `bastion` block, with any jump hosts as a list. */

@@ -5,6 +5,7 @@
  */
 import {
   type Configuration,
+  convertLoginToArgument,
   getProviderName,
   type ModuleCall,
   maskSourceCredentials,
@@ -67,7 +68,11 @@ function getAlias({ body }: Block): string | undefined {
   return typeof value.data === "string" ? value.data : undefined;
 }
 
-function moduleJson({ outputs, resources, modules, variables }: Configuration): string {
+function moduleJson({ circuits, outputs, resources, modules, variables }: Configuration): string {
+  const compiled = resources.map((resource) => {
+    const circuit = circuits.find(({ name }) => name === resource.origin?.circuit);
+    return circuit ? { ...resource, body: convertLoginToArgument(resource.body, circuit).body } : resource;
+  });
   return objectJson({
     outputs: mapJson(outputs, ({ description, sensitive, expression }) =>
       objectJson({
@@ -79,7 +84,7 @@ function moduleJson({ outputs, resources, modules, variables }: Configuration): 
     resources:
       resources.length === 0
         ? undefined
-        : arrayJson([...resources].sort((a, b) => (a.address < b.address ? -1 : 1)).map(resourceJson)),
+        : arrayJson(compiled.sort((a, b) => (a.address < b.address ? -1 : 1)).map(resourceJson)),
     module_calls: mapJson(modules, callJson),
     variables: mapJson(variables, variableJson),
   });

@@ -39,7 +39,8 @@ export function bodyJson(body: HclBody, schema: BlockSchema): string {
   const repeated = new Map<string, string[]>();
   for (const item of body.items) {
     if (item.kind === "attribute") {
-      if (schema.attributes[item.name] !== undefined) members[item.name] = expressionJson(item.expression);
+      if (item.name in schema.attributes || item.name in schema.blocks)
+        members[item.name] = expressionJson(item.expression);
       continue;
     }
     const block = schema.blocks[item.type];

@@ -234,6 +234,9 @@ const additions = new Set(["urn", "conn3x"]);
 /** The fields that differ between programs or that only Terraform prints. */
 const programSpecificFields = new Set(["terraform_version", "timestamp", "applyable", "complete"]);
 
+/** The embedded engine stores no resource identities (docs/guides/import.md). */
+const identityFields = new Set(["identity", "identity_schema_version", "before_identity", "after_identity"]);
+
 /** Checks whether a field is printed by OpenTofu but not by Terraform. */
 const isOpenTofuOnly = (name: string, within: readonly string[]): boolean =>
   name === "forget" || (name === "type" && within.at(-2) === "variables");
@@ -241,7 +244,7 @@ const isOpenTofuOnly = (name: string, within: readonly string[]): boolean =>
 /** Normalizes a plan or state by removing the fields that are allowed to differ. */
 function comparable(json: JsonObject<number>, engine: Engine): Json<number> {
   return map(json, (name, value, within) => {
-    if (additions.has(name) || programSpecificFields.has(name)) return undefined;
+    if (additions.has(name) || programSpecificFields.has(name) || identityFields.has(name)) return undefined;
     if (engine.name === "terraform" && isOpenTofuOnly(name, within)) return undefined;
     // Conn3x also marks the hash of sensitive content as sensitive.
     if (name === "sha256" && value === true) return undefined;
