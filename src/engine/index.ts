@@ -62,4 +62,3 @@ export { findStoredSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";
-export { isEmbeddedEngineLimit } from "./evaluate/unsupported-blocks.ts";

@@ -3,6 +3,7 @@
 import type { Configuration } from "../compiler/index.ts";
 import { type DeclaredInstance, findConflicts, type Provider, withProvisionalId } from "../core/index.ts";
 import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { isEmbeddedEngineLimit } from "../diagnostics/embedded-engine-limit.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
@@ -47,7 +48,6 @@ import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
 import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
-import { isEmbeddedEngineLimit } from "./evaluate/unsupported-blocks.ts";
 import { isDroppedAttributeWarning } from "./evaluate/variables/dropped-attributes.ts";
 import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";

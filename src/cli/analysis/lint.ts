@@ -12,8 +12,9 @@ import {
 } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { isEmbeddedEngineLimit } from "../../diagnostics/embedded-engine-limit.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { buildStaticPlan, isEmbeddedEngineLimit } from "../../engine/index.ts";
+import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { ConfigurationWithVariables } from "../configuration/configuration.ts";
 import { compileProcedures, withoutRepetitions } from "../configuration/procedures.ts";

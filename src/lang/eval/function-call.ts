@@ -3,6 +3,7 @@
  * values are handled centrally, so each function only receives values that its parameters allow.
  */
 
+import { isEmbeddedEngineLimit } from "../../diagnostics/embedded-engine-limit.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";
 import { isUnevaluatedVariableError } from "../../diagnostics/unevaluated-variable.ts";
@@ -96,10 +97,15 @@ function callLazily(definition: LazyFunction, call: FunctionCall, evaluator: Eva
   return isFunctionError(result) ? reportFunctionError(result, [], call.name, call, evaluator) : result;
 }
 
-/** Evaluates an argument of `try` or `can`. They must not treat an unevaluated inventory variable as a missing one. */
+/**
+ * Evaluates an argument of `try` or `can`. They must not treat an unevaluated inventory variable as a missing one, or
+ * show the analyzers a fallback that an external engine would not use.
+ */
 function evaluateLazyArgument(expression: Expression, evaluator: Evaluator): EvaluationResult {
   const result = evaluator.tryEvaluate(expression);
-  const uncatchable = result.diagnostics.find(isUnevaluatedVariableError);
+  const uncatchable = result.diagnostics.find(
+    (one) => isUnevaluatedVariableError(one) || isEmbeddedEngineLimit(one),
+  );
   if (uncatchable === undefined) return result;
   evaluator.report(uncatchable);
   return { value: dynamicUnknown, diagnostics: [] };

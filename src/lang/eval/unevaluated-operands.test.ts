@@ -52,3 +52,10 @@ test.each([
 ])("allows %s, which does not compute with the unevaluated value", (text) => {
   expect(getDiagnostics(text)).toEqual([]);
 });
+
+test.each([
+  ['try(provider::other::echo("off"), "strict")', "unknown-function"],
+  ['try(can(bcrypt("a")), false)', "unsupported-feature"],
+])("does not hide that only an external engine can evaluate %s", (text, code) => {
+  expect(getDiagnostics(text)).toMatchObject([{ code }]);
+});
