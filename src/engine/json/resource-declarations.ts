@@ -2,6 +2,7 @@
 import {
   type AllowedFinding,
   type Configuration,
+  literalKey,
   literalString,
   type Resource,
 } from "../../compiler/index.ts";
@@ -82,7 +83,7 @@ const getLoginSettings = ({ items }: HclBody) =>
 function listWrittenEntries(node: Expression): readonly (readonly [string, Expression])[] {
   if (node.kind === "call" && node.name === "merge") return node.args.flatMap(listWrittenEntries);
   return (node.kind === "object" ? node.items : []).flatMap(({ key, value }) => {
-    const name = key.kind === "variable" ? key.name : literalString(key);
+    const name = literalKey(key);
     return name === undefined ? [] : [[name, value] as const];
   });
 }

@@ -1,9 +1,8 @@
 /** @module Evaluates a resource's `ssh` argument to the value of an equivalent block. */
-import { type DiagnosticCallback, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
-import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
-import { toBlockValue } from "../../../host/login/index.ts";
+import { checkSshSetting, toBlockValue } from "../../../host/login/index.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Attribute } from "../../../lang/hcl/syntax-tree.ts";
@@ -45,9 +44,17 @@ export const createSshSettingsReader =
       const { data } = object;
       if (!isEntries(data) || object.marks?.has("ephemeral"))
         return convertAt(path, name, object, { type: schemaType(schema), description: "" });
-      for (const key of data.keys())
-        if (!Object.hasOwn(schema.attributes, key) && !Object.hasOwn(schema.blocks, key))
-          report(unknownSettingError(key, name, schema, sshSettingRange(attribute, [...path, ...at(key)])));
+      for (const key of data.keys()) {
+        if (Object.hasOwn(schema.attributes, key) || Object.hasOwn(schema.blocks, key)) continue;
+        const allowed = Object.keys({ ...schema.attributes, ...schema.blocks });
+        checkSshSetting(
+          key,
+          sshSettingRange(attribute, [...path, ...at(key)]),
+          allowed,
+          quoted(name),
+          report,
+        );
+      }
       const fields = new Map<string, Value>();
       for (const [setting, declared] of Object.entries(schema.attributes)) {
         const one = data.get(setting) ?? (declared.required ? nullValue(declared.type) : undefined);
@@ -70,16 +77,3 @@ export const createSshSettingsReader =
     const settings = convertObject(value, login, attribute.name, []);
     return isNull(settings) ? settings : toBlockValue(settings, login);
   };
-
-const unknownSettingError = (
-  name: string,
-  parent: string,
-  { attributes, blocks }: BlockSchema,
-  range: SourceRange,
-) =>
-  errorDiagnostic(
-    "unsupported-argument",
-    `Unknown setting ${quoted(name)}`,
-    `"${parent}" has no setting with this name. ${suggestOrListChoices(name, Object.keys({ ...attributes, ...blocks }).sort())}`,
-    { range },
-  );
