@@ -1,6 +1,6 @@
 /**
  * @module Generates the variables `hosts` and `ssh` and the output `revisions`, through which a `module` block outside
- * a circuit uses a circuit module. A calling circuit leaves them empty, because it has already resolved its logins.
+ * a circuit uses a circuit module. A calling circuit omits them, because it has already resolved its logins.
  */
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { hostNamePattern, sharedSshSettings } from "../../host/login/index.ts";
@@ -10,7 +10,7 @@ import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { parseGeneratedExpression } from "../lower/parse-generated-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { NamedExpression, OutputBlock, VariableBlock } from "../model.ts";
-import { hostNameVariable, sshSettingsLocal } from "./module-interface-names.ts";
+import { callVariable, hostNameVariable, sshSettingsLocal } from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
 interface PlainCallInterface {
@@ -23,9 +23,12 @@ interface PlainCallInterface {
   readonly names: Expression;
 }
 
+// An omitted `hosts` is null, because an empty map is a valid fleet. Unlike `coalesce`, `merge` converts no types.
+const givenHosts = "merge(var.hosts, {})";
+
 // Each setting has its own `try`, so that an unknown or sensitive value does not affect the others. `coalesce` fails for
 // null, which is the value of an omitted optional attribute.
-const hostsWithLogins = `{ for name, host in var.hosts : name => {
+const hostsWithLogins = `{ for name, host in ${givenHosts} : name => {
   name    = name
   address = try(host.address, host)
   port    = try(host.port, null)
@@ -52,15 +55,19 @@ function rejectOtherKeys(keys: string): ValidationRule {
 
 const hostsRules: readonly ValidationRule[] = [
   [
-    `can([for name in keys(var.hosts) : regex("${hostNamePattern}", name)])`,
+    `var.hosts != null || var.${callVariable}.path != ""`,
+    'The hosts argument is required. Set it to a map such as { web1 = \\"10.0.1.5\\" }.',
+  ],
+  [
+    `can([for name in keys(${givenHosts}) : regex("${hostNamePattern}", name)])`,
     "The hosts must be a map whose keys contain only letters, digits, dots, underscores and dashes.",
   ],
   [
-    'can([for host in var.hosts : regex(".", try(host.address, host))])',
+    `can([for host in try(${givenHosts}, {}) : regex(".", try(host.address, host))])`,
     "Each host must be an address, or an object with an address.",
   ],
   rejectOtherKeys(
-    'setsubtract(flatten([for host in var.hosts : try(keys(host), [])]), ["address", "vars", "groups", "zone"])',
+    'setsubtract(flatten([for name in try(keys(var.hosts), []) : try(keys(var.hosts[name]), [])]), ["address", "vars", "groups", "zone"])',
   ),
 ];
 
@@ -78,12 +85,16 @@ export function generatePlainCallInterface(own: DirectoryDeclarations): PlainCal
   const settings = build.call("split", build.string(" "), build.string(sharedSshSettings.join(" ")));
   return {
     variables: [
-      buildVariable(
-        "hosts",
-        "The hosts to configure, keyed by name. Each is an address, or an object with an address and optional vars, groups and SSH settings.",
-        hostsRules,
-        range,
-      ),
+      {
+        ...buildVariable(
+          "hosts",
+          "The hosts to configure, keyed by name. Each is an address, or an object with an address and optional vars, groups and SSH settings.",
+          hostsRules,
+          range,
+        ),
+        default: build.nullValue(),
+        nullable: true,
+      },
       buildVariable(
         "ssh",
         "The SSH settings for all hosts, such as user and become. Set secrets in the provider's ssh block to keep them out of the state.",
@@ -94,7 +105,7 @@ export function generatePlainCallInterface(own: DirectoryDeclarations): PlainCal
     locals: [{ name: sshSettingsLocal, expression: settings, range }],
     outputs: own.outputs.some(({ name }) => name === "revisions") ? [] : [buildRevisionsOutput(circuit)],
     hosts: parseGeneratedExpression(hostsWithLogins, range),
-    names: build.call("keys", build.path("var", "hosts")),
+    names: build.call("keys", parseGeneratedExpression(givenHosts, range)),
   };
 }
 
@@ -132,7 +143,7 @@ function buildRevisionsOutput(circuit: CircuitDeclaration): OutputBlock {
     expression: build.forObject({
       keyName: hostNameVariable,
       valueName: "host",
-      collection: build.path("var", "hosts"),
+      collection: parseGeneratedExpression(givenHosts, range),
       key: host,
       // Sorting keeps the value when steps are reordered.
       value: build.call("sha256", build.call("join", build.string(","), build.call("sort", revisions))),

@@ -142,6 +142,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     expect(() => read("a.page")).toThrow("ENOENT");
 
     for (const [main, error] of [
+      [call("{}").replace("hosts  = {}", ""), "hosts argument is required"],
       [call('{ "a/b" = "a" }'), "keys contain only"],
       [call("{ a = { port = 22 } }"), "must be an address"],
       [

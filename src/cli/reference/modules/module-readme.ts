@@ -62,7 +62,9 @@ const listNotes = (page: string): readonly string[] =>
     .filter((text) => /^(- |\*\*)/.test(text) && !/`(notify|host\.)|[Tt]he example|:$/.test(text));
 
 function describeVariable(variable: VariableBlock): readonly string[] {
-  const heading = `### \`${variable.name}\`${variable.default === undefined ? " (required)" : ""}`;
+  // The default of `hosts` is valid only in a call from a circuit.
+  const isRequired = variable.default === undefined || variable.name === "hosts";
+  const heading = `### \`${variable.name}\`${isRequired ? " (required)" : ""}`;
   if (variable.isGenerated) return [heading, variable.description];
   const settings = Object.entries({ type: variable.type, default: variable.default }).flatMap(
     ([name, value]) => (value ? `${name} = ${getSourceText(value).replaceAll("\n  ", "\n")}` : []),
