@@ -48,7 +48,7 @@ export async function confirmOverNewLogin(
   if (refusal !== undefined) return refusal;
   const port = getCurrentPort(session);
   if (port !== oldPort) {
-    const detail = `${session.login.host} now accepts SSH connections on port ${port}, and this run continues on that port. Set port = ${port} in the host's ssh block before the next run.`;
+    const detail = `${session.login.host} now accepts SSH connections on port ${port}, and this run continues on that port. Set port = ${port} in the host's ssh settings before the next run.`;
     reportWarning?.(warningDiagnostic("ssh-port-changed", "SSH port has changed", detail));
   }
   await renewMatchingLogins(session, (other) => other !== session.access, reportWarning);

@@ -34,7 +34,7 @@ export async function renewMatchingLogins(
       await one.logInAgain();
     } catch (error) {
       if (!(error instanceof HostError) || ["closed", "fenced"].includes(error.code)) throw error;
-      const detail = `After this step, Conn3x can no longer log in to ${login.host}: ${error.message}\nThis run continues over its existing connection, but steps that need to run sudo again may fail. Unless a later step restores access, update the ssh block before the next run.`;
+      const detail = `After this step, Conn3x can no longer log in to ${login.host}: ${error.message}\nThis run continues over its existing connection, but steps that need to run sudo again may fail. Unless a later step restores access, update the ssh settings before the next run.`;
       reportWarning?.(warningDiagnostic("login-renewal-failed", "Current login no longer works", detail));
     }
   };

@@ -46,7 +46,7 @@ import { buildSnapshot } from "./snapshot.ts";
 const maxOtherPorts = 2;
 
 const lockoutAdvice =
-  'To replace the access that Conn3x uses, first grant the new access, switch the ssh block to it, and then remove the old access. To remove a step but keep its object, set on_remove = "keep" and apply that first.';
+  'To replace the access that Conn3x uses, first grant the new access, switch the ssh settings to it, and then remove the old access. To remove a step but keep its object, set on_remove = "keep" and apply that first.';
 
 /** Runs a task while no other step of the run has an unconfirmed change on the host. */
 export const withRollbackLock = <T>({ context, session }: GuardedStep, task: () => Promise<T>): Promise<T> =>

@@ -155,8 +155,8 @@ export function withPermissionAdvice<T extends Diagnostic>(
 ): T {
   if (!isPermissionProblem(diagnostic) || getEffectiveUser(login) === "root") return diagnostic;
   const advice = login.become
-    ? "The operation ran as the become user. Give that user access, or change become_user in the ssh block."
-    : "The operation ran as the login user. If it requires root privileges, set become = true in the ssh block.";
+    ? "The operation ran as the become user. Give that user access, or change become_user in the ssh settings."
+    : "The operation ran as the login user. If it requires root privileges, set become = true in the ssh settings.";
   return { ...diagnostic, detail: `${diagnostic.detail}\n${advice}` };
 }
 

@@ -44,8 +44,7 @@ export function mergeLoginSettings(
     [...settings.values(), ...jumpHosts.flatMap((jumpHost) => [...jumpHost.values()])].some(isUnknownPlain)
   ) {
     return {
-      problem:
-        "Conn3x cannot connect to the host yet, because a setting in the ssh block is known only after apply.",
+      problem: "Conn3x cannot connect to the host yet, because an ssh setting is known only after apply.",
       unknown: true,
     };
   }

@@ -173,7 +173,7 @@ const loginSettings: Readonly<Record<string, AttributeSchema>> = {
 /** The schema of a `bastion` block, which configures one jump host. */
 const bastionBlock: BlockSchema = {
   description:
-    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` block. All other settings are inherited from the `ssh` block, except `password`, `host_key`, the algorithm lists and the settings that turn off host key checking.",
+    "Configures a jump host that Conn3x connects through. Add one block for each hop, in connection order. The port and user default to the values in the `ssh_config` file. If that file does not set them, Conn3x uses port 22 and the user from the `ssh` settings. All other settings are inherited from the `ssh` settings, except `password`, `host_key`, the algorithm lists and the settings that turn off host key checking.",
   repeated: true,
   oneOf: "jump path",
   hostEffect: false,

@@ -24,7 +24,7 @@ export function wrapForUser(user: string, script: string): string {
   return `conn3x_text=${quote(script)}
 if [ "$(id -un)" = ${user} ]; then eval "$conn3x_text"
 else
-  if [ "$(id -u)" != 0 ]; then echo "only root can run a command as ${user}: set become = true in the ssh block" >&2; ${exitNotStarted}; fi
+  if [ "$(id -u)" != 0 ]; then echo "only root can run a command as ${user}: set become = true in the ssh settings" >&2; ${exitNotStarted}; fi
   if ! id -- ${user} >/dev/null 2>&1; then echo "the user ${user} does not exist" >&2; ${exitNotStarted}; fi
   HOME=~${user} USER=${user} LOGNAME=${user}
   export HOME USER LOGNAME

@@ -13,7 +13,7 @@ c3x_choose_user() {
   c3x_user=$(c3x_print_account passwd "$1")
   c3x_user=${c3x_user%%:*} c3x_reason="belongs to UID $1, which has no user account"
   [ -n "$c3x_user" ] || return 1
-  c3x_reason="belongs to $c3x_user, and only root can run commands as another user. Set become in the ssh block"
+  c3x_reason="belongs to $c3x_user, and only root can run commands as another user. Set become in the ssh settings"
   [ "$c3x_euid" = 0 ] || return 1
   c3x_find_id passwd "$2"
   [ "$c3x_id" != " $1" ] || return 0

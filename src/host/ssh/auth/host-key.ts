@@ -172,7 +172,7 @@ function checkRsaKeySize(login: EffectiveLoginSettings, key: Buffer): HostError 
     "algorithms",
     login.host,
     `The RSA host key of ${login.host} (${fingerprint(key)}) has ${bits} bits, but at least ${requiredRsaSize} are required`,
-    `A key of this size is insecure. To generate a new one, rename /etc/ssh/ssh_host_rsa_key and run "ssh-keygen -A" on the host. To accept the current key temporarily, set required_rsa_size = ${Math.max(1024, bits)} in the ssh block of this host.`,
+    `A key of this size is insecure. To generate a new one, rename /etc/ssh/ssh_host_rsa_key and run "ssh-keygen -A" on the host. To accept the current key temporarily, set required_rsa_size = ${Math.max(1024, bits)} in the ssh settings of this host.`,
   );
 }
 

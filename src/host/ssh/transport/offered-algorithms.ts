@@ -132,7 +132,7 @@ export function algorithmMismatchError(
     host,
     `${host} supports none of the allowed ${description}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
     weak.length > 0
-      ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh block of this host.`
+      ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh settings of this host.`
       : 'Try transport = "openssh", which may support one of the algorithms that the host offers.',
     false,
     { cause: error },

@@ -108,7 +108,7 @@ function findProblem(
       "path",
       "file-not-found",
       "File not found",
-      `The path ${settings.path} does not exist on the host, is not a regular file, or is in a directory that the effective user cannot access. Create the file in an earlier step, or set become = true in the ssh block.`,
+      `The path ${settings.path} does not exist on the host, is not a regular file, or is in a directory that the effective user cannot access. Create the file in an earlier step, or set become = true in the ssh settings.`,
     ),
   );
 }

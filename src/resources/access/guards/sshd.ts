@@ -78,7 +78,7 @@ function findLockouts(change: InspectedChange): readonly GuardFinding[] {
     ...blocking.map((keyword) => `Conn3x logs in as ${login.user}, and ${keyword} would block that login.`),
     ...(isMoving
       ? [
-          `Conn3x logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. Conn3x will switch to the new port. Set the new port in the ssh block before the next run.`,
+          `Conn3x logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. Conn3x will switch to the new port. Set the new port in the ssh settings before the next run.`,
         ]
       : []),
     ...(replacesHostKey(change)

@@ -236,7 +236,7 @@ function describeLockouts(
     ),
     ...(isMoving
       ? [
-          `Conn3x logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. Conn3x will switch to the new port, or roll back the change if it cannot connect. Set the new port in the ssh block before the next run.`,
+          `Conn3x logs in on port ${port}, but sshd will listen on ${ports.join(", ")} instead. Conn3x will switch to the new port, or roll back the change if it cannot connect. Set the new port in the ssh settings before the next run.`,
         ]
       : []),
   ];

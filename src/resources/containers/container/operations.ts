@@ -47,7 +47,8 @@ export function checkPrerequisites(
   const quadletProblem = [
     !(engine === "podman" && host.includes("generator")) &&
       "Quadlets require Podman 4.4 or later and its systemd generator. Install them in an earlier step, or remove the quadlet setting.",
-    !host.includes("root") && "Installing a quadlet requires root privileges. Set become in the ssh block.",
+    !host.includes("root") &&
+      "Installing a quadlet requires root privileges. Set become in the ssh settings.",
     host.includes("service") &&
       "The host already has a systemd service with the same name as the container, so one unit would override the other. Choose a different name for the container.",
   ].find(Boolean);

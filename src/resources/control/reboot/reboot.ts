@@ -118,7 +118,7 @@ function rebootIfNeeded(request: ApplyRequest<RebootSettings, RebootFacts>): rea
     facts: { bootId, isRoot, isRequired },
   } = request;
   if (!runCondition.hasToRun(request) || (desired.only_if_required && isRequired === false)) return [];
-  if (isRoot !== true) return [refuse("a reboot requires root privileges. Set become in the ssh block.")];
+  if (isRoot !== true) return [refuse("a reboot requires root privileges. Set become in the ssh settings.")];
   return [startReboot, waitForNewBoot(bootId!, desired.timeout ?? defaultTimeout)];
 }
 

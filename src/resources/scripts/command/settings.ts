@@ -132,7 +132,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     hostEffect: false,
     description:
-      "The time limit in seconds. When it expires, the command and all its child processes are killed, and the step fails. Defaults to `command_timeout` in the `ssh` block.",
+      "The time limit in seconds. When it expires, the command and all its child processes are killed, and the step fails. Defaults to `command_timeout` in the `ssh` settings.",
     check: (seconds) => (seconds > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
 });

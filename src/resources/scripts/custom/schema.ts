@@ -20,7 +20,7 @@ export const scriptSettings = {
   user,
   timeout: {
     ...timeout,
-    description: `The time limit in seconds for each script. When it expires, the script and all its child processes are killed. Defaults to ${defaultReadTimeout} for \`read\`, and to \`command_timeout\` in the \`ssh\` block for other scripts.`,
+    description: `The time limit in seconds for each script. When it expires, the script and all its child processes are killed. Defaults to ${defaultReadTimeout} for \`read\`, and to \`command_timeout\` in the \`ssh\` settings for other scripts.`,
   },
 };
 

@@ -36,7 +36,7 @@ function settingsForRemoval(): PartialValues<ServiceSettings> {
 }
 
 const readFailureAdvice =
-  'If the host has no init system, as in most containers, skip the step with when = host.facts.init_system != "none". Otherwise, check the init system on the host, for example with "systemctl is-system-running", and set become = true in the ssh block if that needs root privileges.';
+  'If the host has no init system, as in most containers, skip the step with when = host.facts.init_system != "none". Otherwise, check the init system on the host, for example with "systemctl is-system-running", and set become = true in the ssh settings if that needs root privileges.';
 
 export const serviceKind = defineStep({
   name: "service",

@@ -8,7 +8,7 @@ import relayLibrary from "./relay.sh";
 
 /** A script that exits with an error unless it runs as root. */
 export const requireRootScript: Script = raw(
-  `if [ "$(id -u)" != 0 ]; then echo 'managing packages requires root. Set become in the ssh block.' >&2; exit 1; fi`,
+  `if [ "$(id -u)" != 0 ]; then echo 'managing packages requires root. Set become in the ssh settings.' >&2; exit 1; fi`,
 );
 
 /** Returns the script of {@link tryWithLock} for an apply, in which the commands also print their output as progress. */
