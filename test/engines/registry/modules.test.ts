@@ -112,6 +112,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
   test("tests the guide's module with a mock provider", async () => {
     const names = ["motd.circuit.hcl", "motd.tftest.hcl"];
     const { run, conn3x } = open(Object.fromEntries(names.map((name) => [name, readModuleGuideFile(name)])));
+    await conn3x("validate");
     await conn3x("compile", "-module");
     await run("init");
     expect(await run("test")).toContain("1 passed, 0 failed");

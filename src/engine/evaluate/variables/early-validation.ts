@@ -22,8 +22,11 @@ export function checkRootVariables(
   const locations = new Map(inputs.map((input) => [input.name, formatInputLocation(input)]));
   const scopes = createScopeFactory(evalContext, unknownResources, (problem) => problems.report(problem));
   const { variables } = evalContext.root.configuration;
-  for (const variable of variables.values())
+  for (const variable of variables.values()) {
+    // A module that is validated in its own directory has no caller to set `hosts`.
+    if (variable.isGenerated && !locations.has(variable.name)) continue;
     checkVariable(variable, scopes.scope({}), problems, locations.get(variable.name));
+  }
 }
 
 /**
