@@ -9,6 +9,7 @@ import type { Definition } from "./project/variable-file.ts";
 import { getEntries, listItems, type YamlEntries, type YamlNode } from "./project/yaml-node.ts";
 import type { DifferenceName } from "./report/differences.ts";
 import type { Outcomes } from "./report/outcomes.ts";
+import type { OperatingSystem } from "./variables/operating-systems.ts";
 
 /**
  * Evaluates HCL source. The result is undefined if it depends on a host, or on a reference without a definition.
@@ -38,13 +39,18 @@ export interface Decisions {
   readonly supplied: Set<string>;
   /** The variables that inventory templates use, but that the plays may override. */
   readonly deferred: Set<string>;
+  /** The variables that a caller defines for a module, each after the directory of the role and a space. */
+  readonly provided: Set<string>;
 }
 
 /** One attempt to translate the project. */
 export interface Run {
   readonly project: Project;
   readonly inventory: InventorySummary | undefined;
-  readonly osFamily: string | undefined;
+  /** The operating systems that the hosts may have. The list is empty if they may have any. */
+  readonly systems: readonly OperatingSystem[];
+  /** The variables of roles that stay inputs although the project does not set them, or `all`. */
+  readonly inputs: readonly string[];
   readonly evaluate: HclEvaluator;
   readonly decisions: Decisions;
   readonly outcomes: Outcomes;
@@ -85,6 +91,8 @@ export interface Body {
   readonly included: Layer[];
   /** The names that the tasks assign regardless of a value that the caller passes. */
   readonly overwritten: Set<string>;
+  /** The variables of roles that the steps expect no host to set. */
+  readonly fixed: Set<string>;
   /** The steps behind each `RESULT.changed`. */
   readonly changes: (readonly Member[])[];
   /** The handlers that are waiting to run, with the steps that notify them. */
@@ -191,6 +199,7 @@ export const createBody = (unit: Unit, role: Role | undefined, keywords: readonl
   facts: [],
   included: [],
   overwritten: new Set(),
+  fixed: new Set(),
   changes: [],
   notified: new Map(),
   topics: new Map(),

@@ -82,6 +82,7 @@ async function translateUntilValid(project: Project, options: MigrationOptions, 
     secret: new Set(),
     supplied: new Set(),
     deferred: new Set(),
+    provided: new Set(),
   };
   for (let check = 1; ; check++) {
     const translation = translateProject(project, options, decisions);

@@ -18,13 +18,16 @@ import { findReorderedVariables } from "./report/find-reordered-variables.ts";
 import { markKeyOrderConflicts } from "./report/mark-key-order-conflicts.ts";
 import { Outcomes } from "./report/outcomes.ts";
 import { vaultPasswordVariable } from "./variables/convert-value.ts";
+import { parseOperatingSystem } from "./variables/operating-systems.ts";
 import { vaultPasswordInput } from "./variables/variable-scope.ts";
 
 export interface TranslationOptions {
   /** The absolute path of the output directory, from which the path of the inventory starts. */
   readonly out: string;
   readonly inventory: string | undefined;
-  readonly osFamily: string | undefined;
+  /** The operating systems of the hosts, such as `Debian-13`. */
+  readonly systems: readonly string[];
+  readonly inputs: Run["inputs"];
   readonly plays: "auto" | "circuits" | "procedures";
   readonly vaultPassword: string | undefined;
   readonly evaluate: HclEvaluator;
@@ -73,7 +76,7 @@ export function translateProject(
 }
 
 function translateOnce(project: Project, options: TranslationOptions, decisions: Decisions): Translation {
-  const { evaluate, osFamily, vaultPassword } = options;
+  const { evaluate, vaultPassword } = options;
   const evaluateWithPassword = (source: string, onRead: (path: string) => void) =>
     evaluate(source, () => (vaultPassword === undefined ? undefined : quote(vaultPassword)), onRead);
   const inventory =
@@ -83,7 +86,8 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
   const run: Run = {
     project,
     inventory,
-    osFamily,
+    systems: options.systems.map(parseOperatingSystem),
+    inputs: inventory ? options.inputs : ["all"],
     evaluate,
     decisions,
     outcomes: new Outcomes(),
@@ -132,7 +136,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
 }
 
 /** Lists the tasks in the files of roles that no include has reached. */
-function markUnreachedTasks({ project, outcomes, osFamily }: Run): void {
+function markUnreachedTasks({ project, outcomes }: Run): void {
   const mark = (nodes: readonly YamlNode[], owner: string): void => {
     for (const node of nodes)
       if (isBlock(node))
@@ -141,12 +145,7 @@ function markUnreachedTasks({ project, outcomes, osFamily }: Run): void {
           owner,
         );
       else if (node.kind === "map")
-        outcomes.record(
-          node,
-          owner,
-          "left out",
-          `No task includes its file${osFamily ? ` on ${osFamily}` : ""}.`,
-        );
+        outcomes.record(node, owner, "left out", "No task includes its file on these hosts.");
   };
   for (const role of project.roles)
     for (const path of ["tasks", "handlers"]
@@ -171,7 +170,16 @@ function addProjectNotes(run: Run): void {
     );
   if (inventory && project.roles.length > 0)
     notes.add(
-      "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block.",
+      run.inputs.includes("all")
+        ? "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block."
+        : "The variables of roles that the project does not set became constants, and the tasks that they disable were left out. To keep some as input variables, run the migration with -inputs.",
+    );
+  if (
+    run.systems.length === 0 &&
+    project.roles.some(({ yamlText }) => /os_family|distribution/.test(yamlText))
+  )
+    notes.add(
+      "The output has the tasks for all operating systems. To shorten it, run the migration with -os.",
     );
   for (const name of inventory ? findReorderedVariables(inventory, listUnits(run)) : [])
     notes.add(

@@ -9,7 +9,7 @@ import { createHclEvaluator } from "./hcl-evaluator.ts";
 import { validateOutput } from "./validate-output.ts";
 
 type MigrateOption = SingleValueOptionSpec<
-  "out" | "inventory" | "roles-path" | "os-family" | "plays" | "vault-password-file"
+  "out" | "inventory" | "roles-path" | "os" | "inputs" | "plays" | "vault-password-file"
 >;
 
 export async function runMigrateAnsible({
@@ -33,7 +33,8 @@ export async function runMigrateAnsible({
     out,
     inventory: options.value("inventory"),
     rolesPaths: options.value("roles-path")?.split(":") ?? [],
-    osFamily: options.value("os-family"),
+    systems: options.value("os")?.split(",") ?? [],
+    inputs: options.value("inputs")?.split(",") ?? [],
     plays: (options.value("plays") ?? "auto") as "auto",
     vaultPassword,
     evaluate: createHclEvaluator(),

@@ -32,10 +32,17 @@ export const migrateCommands: readonly CommandDefinition[] = [
       },
       {
         kind: "value",
-        name: "os-family",
-        value: "NAME",
-        check: oneOf("Debian", "RedHat", "Suse", "Archlinux", "Alpine"),
-        description: "Translate only the tasks for this value of ansible_os_family, such as Debian or RedHat",
+        name: "os",
+        value: "SYSTEMS",
+        description:
+          "Translate only the tasks for these distributions, such as Debian-13,Ubuntu-24.04. Versions are optional",
+      },
+      {
+        kind: "value",
+        name: "inputs",
+        value: "NAMES|all",
+        description:
+          "Variables of roles that stay input variables although neither the inventory nor the playbook sets them, separated by commas",
       },
       {
         kind: "value",

@@ -31,8 +31,6 @@ export interface ModuleTask {
   readonly hasLoop: boolean;
   /** The attributes of the registered result that the project uses, such as `stat.checksum` or `stdout`. */
   readonly usedResults: readonly string[];
-  /** The value of `-os-family`, such as `Debian`. */
-  readonly osFamily: string | undefined;
   /** Returns the user that the task runs as. If that is unknown, it returns `root` and records a difference. */
   findUser(): Expr;
   /** The names of the parameters that have not been taken yet. */

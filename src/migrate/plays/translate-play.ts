@@ -1,7 +1,6 @@
 /** @module Translates a play into a circuit or a procedure. */
 import { basename, dirname } from "node:path";
-import { type Expr, hcl, literal, literalValue, object, reference, template } from "../expression/expr.ts";
-import { equals } from "../expression/logic.ts";
+import { type Expr, literal, literalValue, object, reference, template } from "../expression/expr.ts";
 import { createBody, enterFrame, type Frame, type PlayState, type Run } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { claimName, type Input, toIdentifier, toInputName, Unit } from "../output/unit.ts";
@@ -27,8 +26,8 @@ import { translateTasks } from "../tasks/translate-tasks.ts";
 import { bind } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertString } from "../variables/convert-value.ts";
-import { factsSource } from "../variables/special-variables.ts";
 import { createScope, getInput } from "../variables/variable-scope.ts";
+import { assertAssumptions } from "./assert-assumptions.ts";
 import { buildHosts, listMatchingHosts } from "./host-pattern.ts";
 
 /** The keywords that the tasks of a play inherit. */
@@ -80,7 +79,8 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     ),
   );
   const base: Frame = {
-    run,
+    // The controller may have another operating system than the hosts.
+    run: /^(localhost|127\.0\.0\.1)$/.test(pattern) ? { ...run, systems: [] } : run,
     play: state,
     body: createBody(unit, undefined, [inherited]),
     roles: [],
@@ -122,7 +122,6 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
   for (const [name, value] of keywords)
     if (!inheritedKeywords.test(name) && !playKeywords.test(name) && !loginKeywords.has(name))
       translate(value, () => abandon(`The play keyword ${name} has no equivalent.`));
-  if (run.osFamily && !pattern.includes("localhost")) addFamilyGuard(frame, run.osFamily);
   const roles = listItems(keywords.get("roles"));
   for (const entry of roles) attempt(() => announceRole(frame, entry, undefined, 0));
   state.handlers.push(
@@ -139,6 +138,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     flushHandlers(frame, translateTasks);
   }
   markUnusedHandlers(frame);
+  assertAssumptions(frame);
   if (isProcedure)
     run.outcomes.notes.add(
       `The play at ${locate(node)} became a procedure. Run it with: conn3x procedure ${unit.name}`,
@@ -231,28 +231,4 @@ function applyPlayKeywords(frame: Frame): void {
     frame.run.outcomes.notes.add(
       `The rollout of ${frame.body.unit.name} takes the hosts in the order of their names. It stops when more than max_failures hosts (default 0) have failed in all batches together. A run_once step runs once, not once for each batch.`,
     );
-}
-
-function addFamilyGuard(frame: Frame, family: string): void {
-  const settings = new Map([
-    ["condition", equals(reference(`${factsSource}.os_family`, "string"), family)],
-    [
-      "message",
-      literal(`This circuit was translated for the ${family} family. It lacks the tasks for other systems.`),
-    ],
-  ]);
-  const name = claimName(frame.body.unit.memberNames, "os_family");
-  frame.body.unit.members.push({
-    type: "step",
-    name,
-    task: frame.play.play.node,
-    kind: "assert",
-    settings,
-    comments: [],
-    when: literal(true),
-    options: new Map([["tags", hcl("list")`["always"]`]]),
-    blocks: [],
-    notify: new Set(),
-    dependsOn: [],
-  });
 }

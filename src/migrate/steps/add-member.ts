@@ -34,7 +34,7 @@ export function addMember({ body: { unit }, run }: Frame, built: Member, owner: 
 export const nameTask = (node: YamlNode): string =>
   toIdentifier(describeTask(node).replace(/\{\{\s*(?:item\b[^}]*|(\w+)[^}]*)\}\}/g, "$1"), "task");
 
-function createMember(
+export function createMember(
   frame: Frame,
   task: YamlNode,
   kind: string,

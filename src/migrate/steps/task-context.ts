@@ -31,7 +31,6 @@ export class TaskContext implements ModuleTask {
   readonly inProcedure: boolean;
   readonly hasLoop: boolean;
   readonly usedResults: readonly string[];
-  readonly osFamily: string | undefined;
   readonly differences: (readonly [DifferenceName, (string | undefined)?])[];
   /** The conditions that the steps check, by their error message. */
   readonly requirements = new Map<string, Expr>();
@@ -53,7 +52,6 @@ export class TaskContext implements ModuleTask {
     this.inProcedure = frame.play.isProcedure;
     this.hasLoop = frame.loop !== undefined;
     this.usedResults = listUsedResults(frame, task);
-    this.osFamily = frame.run.osFamily;
     this.differences = [...frame.differences];
   }
 

@@ -199,6 +199,7 @@ function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskLis
   const module = getRoleModule(frame, role, call.entry, translate);
   const { unit } = module.body;
   checkPrecedence(frame, module);
+  for (const name of module.body.fixed) body.fixed.add(name);
   const used = listUsedInputs(unit);
   const settings = new Map<string, Expr>();
   for (const [name, input] of unit.inputs) {

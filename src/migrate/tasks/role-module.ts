@@ -10,7 +10,7 @@ import { findHandlers } from "../steps/add-member.ts";
 import { describePlayLogin } from "../steps/login.ts";
 import { convertValue } from "../variables/convert-value.ts";
 import { inferInputType } from "../variables/input-types.ts";
-import { createScope } from "../variables/variable-scope.ts";
+import { createScope, isFixed, listUpperLayers } from "../variables/variable-scope.ts";
 import { describeValue, flushHandlers, type TaskListTranslator } from "./handlers.ts";
 
 /** The keywords of a caller that the steps of a module inherit. The `module` block takes the others. */
@@ -29,6 +29,15 @@ export function readEntry({ run: { project } }: Frame, role: Role, entry: string
 const nameRole = ({ name }: Role): string =>
   toIdentifier(name.replace(/^.*\.|^ansible[-_](role[-_])?/, ""), "role");
 
+/** Returns the variables that the play, its hosts and its other roles define for a role. */
+const listProvidedNames = (caller: Frame, role: Role): readonly string[] => [
+  ...listUpperLayers(caller).flatMap((layer) => [...layer.keys()]),
+  ...caller.play.hostNames.flatMap((name) => Object.keys(caller.run.inventory!.hosts.get(name)!.vars)),
+  ...[...caller.roles, ...caller.play.roles]
+    .flatMap(({ defaults }) => [...defaults.keys()])
+    .filter((name) => !role.defaults.has(name)),
+];
+
 /** Returns the module for a role, and translates it unless an equivalent call has already done so. */
 export function getRoleModule(
   caller: Frame,
@@ -37,6 +46,7 @@ export function getRoleModule(
   translate: TaskListTranslator,
 ): RoleModule {
   const { run, play } = caller;
+  for (const name of listProvidedNames(caller, role)) run.decisions.provided.add(`${role.directory} ${name}`);
   const keywords = caller.keywords
     .map((layer) => new Map([...layer].filter(([name]) => inheritedKeywords.test(name))))
     .filter((layer) => layer.size > 0);
@@ -86,6 +96,7 @@ export function getRoleModule(
 function declareDefaults(frame: Frame, role: Role): void {
   const nodes = [...role.defaults.values()];
   for (const [position, [name, node]] of [...role.defaults].entries()) {
+    if (isFixed(frame, name)) continue;
     const value =
       node.kind !== "encrypted" && isConstant(node)
         ? convertValue(createScope(frame, false), node).value

@@ -106,12 +106,7 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   const task = parseTask(node);
   const frame = enterFrame(outer, task.keywords);
   if (isNeverRun(frame, findLoopKeyword(task) && getLoopVariable(task))) {
-    markTasks(
-      frame,
-      [node],
-      "left out",
-      `Its condition is never true${run.osFamily ? ` on ${run.osFamily}` : ""}.`,
-    );
+    markTasks(frame, [node], "left out", "Its condition is never true on these hosts.");
     const name = getResultName(task);
     if (name) body.facts.unshift(new Map([[name, () => skippedResult]]));
     return "left out";

@@ -1,4 +1,5 @@
 /** @module Evaluates generated expressions, as far as they are the same on all hosts. */
+import { isDeepStrictEqual } from "node:util";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import {
   type Expr,
@@ -11,12 +12,14 @@ import {
 } from "../expression/expr.ts";
 import { dependsOnChange, dependsOnItem, replaceItem } from "../expression/placeholders.ts";
 import type { Frame } from "../frame.ts";
+import type { OperatingSystem } from "./operating-systems.ts";
 
 function evaluate(
   { run, body: { unit } }: Frame,
   expr: Expr,
   usesDefaults: boolean,
   hostVars?: string,
+  system?: OperatingSystem,
 ): Plain | undefined {
   if (literalValue(expr) !== undefined) return literalValue(expr);
   // A lookup reads the controller, and may return something else in each run.
@@ -26,12 +29,16 @@ function evaluate(
     unit.mentions(expr, /\b(lookup|query|q) ?\( ?['\\]|\b(now\(|random|shuffle)/)
   )
     return undefined;
-  const result = run.evaluate(expr.source, (root, name) => {
+  const withFacts = (source: string | undefined) =>
+    source?.replace(/\bhost\.facts\.ansible\.(\w+)/g, (fact, name) =>
+      system?.has(name) ? literal(system.get(name)!).source : fact,
+    );
+  const result = run.evaluate(withFacts(expr.source)!, (root, name) => {
     if (root === "host") return name === "vars" ? hostVars : undefined;
     if (root === "local")
       return name === "key_order"
         ? `[${[...unit.keyOrders].join(", ")}]`
-        : unit.locals.get(name)?.value.source;
+        : withFacts(unit.locals.get(name)?.value.source);
     const input = usesDefaults ? [...unit.inputs.values()].find((one) => one.name === name) : undefined;
     return input === undefined || input.isRequired || input.isSensitive
       ? undefined
@@ -40,8 +47,19 @@ function evaluate(
   return result && "value" in result ? result.value : undefined;
 }
 
+/** Returns the value of an expression on each operating system, or undefined if it depends on anything else. */
+export function listPossibleValues(frame: Frame, expr: Expr): readonly Plain[] | undefined {
+  const { systems } = frame.run;
+  const varies = systems.length > 1 && frame.body.unit.mentions(expr, /host\.facts/);
+  const values = (varies ? systems : [undefined]).map((one) => evaluate(frame, expr, false, undefined, one));
+  return values.every((one) => one !== undefined) ? values : undefined;
+}
+
 /** Returns the value of an expression if it depends on no input variable, host or loop item. */
-export const evaluateConstant = (frame: Frame, expr: Expr): Plain | undefined => evaluate(frame, expr, false);
+export function evaluateConstant(frame: Frame, expr: Expr): Plain | undefined {
+  const [first, ...others] = listPossibleValues(frame, expr) ?? [];
+  return others.every((one) => isDeepStrictEqual(one, first)) ? first : undefined;
+}
 
 /** Returns the values that an expression has with the defaults of the input variables, for each host and loop item. */
 export function sampleValues(

@@ -5,8 +5,8 @@ import { isInside } from "../../platform/files/resolve-path.ts";
 import { type Expr, reference, template } from "../expression/expr.ts";
 import type { Frame } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
-import { evaluateConstant } from "./constant-values.ts";
-import { factsSource, listPossibleValues } from "./special-variables.ts";
+import { evaluateConstant, listPossibleValues } from "./constant-values.ts";
+import { factsSource } from "./special-variables.ts";
 
 export type Folder = "files" | "templates" | "vars" | "tasks";
 
@@ -35,10 +35,13 @@ function describePart(frame: Frame, part: string | Expr): string {
   const known = typeof part === "string" ? part : evaluateConstant(frame, part);
   if (known !== undefined) return escapeRegExp(String(known));
   const expr = frame.body.unit.expand(part as Expr);
-  if (expr.shape?.kind === "template")
-    return expr.shape.parts.map((one) => describePart(frame, one)).join("");
   const possible = listPossibleValues(frame, expr);
   if (possible !== undefined) return `(?:${possible.map((one) => escapeRegExp(String(one))).join("|")})`;
+  if (expr.shape?.kind === "template")
+    return expr.shape.parts.map((one) => describePart(frame, one)).join("");
+  const majors = frame.run.systems.map((facts) => facts.get("distribution_major_version") ?? "[^/]*");
+  if (expr.source === `${factsSource}.distribution_version` && majors.length > 0)
+    return `(?:${majors.join("|")})(?:\\.\\d+)*`;
   if (!expr.source.includes(factsSource)) return ".*";
   return /\.(distribution|os_family)$/.test(expr.source) ? "(?!main\\b)[A-Za-z !_]+" : "(?!main\\b)[^/]*";
 }

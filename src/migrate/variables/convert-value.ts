@@ -21,7 +21,6 @@ import { abandon } from "../migration-error.ts";
 import type { Definition } from "../project/variable-file.ts";
 import { listItems, locate, type YamlNode } from "../project/yaml-node.ts";
 import { bind, derive, isUndefined } from "./binding.ts";
-import { foldCondition } from "./constant-values.ts";
 import { copyToOutput } from "./controller-files.ts";
 import { callJinja, withJinjaErrors } from "./jinja-call.ts";
 import { toText } from "./jinja-filters.ts";
@@ -166,13 +165,7 @@ export function convertConditions(scope: Scope, node: YamlNode): Expr {
     if (isTemplate(text))
       abandon(`The condition at ${locate(item)} contains {{ }}. Refer to the variables directly.`);
     const parsed = withJinjaErrors(scope.frame, () => parseExpression(text));
-    all = and(
-      all,
-      foldCondition(
-        scope.frame,
-        convertCondition(literalValue(all) === true ? scope : scope.guarded(), parsed),
-      ),
-    );
+    all = and(all, convertCondition(literalValue(all) === true ? scope : scope.guarded(), parsed));
     if (literalValue(all) === false) break;
   }
   return all;

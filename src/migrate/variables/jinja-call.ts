@@ -124,8 +124,9 @@ export function collectJinjaInputs(
         ? literalValue(value) === "Ansible managed"
         : providedToTemplates.test(name) ||
           value.source === `${factsSource}.${name.slice(8)}` ||
-          name === "ansible_os_family" ||
-          name === "ansible_system";
+          frame.run.systems.some(
+            (facts) => name.startsWith("ansible_") && value.source === `"${facts.get(name.slice(8))}"`,
+          );
     if (isUndefined(binding) || (isTemplateStep && isProvided)) continue;
     const total = binding.ran ? selectResult(binding, name, text) : valueOrNull(binding);
     variables.set(name, mayFail ? firstValid(total, null) : total);

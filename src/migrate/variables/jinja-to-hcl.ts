@@ -5,7 +5,7 @@ import { and, not, or } from "../expression/logic.ts";
 import type { Binding, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { bind, choose, derive, isUndefined, undefinedBinding, withFallback } from "./binding.ts";
-import { describeValues, evaluateConstant } from "./constant-values.ts";
+import { describeValues, evaluateConstant, foldCondition } from "./constant-values.ts";
 import { listCandidates } from "./controller-files.ts";
 import { callJinja } from "./jinja-call.ts";
 import {
@@ -18,7 +18,7 @@ import {
   toText,
 } from "./jinja-filters.ts";
 import { printJinja } from "./print-jinja.ts";
-import { factsSource, getFact, listPossibleValues } from "./special-variables.ts";
+import { factsSource, getFact } from "./special-variables.ts";
 
 type Node<Kind> = JinjaExpression & { readonly kind: Kind };
 
@@ -92,7 +92,10 @@ export function convertExpression(scope: Scope, node: JinjaExpression): Binding 
 }
 
 /** Translates a condition. The parts that have no equivalent are evaluated by Jinja. */
-export function convertCondition(scope: Scope, node: JinjaExpression): Expr {
+export const convertCondition = (scope: Scope, node: JinjaExpression): Expr =>
+  foldCondition(scope.frame, buildCondition(scope, node));
+
+function buildCondition(scope: Scope, node: JinjaExpression): Expr {
   if (node.kind === "unary" && node.operator === "not") return not(convertCondition(scope, node.operand));
   if (node.kind === "binary" && (node.operator === "and" || node.operator === "or")) {
     const left = convertCondition(scope, node.left);
@@ -313,11 +316,6 @@ function convertComparison(scope: Scope, node: Node<"compare">): Binding | undef
       ? { source: `(${operand.value.source}) ${operator} (${right.value.source})`, type: "bool" }
       : undefined;
   };
-  // A comparison that has the same result for every distribution of the family is a constant.
-  const results = new Set(
-    listPossibleValues(scope.frame, left.value)?.map((one) => literalValue(compare(bind(literal(one))))),
-  );
-  const [only] = results;
-  const value = results.size === 1 && only !== undefined ? literal(only) : compare(left);
+  const value = compare(left);
   return value && derive(value, left, right);
 }

@@ -5,19 +5,10 @@ import {
   isAnsibleFact,
   supportedFacts,
 } from "../../host/inventory/ansible-context/variable-names.ts";
-import {
-  type Expr,
-  hcl,
-  literal,
-  object,
-  reference,
-  type Scalar,
-  type StaticType,
-} from "../expression/expr.ts";
+import { type Expr, hcl, literal, object, reference, type StaticType } from "../expression/expr.ts";
 import type { Binding, Frame } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { bind } from "./binding.ts";
-import { distributionsByFamily } from "./os-families.ts";
 
 export const factsSource = "host.facts.ansible";
 
@@ -30,8 +21,8 @@ const factTypes: readonly (readonly [RegExp, StaticType])[] = [
 
 /** Returns a fact by its name without the prefix `ansible_`, or undefined if Ansible has no such fact. */
 export function getFact({ run }: Frame, name: string): Binding | undefined {
-  if (run.osFamily !== undefined && (name === "os_family" || name === "system"))
-    return bind(literal(name === "system" ? "Linux" : run.osFamily));
+  const [known, ...others] = new Set(run.systems.map((facts) => facts.get(name)));
+  if (known !== undefined && others.length === 0) return bind(literal(known));
   const source = `${factsSource}.${name}`;
   if (/^((eth|ens|eno|enp|wlan|bond|br)\d\w*|lo)$/.test(name))
     return { ...bind(reference(source, "map")), mayFail: true };
@@ -40,18 +31,6 @@ export function getFact({ run }: Frame, name: string): Binding | undefined {
   return isAnsibleFact(name)
     ? abandon(`Conn3x does not gather the fact ansible_${name}. Read the value with a query step instead.`)
     : undefined;
-}
-
-/** Returns the values that a fact can have in the selected family, or undefined for any other expression. */
-export function listPossibleValues(
-  { run: { osFamily = "" } }: Frame,
-  { source }: Expr,
-): readonly Scalar[] | undefined {
-  if (source === `${factsSource}.pkg_mgr` && osFamily === "Debian") return ["apt"];
-  const distributions = distributionsByFamily.get(osFamily);
-  if (source === `lower(${factsSource}.distribution)`)
-    return distributions?.map((name) => name.toLowerCase());
-  return source === `${factsSource}.distribution` ? distributions : undefined;
 }
 
 const version = { full: "2.22.0", string: "2.22.0", major: 2, minor: 22, revision: 0 };

@@ -86,6 +86,20 @@ export function listUpperLayers(frame: Frame): readonly Layer[] {
   ];
 }
 
+/**
+ * Checks whether a variable of a role keeps its default, or stays undefined, instead of becoming an input. A variable
+ * without a default that the role does not treat as optional must come from the command line.
+ */
+export function isFixed({ run, roles, body }: Frame, name: string): boolean {
+  if (run.inputs.includes("all") || run.inputs.includes(name) || /^(ansible_|play_|item$)|\W/.test(name))
+    return false;
+  if (body.role && run.decisions.provided.has(`${body.role.directory} ${name}`)) return false;
+  const test = new RegExp(String.raw`\b${name}(\s+is\s+(not\s+|un)?defined|\s*\|\s*(d|default))\b`);
+  return roles.some(
+    (role) => role.defaults.has(name) || test.test(role.yamlText) || test.test(role.templateText),
+  );
+}
+
 const maximumNestedLookups = 10_000;
 
 class VariableScope implements Scope {
@@ -109,9 +123,12 @@ class VariableScope implements Scope {
   }
 
   lookup(name: string): Binding {
-    return this.lookupAbove(name, (scope) =>
-      this.frame.body.role ? lookupInModule(scope, name) : lookupInPlay(scope, name),
-    );
+    return this.lookupAbove(name, (scope) => {
+      const { body } = this.frame;
+      if (!isFixed(this.frame, name)) return (body.role ? lookupInModule : lookupInPlay)(scope, name);
+      body.fixed.add(name);
+      return lookupDefault(scope, name) ?? undefinedBinding;
+    });
   }
 
   /** Looks up a variable in the layers above the defaults of roles. `bottom` supplies the value if they have none. */
@@ -143,7 +160,7 @@ class VariableScope implements Scope {
       (entries.length === 0 &&
         binding.value.shape !== undefined &&
         /^(ansible_|omit$|role_|playbook_dir$)/.test(name));
-    const [first] = entries;
+    const [first = isFixed(frame, name) ? frame.roles[0]?.defaults.get(name) : undefined] = entries;
     const comments =
       typeof first === "object" && first.kind !== "encrypted"
         ? getComments(first.source, first.previousLine + 1, first.endLine)

@@ -54,7 +54,7 @@ test("classifies every task, and fails validation for the manual ones", async ()
 - { name: invalid step, user: { name: "{{ 'a b' ~ shop_port }}" } }
 `,
   });
-  expect((await run("migrate", "ansible", "shop", "-os-family", "Debian")).status).toBe(2);
+  expect((await run("migrate", "ansible", "shop", "-os", "Debian")).status).toBe(2);
   expect(listResults()).toEqual({
     plain: "translated",
     command: "different",

@@ -15,8 +15,9 @@ async function translate(tasks: readonly string[]) {
   writeFileSync(path, `- hosts: all\n  tasks:\n${tasks.map((task) => `    - ${task}\n`).join("")}`);
   const defaults = {
     inventory: undefined,
+    systems: ["Debian"],
+    inputs: [],
     rolesPaths: [],
-    osFamily: "Debian",
     vaultPassword: undefined,
     width: 500,
   };
