@@ -16,6 +16,7 @@ export const invalidCommands: readonly [PlainObject, string][] = [
   [{ success_codes: [256] }, "success_codes"],
   [{ timeout: 0 }, "timeout"],
   [{ run: null }, "run"],
+  [{ run: null, argv: [] }, "argv"],
   [{ script: "x" }, "script"],
   [{ interpreter: ["perl"] }, "interpreter"],
   [{ run: null, script: "x", interpreter: ["sh"], stdin: "y" }, "stdin"],

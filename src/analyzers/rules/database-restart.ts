@@ -77,7 +77,7 @@ function listRestartedServices(resource: ResourceChange): readonly string[] {
       ? [getServiceName(getStringSetting(resource, "name") ?? "")]
       : [];
   if (!isPresentResource(resource, "command", "command_action")) return [];
-  const script = `${getUncommentedText(resource, "run")}\n${getUncommentedText(resource, "script")}`;
+  const script = ["run", "argv", "script"].map((name) => getUncommentedText(resource, name)).join("\n");
   const calls = script.matchAll(
     /\bsystemctl (?:-\S+ )*(?:try-)?restart ([^\n;&|]+)|\bservice (\S+) restart/g,
   );

@@ -59,7 +59,7 @@ export const hostKeyCheckingOff: BuiltInRule = {
       )
     )
       yield { path: ["value"], message };
-    for (const name of ["run", "script", "command", "content", "line"])
+    for (const name of ["run", "argv", "script", "command", "content", "line"])
       if (checkingDisabledPattern.test(getUncommentedText(resource, name))) yield { path: [name], message };
   },
 };

@@ -29,9 +29,16 @@ export const isSet = ({ change, conn3x: { written } }: ResourceChange, name: str
 export const getStringSetting = (resource: ResourceChange, name: string): string | undefined =>
   isSet(resource, name) ? asPlainString(resource.change.after?.[name]) : undefined;
 
-/** Returns the known parts of a string setting, with `…` in place of unknown or sensitive interpolations. */
-export const getKnownText = (resource: ResourceChange, name: string): string =>
-  getStringSetting(resource, name) ?? resource.conn3x.written?.[name]?.template ?? "";
+/**
+ * Returns the known parts of a string setting, with `…` in place of unknown or sensitive interpolations. A list of
+ * arguments is returned as a command line.
+ */
+export function getKnownText(resource: ResourceChange, name: string): string {
+  const value = resource.change.after?.[name];
+  if (Array.isArray(value))
+    return value.map((word) => (asPlainString(word) ?? "…").replace(/^.*\s.*$/s, "'$&'")).join(" ");
+  return getStringSetting(resource, name) ?? resource.conn3x.written?.[name]?.template ?? "";
+}
 
 /**
  * Returns the known parts of a string setting without `#` comments. A `#` that follows a quotation mark is kept,

@@ -5,6 +5,7 @@ import { type BuiltInRule, exampleStep } from "./rule.ts";
 
 const scriptSettings = [
   "run",
+  "argv",
   "script",
   "unless",
   "only_if",

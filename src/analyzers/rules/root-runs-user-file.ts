@@ -99,7 +99,7 @@ function listRootScripts(
     case "command":
     case "command_action": {
       const user = login("become") ? (login("become_user") ?? "root") : login("user");
-      return ifRoot(user, "run", "script", "unless", "only_if");
+      return ifRoot(user, "run", "argv", "script", "unless", "only_if");
     }
     case "cron":
     case "timer":

@@ -7,6 +7,7 @@ export const contract = defineReadContract(
     invalid: [
       ...["run", "cwd", "user"].map((name) => [{ [name]: "" }, name] as const),
       [{ run: null }, "run"],
+      [{ run: null, argv: [] }, "argv"],
       [{ run: null, script: "" }, "script"],
       [{ interpreter: ["bash"] }, "interpreter"],
       [{ environment: { "A=B": "x" } }, "environment"],

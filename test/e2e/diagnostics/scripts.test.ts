@@ -5,7 +5,7 @@ import { defineDiagnosticCases } from "./diagnostic-cases.ts";
 describeLab("diagnostic codes of scripts, control steps and data sources", () => {
   const triggers = defineDiagnosticCases(labHosts(1));
 
-  const withoutCommand = { settings: 'cwd = "/srv"', detail: 'Set either "run" or "script"' };
+  const withoutCommand = { settings: 'cwd = "/srv"', detail: 'Set "run", "argv" or "script"' };
   const withoutScript = {
     settings: 'run = "true"; interpreter = ["/bin/bash"]',
     detail: 'applies only to "script"',

@@ -221,6 +221,20 @@ describe("in a shell", () => {
       return run(buildInvocation(object, commandText(object)), input).stdout;
     };
 
+    test("passes argv literally, and expands only variables and home directories on request", () => {
+      const plain = ["", "a  b", "it's; `id` $(id) *", "a~", "~;id", "$1 $IFS ${UNSET}"];
+      const print = (expand_argv: boolean) =>
+        runs({
+          run: null,
+          argv: ["printf", "%s|", ...plain, "~", "~/a b", "$A-${A}"],
+          expand_argv,
+          environment: { HOME: "/h", A: "* $HOME" },
+        });
+      expect(print(false)).toBe(`${plain.join("|")}|~|~/a b|$A-\${A}|`);
+      expect(print(true)).toBe(`${plain.join("|")}|/h|/h/a b|* $HOME-* $HOME|`);
+      expect(runs({ run: null, argv: ["eval", "echo a"] })).toBe("");
+    });
+
     test("applies the environment, working directory and standard input", () => {
       const settings = {
         run: 'printf "%s|" "$A" "$B" "$PWD"; cat',

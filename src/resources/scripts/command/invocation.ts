@@ -31,6 +31,8 @@ export interface CommandUserAndEnvSettings {
 /** The settings that specify the code that a command runs. */
 export interface CommandCodeSettings {
   readonly run?: string | null;
+  readonly argv?: readonly string[] | null;
+  readonly expand_argv?: boolean | null;
   readonly script?: string | null;
   /**
    * The program that runs `script`, with its arguments. If null, the host's shell runs `script` directly, so the script
@@ -39,11 +41,28 @@ export interface CommandCodeSettings {
   readonly interpreter?: readonly string[] | null;
 }
 
-/** Returns the shell code for `run`, or for `script` with its interpreter. */
-export function commandText({ run, script, interpreter }: CommandCodeSettings): string {
+/** Returns the shell code for `run`, for `argv`, or for `script` with its interpreter. */
+export function commandText({ run, argv, expand_argv, script, interpreter }: CommandCodeSettings): string {
   if (typeof run === "string") return run;
+  // With `exec`, the first word is always a program, and never a built-in command, a keyword or an assignment.
+  if (argv) return `exec ${argv.map(expand_argv ? quoteWithExpansion : quote).join(" ")}`;
   const text = script ?? "";
   return interpreter?.length ? `printf '%s\\n' ${quote(text)} | ${interpreter.map(quote).join(" ")}` : text;
+}
+
+/** Quotes a word, except for the parts that Python's `expanduser` and `expandvars` replace. */
+function quoteWithExpansion(word: string): string {
+  const [home = ""] = /^~(?:[A-Za-z_][\w.-]*)?(?:\/|$)/.exec(word) ?? [];
+  const pieces = word
+    .slice(home.length)
+    .split(/(\$\w+|\$\{\w+\})/)
+    .map((piece, at) =>
+      // Unlike a parameter expansion, printenv ignores the shell's own variables.
+      at % 2 === 1
+        ? `"$(command -p printenv ${piece.replace(/\W/g, "")} || printf %s ${quote(piece)})"`
+        : piece && quote(piece),
+    );
+  return home + pieces.join("") || "''";
 }
 
 /** Returns a script that runs the shell code `text` with the configured environment, working directory and user. */

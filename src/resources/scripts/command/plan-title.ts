@@ -1,16 +1,19 @@
 /** @module Formats a command's title and its `creates`, `unless` and `only_if` conditions for display in a plan. */
 
-import type { Displayed } from "../../framework/index.ts";
+import { type Displayed, quote } from "../../framework/index.ts";
 import type { CommandStepSettings } from "./schema.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 
-/** Returns the title of a command in a plan: the first line of `run`, or the interpreter and line count of `script`. */
+/** Returns the title of a command in a plan: the first line of `run` or `argv`, or the interpreter and line count of `script`. */
 export function commandTitle({
-  settings: { run, script, interpreter },
+  settings: { run, argv, script, interpreter },
 }: {
   readonly settings: Displayed<CommonCommandSettings>;
 }): string {
   if (typeof run === "string") return summarizeLines(run);
+  if (typeof argv === "string") return argv;
+  if (Array.isArray(argv))
+    return summarizeLines(argv.map((word) => (typeof word === "string" ? quote(word) : "…")).join(" "));
   if (typeof script !== "string") return "";
   const words = Array.isArray(interpreter) ? interpreter.join(" ") : "/bin/sh";
   const lines = script.trim().split("\n").length;

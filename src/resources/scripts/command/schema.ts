@@ -20,7 +20,15 @@ const conditionSetting = (runCondition: "done" | "ready", description: string) =
  * The settings whose values can appear unmasked in a command's output. If one of them is sensitive, so are `stdout` and
  * `stderr`.
  */
-const invocationSettingNames = ["run", "script", "interpreter", "environment", "cwd", "user"] as const;
+const invocationSettingNames = [
+  "run",
+  "argv",
+  "script",
+  "interpreter",
+  "environment",
+  "cwd",
+  "user",
+] as const;
 
 const rotation =
   "A new value runs the command again, unless `ignore_secret_changes`, `creates` or `unless` prevents that.";

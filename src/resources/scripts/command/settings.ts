@@ -34,6 +34,9 @@ const checkVariableNames = (
 export const checkNotEmpty = (text: string): string | undefined =>
   text.trim() === "" ? "must not be empty" : undefined;
 
+const checkProgram = (words: readonly string[]): string | undefined =>
+  words.length === 0 || words[0] === "" ? "must name a program" : undefined;
+
 /** The type of the settings schema that command steps, handlers and data sources share. */
 export type CommonCommandSettings = ReturnType<typeof commandSettings>;
 
@@ -49,8 +52,22 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     oneOf: "text",
     description:
-      "The command to run with the host's `/bin/sh`. It may have several lines. Exactly one of `run` and `script` is required.",
+      "The command to run with the host's `/bin/sh`. It may have several lines. Exactly one of `run`, `argv` and `script` is required.",
     check: checkNotEmpty,
+  }),
+  argv: stringList({
+    ...flags,
+    optional: true,
+    oneOf: "text",
+    description:
+      'A program and its arguments, such as `["ssh-keygen", "-N", "", "-f", var.path]`. No shell interprets them, so they need no quoting.',
+    check: checkProgram,
+  }),
+  expand_argv: bool({
+    ...flags,
+    optional: true,
+    description:
+      "Whether the host expands `$NAME`, `${NAME}` and a leading `~` or `~USER` in each element of `argv`, as Ansible's `command` module does. A reference to an unset variable stays as it is. Defaults to `false`.",
   }),
   script: string({
     ...flags,
@@ -66,7 +83,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
     optional: true,
     description:
       'The program that runs `script`, with its arguments, such as `["bash", "-eu"]` or `["python3", "-"]`. Defaults to `["/bin/sh"]`.',
-    check: (words) => (words.length === 0 || words[0] === "" ? "must name a program" : undefined),
+    check: checkProgram,
   }),
   environment: stringMap({
     ...flags,

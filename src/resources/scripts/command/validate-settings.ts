@@ -17,14 +17,14 @@ export function checkCommand({
   config,
   isSet,
 }: ValidateRequest<CommonCommandSettings>): readonly Diagnostic[] {
-  const { run, script } = config;
+  const { run, argv, script } = config;
   // An unknown value does not count as set, because it may turn out to be null.
   const [hasInterpreter, hasStdin] = (["interpreter", "stdin"] as const).map(
     (name) => isSet(name) && !(config[name] instanceof Unknown),
   );
-  if (run === null && script === null) {
+  if (run === null && argv === null && script === null) {
     return [
-      errorDiagnostic("missing-argument", "Missing command", 'Set either "run" or "script".', {
+      errorDiagnostic("missing-argument", "Missing command", 'Set "run", "argv" or "script".', {
         attribute: at("run"),
       }),
     ];

@@ -33,7 +33,7 @@ const { default: _shell, ...interpreter } = command.interpreter;
 
 const output = {
   ...readResult,
-  reveals: ["run", "script", "interpreter", "environment", "cwd", "user"],
+  reveals: ["run", "argv", "script", "interpreter", "environment", "cwd", "user"],
 } as const;
 
 const querySettings = {
@@ -68,8 +68,8 @@ const querySettings = {
 };
 
 const keySettings = [
-  ...["run", "script", "interpreter", "environment", "secret_environment", "cwd", "user", "timeout"],
-  ...["success_codes", "any_exit_code", "sensitive"],
+  ...["run", "argv", "expand_argv", "script", "interpreter", "environment", "secret_environment"],
+  ...["cwd", "user", "timeout", "success_codes", "any_exit_code", "sensitive"],
 ] as const;
 
 type QuerySettings = typeof querySettings;
