@@ -32,7 +32,8 @@ import {
 import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
 import { createFunctions } from "./evaluate/names/functions.ts";
 import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { expandResource, listInstanceKeys } from "./evaluate/resources/instance-expansion.ts";
+import { expandByHost } from "./evaluate/resources/expand-by-host.ts";
+import { listInstanceKeys } from "./evaluate/resources/instance-expansion.ts";
 import { circuitNames, getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { configureProvider } from "./evaluate/resources/provider-config.ts";
 import { unknownResources } from "./evaluate/resources/resource-values.ts";
@@ -162,11 +163,13 @@ function listCircuitHosts(
   const found = new Map<string, HostWithSshSettings>();
   const unknown = new Map<string, CircuitAndHostName>();
   const withoutSecrets = new Map<string, Value>();
-  for (const { resource, module } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
+  for (const { resource, module, uses } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
     // The instances of a shared handler are keyed by its targets, which need not be hosts of the circuit.
     if (resource.origin?.isShared) continue;
     const scope = scopes.scope({}, undefined, module);
-    const { expansion, diagnostics } = expandResource(resource, scope);
+    // If the keys of a step depend on facts or reads, those resources provide the login of the host.
+    const usesSteps = uses.some((one) => loaded.resources.get(one)?.resource.origin !== undefined);
+    const { expansion, diagnostics } = expandByHost(resource, scope, () => (usesSteps ? [] : undefined));
     problems.reportAll(diagnostics);
     for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
       const subject = getInstanceSubject(resource, resource.address, key, expansion);

@@ -227,3 +227,57 @@ describe.each(withTitles(engines))("plain %s", { timeout: 600_000 }, (_, engine)
     expect(await workspace.destroy()).toMatchObject({ status: 0 });
   });
 });
+
+describe("a for_each that uses facts or reads", { timeout: 120_000 }, () => {
+  const log = (name: string, text: string, more = "") =>
+    `handler "${name}" {\n${more}\ncommand { run = "echo ${text} >>\${abspath(path.root)}/log" }\n}`;
+  const configure = (keys: string, earlier = "", content = '"1"') =>
+    callApp(`${earlier}
+      ${write("pages", content, `for_each = ${keys}\nnotify = [handler.own, handler.shared]`, "${each.key}")}
+      ${log("own", "${host.name}")}
+      ${log("shared", "shared", 'run_on = "b"')}`);
+  const query = step("names", "query", ['argv = ["printf", "x,y"]']);
+  const queried = 'toset(split(",", step.names.stdout))';
+
+  async function run({ directory }: Workspace, line: string, expected = 0) {
+    const { status, stdout, stderr } = await builtProgram.run(line.split(" "), { cwd: directory });
+    expect(status, stdout + stderr).toBe(expected);
+    return stdout + stderr;
+  }
+
+  /** Applies the configuration, and returns the handlers that have run. */
+  async function apply(workspace: Workspace, ...options: readonly string[]) {
+    workspace.write("log", "");
+    await run(workspace, ["apply -auto-approve", ...options].join(" "));
+    return read(workspace, "log").split("\n").filter(Boolean).sort();
+  }
+
+  test("needs only the selected host on an empty state", async () => {
+    const ask = step("ask", "command", ['run = "printf late"']);
+    const main = configure("{ (host.facts.hostname) = step.ask.stdout }", ask, "each.value");
+    const workspace = open(engines[0]!, { "main.circuit.hcl": main });
+    expect(await run(workspace, "run -limit=b -- true")).toContain("b: done");
+    expect(await apply(workspace, "-limit=b")).toEqual(["b", "shared"]);
+    expect(read(workspace, `b.${hostname()}`)).toBe("late");
+    expect(await run(workspace, "state list")).not.toMatch(/\ba\b/);
+    expect(await apply(workspace)).toEqual(["a", "shared"]);
+  });
+
+  test("keeps the instances and pending handlers of an excluded host", async () => {
+    const workspace = open(engines[0]!, { "main.circuit.hcl": configure('toset(["x", "y"])') });
+    await apply(workspace);
+    workspace.write("main.circuit.hcl", configure('toset(["x", "y"])', "", 'host.name == "a" ? "2" : "1"'));
+    expect(await apply(workspace, "-exclude=own")).toEqual(["shared"]);
+    const stored = await run(workspace, "state show web/* -limit=a");
+    workspace.write("main.circuit.hcl", configure(queried, query, 'host.name == "a" ? "2" : "1"'));
+    expect(await apply(workspace, "-limit=b")).toEqual([]);
+    expect(await run(workspace, "state show web/* -limit=a")).toBe(stored);
+    expect(await apply(workspace)).toEqual(["a"]);
+  });
+
+  test("refuses a step that uses the unknown instances of an excluded host", async () => {
+    const once = write("once", '"1"', `run_once = true\nfor_each = ${queried}`, "once${each.key}");
+    const workspace = open(engines[0]!, { "main.circuit.hcl": configure("step.once", `${query}\n${once}`) });
+    expect(await run(workspace, "plan -limit=b", 1)).toContain('"pages" depends on "once"');
+  });
+});

@@ -11,7 +11,8 @@ import { displayName } from "../../values/step-name.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
-import { expandResource, getInstanceBindings } from "../evaluate/resources/instance-expansion.ts";
+import { expandByHost } from "../evaluate/resources/expand-by-host.ts";
+import { getInstanceBindings } from "../evaluate/resources/instance-expansion.ts";
 import { createProgressReporter } from "../event.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
@@ -320,8 +321,9 @@ export function resolveCurrentSelf(
   const known = expansion?.kind === "each" ? expansion.entries.get(key as string) : undefined;
   // During a rolling apply, the cached `for_each` may have been evaluated for an earlier batch of hosts, when this
   // host's values were still unknown. If so, evaluate it again.
-  if (expansion === undefined || (known !== undefined && !isWhollyKnown(known))) {
-    const expanded = expandResource(loaded!.resource, context.scopes.scope({}, undefined, loaded!.module));
+  if (expansion === undefined || known === undefined || !isWhollyKnown(known)) {
+    const scope = context.scopes.scope({}, undefined, loaded!.module);
+    const expanded = expandByHost(loaded!.resource, scope, () => []);
     expansion = expanded.expansion ?? context.decided.expansions.get(resource)!;
     context.expansions.set(resource, expansion);
   }

@@ -12,13 +12,10 @@ import { at } from "../../values/path.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
-import {
-  expandResource,
-  getInstanceBindings,
-  listInstanceKeys,
-} from "../evaluate/resources/instance-expansion.ts";
+import { getInstanceBindings, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
 import { changingDependencies } from "./change-reasons.ts";
+import { expandForSelection } from "./expand-for-selection.ts";
 import { listFleetInstances, listUnappliedForeignKeys } from "./foreign-instances.ts";
 import { startInGroups } from "./host-limiter.ts";
 import { findUsedResults } from "./onboarding/find-used-results.ts";
@@ -207,9 +204,9 @@ function expandInstances(
   orphans: OrphanedEditFinder,
   problems: DiagnosticCollector,
 ): readonly InstanceToPlan[] | undefined {
-  const { resource, type, module } = loaded;
+  const { resource, type } = loaded;
   const { address } = resource;
-  const { expansion, diagnostics } = expandResource(resource, planning.scopes.scope({}, undefined, module));
+  const { expansion, diagnostics } = expandForSelection(planning, loaded);
   problems.reportAll(diagnostics);
   if (expansion === undefined) return undefined;
   planning.expansions.set(address, expansion);
