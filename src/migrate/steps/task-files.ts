@@ -48,9 +48,14 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
     .flatMap((one) => sampleValues(frame, one, guard) ?? sampleValues(frame, one) ?? [])
     .flatMap((one) => (typeof one === "string" && one !== "" ? [one] : []));
   const text = frame.roles.length > 0 ? frame.roles[0]!.yamlText : getProjectText(frame, []);
-  // A template that another task names is not meant for this one.
+  // A template that another task names is not meant for this one. If the name depends on facts, any other mention
+  // may be one of its values.
+  const isSampled = sampleValues(frame, name) !== undefined;
+  const sources = [...text.matchAll(/\btemplate:(?:(?!\n *- )[^])*?\bsrc[:=] *["']?([^\s"',}]+)/g)];
+  const isForOtherTask = (one: string) =>
+    isSampled ? text.includes(basename(one, ".j2")) : sources.some(([, source]) => source === one);
   const possible = [...listCandidates(frame, [home], name)].filter(
-    ([one]) => folder === "files" || !text.includes(basename(one, ".j2")),
+    ([one]) => folder === "files" || !isForOtherTask(one),
   );
   const base = frame.body.unit.directory;
   const prefix = toOutputPath(frame, home, "/");
