@@ -1,6 +1,6 @@
 /**
  * @module Defines the provider functions (`provider::conn3x::NAME`), which read hosts from existing Ansible inventories
- * and `ssh_config` files, decrypt files, render Jinja templates, or check compiled files.
+ * and `ssh_config` files, decrypt files, render Jinja templates, split command lines, or check compiled files.
  * Both the embedded engine and the plugin server use these definitions.
  */
 
@@ -15,6 +15,7 @@ import { containsForgery, unevaluatedKey } from "../../values/unevaluated-value.
 import type { Value } from "../../values/value.ts";
 import { listConfiguredHosts, SshConfigError } from "../ssh/index.ts";
 import { inventoryFunction } from "./ansible/inventory-function.ts";
+import { splitShellWords } from "./ansible/split-shell-words.ts";
 import { CompiledFileError, checkCompiled } from "./check-compiled.ts";
 import { InventoryError } from "./inventory-error.ts";
 import { jinjaFunctions } from "./jinja-functions.ts";
@@ -44,11 +45,23 @@ const sshConfigHosts: ProviderFunction = {
   },
 };
 
+const splitArguments: ProviderFunction = {
+  name: "split_arguments",
+  description:
+    "Splits a command line into a list for the `argv` setting, as Ansible's `command` module does. White space separates the arguments, unless quotes or a backslash protect it. No other character is special. An unclosed quote is an error.",
+  example: `locals {
+  argv = provider::conn3x::split_arguments("ssh-keygen -N '' -C 'deploy key'")
+}`,
+  params: [{ name: "line", type: stringType, description: "The command line." }],
+  call: ([line]) => splitShellWords(String(line), "invalid command line", { comments: false }),
+};
+
 export const providerFunctions: readonly ProviderFunction[] = [
   inventoryFunction,
   sshConfigHosts,
   ...decryptionFunctions,
   ...jinjaFunctions,
+  splitArguments,
   checkCompiled,
 ];
 

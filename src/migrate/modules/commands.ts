@@ -3,7 +3,7 @@ import { call, type Expr, list, literalValue, template } from "../expression/exp
 import { conditional, mapValue, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import { hasSample, takeDefaults, takeRequired } from "./parameters/choices.ts";
-import { escapeCommandLine, quoteArguments, sh } from "./parameters/shell-words.ts";
+import { sh } from "./parameters/shell-words.ts";
 import { editOutline, matchParts, outline, splitAt, textIfSet } from "./parameters/strings.ts";
 
 /** Builds a test that a path exists. As in Ansible, the path can have wildcards and be relative to the working directory. */
@@ -40,17 +40,30 @@ function takeInput(task: ModuleTask): Expr | undefined {
 const takeLine = (task: ModuleTask): Expr =>
   editOutline(takeRequired(task, "cmd", "_raw_params"), (text) => text.trim());
 
+/** Takes the program and its arguments, which Ansible runs without a shell. */
+function takeArguments(task: ModuleTask): Settings {
+  const expands = orElse(task.takeBool("expand_argument_vars"), true);
+  const argv = task.takeList("argv");
+  const given = argv ?? takeLine(task);
+  const text = literalValue(given);
+  // The shell only splits such a line, but its own echo treats options differently from the program.
+  if (typeof text === "string" && /^(?!echo -|\w+=)[\w ./:=,@%+-]+$/.test(text)) return { run: given };
+  const split = argv ?? call("list", "provider::conn3x::split_arguments", given);
+  const words = text === undefined ? undefined : task.evaluate(split);
+  const mayExpand = !task.sample(split)?.length || hasSample(task, split, /^~|\$\{?[A-Za-z_]/);
+  return {
+    argv: Array.isArray(words) ? list(words.map(String)) : split,
+    expand_argv: mayExpand ? expands : undefined,
+  };
+}
+
 const command: ModuleTranslator = {
   names: ["command"],
   becomes:
-    "`command`, or `query` with `changed_when: false`. Shell syntax is escaped. A computed command line passes through `regex`, which fails if a value contains shell syntax.",
+    "`command`, or `query` with `changed_when: false`. A line with variables or special characters becomes `argv`. `expand_argv` is set unless the project's values are known to contain no `~` or `$NAME`.",
   translate(task) {
-    takeDefaults(task, { expand_argument_vars: true, strip_empty_ends: true });
-    const argv = task.takeList("argv");
-    const line = argv ? quoteArguments(argv) : escapeCommandLine(task, takeLine(task));
-    // The shell's own echo treats options and backslashes differently from the program.
-    const run = /^echo (?:-|.*\\)/s.test(outline(line)) ? template("env ", line) : line;
-    return commandSteps(task, { run, stdin: takeInput(task) });
+    takeDefaults(task, { strip_empty_ends: true });
+    return commandSteps(task, { ...takeArguments(task), stdin: takeInput(task) });
   },
 };
 

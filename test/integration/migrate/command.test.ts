@@ -260,12 +260,28 @@ test("quotes or checks facts in commands that Ansible runs without a shell", asy
   const text = read("main.circuit.hcl");
   for (const pattern of [
     /"sleep '\$\{replace\(/,
-    /validate += regex\(/,
+    /validate += "check \$\{regex\(/,
     /%s is between single quotes/,
     /%s\\\\; other/,
-    /"count '\$\{replace\(/,
+    /argv += \[\s*"count",/,
   ])
     expect(text).toMatch(pattern);
+});
+
+test("copies the templates that a name may select on each operating system", async () => {
+  const { run, read } = createProject({
+    "site.yml": "- hosts: all\n  roles: [app]\n",
+    "roles/app/tasks/main.yml": `
+- include_vars: "{{ ansible_os_family }}.yml"
+- template: { src: "{{ config | basename }}.j2", dest: "{{ config }}" }
+`,
+    "roles/app/vars/Debian.yml": "config: /etc/one.conf\n",
+    "roles/app/vars/RedHat.yml": "config: /etc/two.conf\n",
+    "roles/app/templates/one.conf.j2": "one",
+    "roles/app/templates/two.conf.j2": "two",
+  });
+  await run("migrate", "ansible", "site.yml");
+  for (const name of ["one", "two"]) expect(read(`modules/app/templates/${name}.conf.j2`)).toBe(name);
 });
 
 test("keeps encrypted values in secret settings, or reports that the state stores them", async () => {

@@ -95,8 +95,9 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ],
   ["docker_container: { name: qq, image: q, state: stopped }", "running = false"],
   ['authorized_key: { user: r, key: "{{ r_key }}", path: /srv/r/.ssh/keys }', 'owner = "r" mode = "0700"'],
-  ["command: ls a > b", String.raw`run = "ls a \\> b"`],
-  ["command: ls {{ ansible_hostname }}", "run = regex("],
+  ["command: ls a > b", 'argv = ["ls", "a", ">", "b"] }'],
+  ["command: ls '' a#b ~/c", 'argv = ["ls", "", "a#b", "~/c"] expand_argv = true'],
+  ["command: ssh-keygen -N '' -f {{ ansible_hostname }}", `split_arguments("ssh-keygen -N '' -f \${`],
 ];
 
 test("translates the parameters of each module into valid steps", async () => {

@@ -3,7 +3,7 @@
  * based on the documentation of Ansible's `ssh` and `sudo` plug-ins.
  */
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
-import { splitShellWords } from "./ini.ts";
+import { splitShellWords } from "./split-shell-words.ts";
 
 /**
  * Converts the value of an Ansible connection variable to SSH settings, or returns an error such as `must be a string`.

@@ -3,6 +3,7 @@ import { inventoryErrorAt } from "../inventory-error.ts";
 import type { Inventory, InventoryVariable } from "./inventory.ts";
 import { type InventoryValue, mapChildren, parseString, Secret } from "./inventory-value.ts";
 import { parsePythonLiteral } from "./python-literal.ts";
+import { splitShellWords } from "./split-shell-words.ts";
 
 /**
  * Parses an INI inventory file and adds its hosts and groups to `inventory`.
@@ -54,25 +55,4 @@ function parseAssignment(text: string, location: string, isVaulted: boolean): [s
     typeof literal === "string" ? parseString(literal, origin) : mapChildren(literal, findTemplates);
   const value = findTemplates(parsePythonLiteral(text.slice(at + 1)));
   return [origin.variable, { value: isVaulted ? new Secret(value) : value, location }];
-}
-
-/**
- * Splits a line like Python's `shlex.split`, which Ansible uses for host lines and for `ssh` arguments. It removes the quotes
- * and stops at an unquoted `#`.
- *
- * @throws InventoryError if a quote is not closed
- */
-export function splitShellWords(line: string, location: string): readonly string[] {
-  const words: string[] = [];
-  let inWord = false;
-  for (const [token, single, double, escaped, bare] of line.matchAll(
-    /'([^']*)'|"((?:[^"\\]|\\.)*)"|\\(.)|([^\s'"\\#]+)|./gs,
-  )) {
-    if (token === "#") break;
-    const text = single ?? double?.replace(/\\(["\\])/g, "$1") ?? escaped ?? bare;
-    if (text !== undefined) words.push(inWord ? words.pop() + text : text);
-    else if (token.trim() !== "") throw inventoryErrorAt(location, "a closing quote is missing");
-    inWord = text !== undefined;
-  }
-  return words;
 }

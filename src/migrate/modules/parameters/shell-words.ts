@@ -2,7 +2,7 @@
 import { call, type Expr, hcl, list, reference, template } from "../../expression/expr.ts";
 import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
 import { listSamples } from "./choices.ts";
-import { editOutline, joinList, matchParts, outline, splitParts } from "./strings.ts";
+import { joinList, matchParts, outline, splitParts } from "./strings.ts";
 
 const quoteText = (text: string): string => text.replaceAll("'", "'\\''");
 
@@ -50,9 +50,6 @@ export const conditionalCommand = (run: Expr, unless: Expr, key?: Expr, settings
   key,
 });
 
-/** Matches a command line that the shell splits into words without interpreting anything else. */
-const plainLine = String.raw`^[\w ./:=,@%+~-]*$`;
-
 /** The patterns for a computed value in each quoting context that the shell treats as Python's `shlex` does. */
 const safeValues = {
   "": String.raw`^(?:[\w ./:=,@%+~-]|'[^']*'|"[^"$\x60\\]*")*$`,
@@ -71,40 +68,22 @@ function expandVariable(reference: string): string | undefined {
   return `\${${name}-\\${reference.replace("}", "\\}")}}`;
 }
 
-/** Quotes the elements of `argv`, in whose literal parts Ansible expands environment variables and a leading `~`. */
-export function quoteArguments(words: Expr): Expr {
-  if (words.shape?.kind !== "list") return quoteWords(words);
-  const expand = (text: string) =>
-    text.replace(/\$(?:\{\w+\}|\w+)/g, (reference) => {
-      const expansion = expandVariable(reference);
-      return expansion === undefined ? reference : `'"${expansion}"'`;
-    });
-  return joinList(" ", list(words.shape.items.map((word) => editOutline(quotePath(word), expand))));
-}
-
 /**
- * Converts a command line that Ansible splits into arguments without a shell. Shell syntax in the literal parts is
- * escaped. A computed part passes through `regex`, which fails if the shell would interpret the value.
+ * Converts a command line that Ansible splits into arguments without a shell, for a setting that has no argument list,
+ * such as `validate`. Shell syntax in the literal parts is escaped. A computed part passes through `regex`, which fails
+ * if the shell would interpret the value.
  */
 export function escapeCommandLine(task: ModuleTask, line: Expr): Expr {
-  const parts = splitParts(line);
-  const computed = parts.filter((part) => typeof part !== "string");
-  const fits = (value: Expr, pattern: string) =>
-    listSamples(task, value).every((one) => new RegExp(pattern).test(String(one)));
-  const isHarmless = (value: Expr) =>
-    value.type === "number" || (task.evaluate(value) !== undefined && fits(value, plainLine));
-  if (new RegExp(plainLine).test(outline(line, "")) && computed.every((part) => fits(part, plainLine)))
-    return computed.every(isHarmless) ? line : call("string", "regex", plainLine, line);
   const scanner = { quote: "" as keyof typeof safeValues };
-  const escaped = parts.map((part) => {
+  const escaped = splitParts(line).map((part) => {
     if (typeof part === "string") return escapeText(part, scanner);
-    if (isHarmless(part)) return part;
-    const pattern = scanner.quote === "" && fits(part, plainLine) ? plainLine : safeValues[scanner.quote];
-    if (!fits(part, pattern))
+    const pattern = safeValues[scanner.quote];
+    if (!listSamples(task, part).every((one) => new RegExp(pattern).test(String(one))))
       task.manual(
         "A variable in the command line contains shell syntax, which Ansible passes on literally. Write the command by hand, and quote the value.",
       );
-    return call("string", "regex", pattern, part);
+    const isFixed = part.type === "number" || task.evaluate(part) !== undefined;
+    return isFixed ? part : call("string", "regex", pattern, part);
   });
   if (scanner.quote !== "") task.manual("The command line has an unclosed quote. Write the command by hand.");
   return template(...escaped);
