@@ -1,6 +1,6 @@
 /** @module Parses a YAML file into nodes that keep their position, their original text and their comments. */
-import { isAlias, isMap, isNode, isScalar, isSeq, Lexer, LineCounter, parseDocument, visit } from "yaml";
-import { scalarValue } from "../../host/inventory/ansible/yaml-file.ts";
+import { isAlias, isMap, isNode, isScalar, isSeq, Lexer, visit } from "yaml";
+import { parseYamlDocument, scalarValue } from "../../host/inventory/ansible/yaml-file.ts";
 import type { Scalar } from "../expression/expr.ts";
 import { abandon } from "../migration-error.ts";
 
@@ -45,9 +45,8 @@ const alteredNumber = /^[-+]?(0[0-7]+|\d+\.\d+0|[1-9]\d*(:[0-5]?\d)+)$/;
  *
  * @throws MigrationError if the file is invalid
  */
-export function parseYaml(text: string, name: string): YamlNode {
-  const counter = new LineCounter();
-  const document = parseDocument(text, { schema: "failsafe", lineCounter: counter, uniqueKeys: false });
+export function parseYaml(original: string, name: string): YamlNode {
+  const { document, lines: counter, text } = parseYamlDocument(original);
   const lineAt = (offset: number) => counter.linePos(offset).line;
   const [error] = document.errors;
   // The library's message quotes a line, which may contain a secret.

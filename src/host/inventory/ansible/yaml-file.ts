@@ -26,6 +26,39 @@ const yaml = (): typeof import("yaml") => require("yaml");
 /** The limits for alias expansion, which protect against recursive and exponentially growing aliases. */
 const limits = { depth: 100, nodes: 2_000_000 };
 
+/** The number of quoted strings that are indented in one file. Each makes the parser start again. */
+const maximumRepairs = 100;
+
+/**
+ * Parses YAML without converting its scalars. PyYAML accepts any indentation for the further lines of a quoted string,
+ * so such lines are indented first. That changes neither values nor line numbers. Offsets refer to the returned text.
+ */
+export function parseYamlDocument(
+  text: string,
+  repairs = 0,
+): { document: Document; lines: LineCounter; text: string } {
+  const lines = new (yaml().LineCounter)();
+  const document = yaml().parseDocument(text, { schema: "failsafe", lineCounter: lines, uniqueKeys: false });
+  let repaired = text;
+  if (document.errors.length > 0 && repairs < maximumRepairs)
+    yaml().visit(document, {
+      Scalar(_, { type, range }) {
+        if (!range || !type?.startsWith("QUOTE")) return undefined;
+        const [start, end] = range;
+        const [whole = ""] =
+          /^(?:"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*(?:''[^']*)*')/s.exec(text.slice(start)) ?? [];
+        if (start + whole.length <= end) return undefined;
+        const indented = whole.replace(
+          /\n(?!(---|\.\.\.)\s) */g,
+          `\n${" ".repeat(Math.min(lines.linePos(start).col, 200))}`,
+        );
+        repaired = text.slice(0, start) + indented + text.slice(start + whole.length);
+        return yaml().visit.BREAK;
+      },
+    });
+  return repaired === text ? { document, lines, text } : parseYamlDocument(repaired, repairs + 1);
+}
+
 /** A YAML node that has not been converted to a value yet. */
 export interface UnconvertedYamlNode {
   readonly node: unknown;
@@ -39,7 +72,7 @@ export interface UnconvertedYamlNode {
 /** A parsed YAML or JSON file of an inventory. All methods throw `InventoryError` for invalid content. */
 export class YamlFile {
   readonly root: UnconvertedYamlNode;
-  readonly #lines: LineCounter = new (yaml().LineCounter)();
+  readonly #lines: LineCounter;
   readonly #document: Document;
   readonly #file: string;
   readonly #vaultPassword: string | undefined;
@@ -53,11 +86,9 @@ export class YamlFile {
 
   /** @param isVaulted whether `text` is the decrypted content of the file */
   constructor(text: string, file: string, vaultPassword: string | undefined, isVaulted: boolean) {
-    this.#document = yaml().parseDocument(text, {
-      schema: "failsafe",
-      lineCounter: this.#lines,
-      uniqueKeys: false,
-    });
+    const { document, lines } = parseYamlDocument(text);
+    this.#document = document;
+    this.#lines = lines;
     this.#file = file;
     this.#vaultPassword = vaultPassword;
     this.#isVaulted = isVaulted;
