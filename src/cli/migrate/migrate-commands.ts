@@ -28,7 +28,7 @@ export const migrateCommands: readonly CommandDefinition[] = [
         kind: "value",
         name: "roles-path",
         value: "DIRS",
-        description: "Further directories that contain roles, separated by colons",
+        description: "Further directories that contain roles or collections, separated by colons",
       },
       {
         kind: "value",

@@ -5,7 +5,7 @@ import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { isInside } from "../../platform/files/resolve-path.ts";
 import { abandon } from "../migration-error.ts";
 import { findNamedPath, findRealPath, ProjectFiles } from "./project-files.ts";
-import { isRoleDirectory, loadRole, type Role } from "./role.ts";
+import { findCollection, isRoleDirectory, loadRole, type Role } from "./role.ts";
 import {
   getEntries,
   getScalar,
@@ -96,14 +96,21 @@ export class Project {
    */
   findRole(name: string, play: Play, parent: Role | undefined): Role {
     const base = dirname(play.path);
-    const directory = [
+    const folders = [
       join(base, "roles"),
       ...this.#rolesPaths,
       ...(parent ? [dirname(parent.directory)] : []),
       base,
-    ]
-      .map((one) => resolve(one, name))
-      .find((one) => isRoleDirectory(this.files, one));
+    ];
+    const collections = parent
+      ? [parent.collection ?? []].flat()
+      : listItems(play.keywords.get("collections")).map(getScalar);
+    const directory = [
+      ...[name, ...collections.map((one) => `${one}.${name}`)].flatMap((one) =>
+        this.#listCollectionPaths(one, base, folders),
+      ),
+      ...folders.map((one) => resolve(one, name)),
+    ].find((one) => isRoleDirectory(this.files, one));
     if (directory === undefined)
       abandon(
         `The role ${name} was not found inside the project. Pass the directory that contains it with -roles-path.`,
@@ -111,6 +118,26 @@ export class Project {
     const role = this.#roles.get(directory) ?? loadRole(this.files, directory);
     this.#roles.set(directory, role);
     return role;
+  }
+
+  /** Returns the possible directories of a role with a name of the form `NAMESPACE.COLLECTION.ROLE`. */
+  #listCollectionPaths(name: string, base: string, roleFolders: readonly string[]): readonly string[] {
+    const [, collection, role] = /^(\w+\.\w+)\.(\w+)$/.exec(name) ?? [];
+    if (!collection || !role) return [];
+    const configured =
+      (this.settings.get("collections_path") ?? this.settings.get("collections_paths"))?.split(":") ?? [];
+    const installed = [join(base, "collections"), ...configured, ...this.#rolesPaths].map((one) =>
+      resolve(
+        this.settingsDirectory,
+        one.replace(/ansible_collections\/?$/, ""),
+        "ansible_collections",
+        ...collection.split("."),
+        "roles",
+      ),
+    );
+    return [...installed, ...roleFolders, join(base, "../roles")]
+      .map((one) => join(one, role))
+      .filter((one) => findCollection(this.files, one) === collection);
   }
 
   /** Returns the text of the YAML files and templates around a playbook, without those of roles. */

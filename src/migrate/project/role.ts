@@ -2,10 +2,12 @@
 import { basename, join } from "node:path";
 import type { ProjectFiles } from "./project-files.ts";
 import { type Definitions, readVariableFile } from "./variable-file.ts";
-import { getEntries, listItems, type YamlNode } from "./yaml-node.ts";
+import { getEntries, getScalar, listItems, type YamlNode } from "./yaml-node.ts";
 
 export interface Role {
   readonly name: string;
+  /** The collection that contains the role, as `NAMESPACE.NAME`. */
+  readonly collection: string | undefined;
   readonly directory: string;
   readonly defaults: Definitions;
   readonly vars: Definitions;
@@ -30,6 +32,17 @@ export const findYamlFile = (files: ProjectFiles, path: string): string | undefi
 
 export const isYamlName = (path: string): boolean => /\.(ya?ml|json)$/.test(path);
 
+/** Returns the collection of a role that is installed, or that is part of the collection's source. */
+export function findCollection(files: ProjectFiles, directory: string): string | undefined {
+  const galaxy = join(directory, "../../galaxy.yml");
+  const installed = /\/ansible_collections\/(\w+)\/(\w+)\/roles\/\w+$/.exec(directory);
+  if (installed || files.typeOf(galaxy) !== "file") return installed?.slice(1).join(".");
+  return ["namespace", "name"].map((key) => getScalar(getEntries(files.readYaml(galaxy)).get(key))).join(".");
+}
+
+export const qualifyRole = ({ collection, name }: Role): string =>
+  collection ? `${collection}.${name}` : name;
+
 export function loadRole(files: ProjectFiles, directory: string): Role {
   const readMain = (folder: string) => {
     const path = findYamlFile(files, join(directory, folder, "main"));
@@ -50,6 +63,7 @@ export function loadRole(files: ProjectFiles, directory: string): Role {
   const duplicates = meta.get("allow_duplicates");
   return {
     name: basename(directory),
+    collection: findCollection(files, directory),
     directory,
     defaults: readVariables("defaults"),
     vars: readVariables("vars"),

@@ -100,7 +100,11 @@ export function findHandlers({ play, roles }: Frame, topic: string): readonly Ha
       .flatMap((layer) => listItems(layer.get(key)))
       .map((one) => String(getScalar(one)));
   const named = play.handlers.filter((one) =>
-    read(one, "name").some((name) => name === topic || `${one.role?.name} : ${name}` === topic),
+    read(one, "name").some((name) =>
+      ["", `${one.role?.name} : `, `${one.role?.collection}.${one.role?.name} : `].some(
+        (prefix) => prefix + name === topic,
+      ),
+    ),
   );
   const select = (all: readonly HandlerDefinition[]) =>
     selectHandler(all.filter(({ role }) => role !== undefined && role === roles[0])) ?? selectHandler(all);

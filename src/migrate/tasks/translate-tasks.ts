@@ -11,8 +11,10 @@ import {
   getComments,
   getEntries,
   getScalar,
+  isConstant,
   listItems,
   locate,
+  scalarAt,
   type YamlEntries,
   type YamlNode,
 } from "../project/yaml-node.ts";
@@ -104,7 +106,7 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   if (outer.depth > maximumDepth) abandon("The includes are nested too deeply.");
   if (isBlock(node)) return translateBlock(outer, node);
   const task = parseTask(node);
-  const frame = enterFrame(outer, task.keywords);
+  const frame = enterFrame(outer, resolveTags(outer, task.keywords));
   if (isNeverRun(frame, findLoopKeyword(task) && getLoopVariable(task))) {
     markTasks(frame, [node], "left out", "Its condition is never true on these hosts.");
     const name = getResultName(task);
@@ -128,6 +130,17 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
     body.facts.unshift(rejectVariables([result], () => `The result of ${task.module} has no equivalent.`));
   for (const [name, detail] of frame.differences) run.outcomes.differ(node, name, detail);
   return undefined;
+}
+
+/** Replaces the computed tags that are constant with their values. */
+function resolveTags(outer: Frame, keywords: YamlEntries): YamlEntries {
+  const tags = keywords.get("tags");
+  if (tags === undefined || isConstant(tags)) return keywords;
+  const frame = enterFrame(outer, keywords);
+  const known = attempt(() => evaluateConstant(frame, requireValue(createScope(frame, false), tags).value));
+  return known && !(known instanceof MigrationError)
+    ? new Map(keywords).set("tags", scalarAt(tags, String(known)))
+    : keywords;
 }
 
 /** Rejects the keywords that would have no effect, because the task does not become a step. */
@@ -181,7 +194,7 @@ function translateBlock(outer: Frame, node: YamlNode): undefined {
     (name) => !taskKeywords.has(name) && !["block", "rescue", "always"].includes(name),
   );
   if (unknown) abandon(`The block has the unknown keyword ${unknown}.`);
-  const frame = enterFrame(outer, entries);
+  const frame = enterFrame(outer, resolveTags(outer, entries));
   const [block = [], rescue = [], always = []] = ["block", "rescue", "always"].map((name) =>
     listItems(entries.get(name)),
   );

@@ -1,13 +1,15 @@
 /** @module Translates Ansible's facts and special variables. */
+
 import { dirname } from "node:path";
 import {
   controllerVariables,
   isAnsibleFact,
   supportedFacts,
 } from "../../host/inventory/ansible-context/variable-names.ts";
-import { type Expr, hcl, literal, object, reference, type StaticType } from "../expression/expr.ts";
+import { type Expr, hcl, list, literal, object, reference, type StaticType } from "../expression/expr.ts";
 import type { Binding, Frame } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
+import { qualifyRole } from "../project/role.ts";
 import { bind } from "./binding.ts";
 
 export const factsSource = "host.facts.ansible";
@@ -37,7 +39,7 @@ const version = { full: "2.22.0", string: "2.22.0", major: 2, minor: 22, revisio
 
 /** Returns a variable that Ansible defines itself, or undefined for any other name. */
 export function getSpecialVariable(frame: Frame, name: string): Binding | undefined {
-  const [role] = frame.roles;
+  const [role, ...parents] = frame.roles;
   const values: Readonly<Record<string, Expr | undefined>> = {
     inventory_hostname: reference("host.name", "string"),
     inventory_hostname_short: hcl("string")`split(".", host.name)[0]`,
@@ -53,7 +55,9 @@ export function getSpecialVariable(frame: Frame, name: string): Binding | undefi
     omit: literal(null),
     playbook_dir: literal(dirname(frame.play.play.path)),
     role_name: role && literal(role.name),
-    ansible_role_name: role && literal(role.name),
+    ansible_role_name: role && literal(qualifyRole(role)),
+    ansible_collection_name: role?.collection ? literal(role.collection) : undefined,
+    ansible_parent_role_names: parents.length > 0 ? list(parents.map(qualifyRole)) : undefined,
     role_path: role && literal(role.directory),
   };
   const value = Object.hasOwn(values, name) ? values[name] : undefined;
