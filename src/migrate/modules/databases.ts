@@ -1,5 +1,16 @@
 /** @module Translates the modules for PostgreSQL and MySQL. */
-import { call, type Expr, hcl, index, list, literal, literalValue, template } from "../expression/expr.ts";
+import {
+  call,
+  type Expr,
+  hcl,
+  index,
+  list,
+  literal,
+  literalValue,
+  object,
+  template,
+  toExpr,
+} from "../expression/expr.ts";
 import { and, conditional, equals, firstValid, not, orElse } from "../expression/logic.ts";
 import { setsPasswordOnce } from "./accounts.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
@@ -10,6 +21,7 @@ import {
   isOneOf,
   isPossible,
   isSet,
+  isTrue,
   onlyIf,
   restrict,
   takeDefaults,
@@ -18,7 +30,8 @@ import {
   takeRequired,
   takeState,
 } from "./parameters/choices.ts";
-import { foldString, matchParts, replaceAll, splitAt } from "./parameters/strings.ts";
+import { conditionalCommand, sh } from "./parameters/shell-words.ts";
+import { foldString, matchParts, replaceAll, splitAt, textIfSet } from "./parameters/strings.ts";
 
 /** Takes the login. Both of Ansible's collections prefer the socket to the host `localhost`. */
 function takeLogin(task: ModuleTask, hostAliases: readonly string[] = []): Settings {
@@ -28,7 +41,7 @@ function takeLogin(task: ModuleTask, hostAliases: readonly string[] = []): Setti
   ];
   const isLocal = and(isSet(socket), isOneOf(orElse(host, "localhost"), ["localhost"]));
   return {
-    login_host: conditional(isLocal, socket ?? null, host ?? null),
+    login_host: (host ?? socket) && conditional(isLocal, socket ?? null, host ?? null),
     login_port: task.take("login_port", "port"),
     login_user: task.takeString("login_user", "login"),
     login_password: task.takeString("login_password"),
@@ -67,6 +80,44 @@ const postgresqlDb: ModuleTranslator = {
       ...takePostgresLogin(task),
     };
     return [{ kind: "postgresql_database", settings }];
+  },
+};
+
+const postgresqlExt: ModuleTranslator = {
+  names: ["postgresql_ext"],
+  becomes: "A `command` that runs `psql`. Consider the setting `extensions` of `postgresql_database`.",
+  translate(task) {
+    const [name, database] = [takeRequired(task, "name", "ext"), takeRequired(task, "login_db", "db")];
+    const isPresent = equals(takeState(task), "present");
+    const schema = takeNonEmpty(task, "schema");
+    const login = takePostgresLogin(task);
+    const statement = template(
+      conditional(isPresent, "CREATE", "DROP"),
+      ' EXTENSION :"name"',
+      conditional(and(isPresent, isSet(schema)), ' SCHEMA :"schema"', ""),
+      conditional(isTrue(task.takeBool("cascade")), " CASCADE", ""),
+    );
+    const psql = sh`psql -XAtw -v ON_ERROR_STOP=1 -v name=${name}`;
+    const run = template(
+      "echo '",
+      statement,
+      "' | ",
+      psql,
+      textIfSet(schema, (one) => sh` -v schema=${one}`),
+    );
+    const count = `echo "SELECT count(*) FROM pg_extension WHERE extname = :'name'" | `;
+    const unless = template(count, psql, " | grep -qx ", conditional(isPresent, "1", "0"));
+    return [
+      conditionalCommand(run, unless, template(database, "/", name), {
+        environment: object({
+          PGDATABASE: database,
+          PGUSER: orElse(toExpr(login.login_user ?? null), "postgres"),
+          PGHOST: login.login_host,
+          PGPORT: login.login_port,
+        }),
+        secret_environment: login.login_password && object({ PGPASSWORD: login.login_password }),
+      }),
+    ];
   },
 };
 
@@ -295,6 +346,7 @@ const mysqlUser: ModuleTranslator = {
 
 export const databaseTranslators: readonly ModuleTranslator[] = [
   postgresqlDb,
+  postgresqlExt,
   postgresqlUser,
   postgresqlPrivs,
   mysqlDb,

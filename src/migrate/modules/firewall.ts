@@ -1,8 +1,8 @@
-/** @module Translates the `ufw` module. The steps run ufw itself, which keeps the order of the rules that Ansible gives them. */
+/** @module Translates `ufw` and `firewalld`. The steps run the firewall's own program, so the rules have the same form and order as with Ansible. */
 import { type Expr, template } from "../expression/expr.ts";
-import { conditional, equals, mapValue, orElse } from "../expression/logic.ts";
+import { conditional, equals, mapValue, not, or, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
-import { branch, isSet, isTrue, translateValue } from "./parameters/choices.ts";
+import { branch, isSet, isTrue, takeState, translateValue } from "./parameters/choices.ts";
 import { conditionalCommand, sh } from "./parameters/shell-words.ts";
 import { replaceAll, textIfSet } from "./parameters/strings.ts";
 
@@ -91,4 +91,43 @@ const ufw: ModuleTranslator = {
   },
 };
 
-export const firewallTranslators: readonly ModuleTranslator[] = [ufw];
+/** Changes the permanent configuration, whether or not firewalld is running. */
+const permanentCommand =
+  "$(firewall-cmd -q --state && echo firewall-cmd --permanent || echo firewall-offline-cmd)";
+
+const firewalld: ModuleTranslator = {
+  names: ["firewalld"],
+  becomes:
+    "A `command` that runs `firewall-cmd` for a service, port, protocol, source, rich rule or ICMP block. Consider a `firewall_rules` step, which protects against a lockout.",
+  translate(task) {
+    const subjects = ["service", "port", "protocol", "source", "rich_rule", "icmp_block"].filter((name) =>
+      task.has(name),
+    );
+    if (subjects.length === 0)
+      task.manual("The task changes a zone itself. Run firewall-cmd in a command step.");
+    const option = template(
+      ...[...subjects, "zone"].map((name) =>
+        textIfSet(
+          task.takeString(name),
+          (one) => sh`${name === "zone" ? " --zone" : name.replace("_", "-")}=${one}`,
+        ),
+      ),
+    );
+    const isEnabled = equals(takeState(task, ["enabled", "disabled"]), "enabled");
+    const isPermanent = isTrue(task.takeBool("permanent"));
+    const build = (program: string, skip: Expr | string = "") =>
+      conditionalCommand(
+        template(program, conditional(isEnabled, " --add-", " --remove-"), option),
+        template(skip, program, " --query-", option, " | grep -qx ", conditional(isEnabled, "yes", "no")),
+      );
+    const ifStopped = conditional(isTrue(task.takeBool("offline")), "! firewall-cmd -q --state || ", "");
+    return [
+      ...branch(isPermanent, () => [build(permanentCommand)]),
+      ...branch(or(isTrue(task.takeBool("immediate")), not(isPermanent)), () => [
+        { ...build("firewall-cmd", ifStopped), suffix: "runtime" },
+      ]),
+    ];
+  },
+};
+
+export const firewallTranslators: readonly ModuleTranslator[] = [ufw, firewalld];
