@@ -290,6 +290,13 @@ const mysqlUser: ModuleTranslator = {
   translate(task) {
     takeDefaults(task, { encrypted: false, host_all: false, subtract_privs: false });
     task.ignore("column_case_sensitive", "append_privs");
+    const tls = task.take("tls_requires");
+    if (tls)
+      demand(
+        task,
+        hcl("bool")`try(length(${tls}), 0) == 0`,
+        "The translation of mysql_user does not support tls_requires.",
+      );
     const [name, host, state, login] = [
       takeRequired(task, "name", "user"),
       task.takeString("host"),

@@ -117,6 +117,11 @@ const packageModule: ModuleTranslator = {
     "`package` or `package_upgrade`. A loop becomes one list of names. `deb`, `autoremove` and `autoclean` become a `command`.",
   translate(task) {
     task.ignore("use", "use_backend", "force_apt_get", "allow_downgrade", "auto_install_module_deps");
+    if (task.take("policy_rc_d"))
+      task.differ(
+        "ignored-parameter",
+        "The translation leaves out policy_rc_d, so the installation may start services.",
+      );
     dropParameters(task, "update_cache_retries", "update_cache_retry_max_delay");
     takeDefaults(task, {
       dpkg_options: "force-confdef,force-confold",

@@ -7,9 +7,11 @@ import { type Assignment, type Frame, findKeyword, getOwner, withVariables } fro
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
 import { moduleTranslators } from "../modules/module-translators.ts";
+import { restrict } from "../modules/parameters/choices.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import { claimName, type Member, toIdentifier } from "../output/unit.ts";
 import type { Task } from "../project/task.ts";
+import { getScalar } from "../project/yaml-node.ts";
 import { computeRunCondition, convertFlag } from "../tasks/conditions.ts";
 import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
 import { findOptInName } from "../tasks/tags.ts";
@@ -50,6 +52,10 @@ function draftTask(frame: Frame, task: Task): DraftedTask {
   if (translate === undefined)
     abandon(`The module ${task.module} has no translation. Use a command step, or a custom step.`);
   const drafts = translate(context).map((draft) => applyKeywords(context, draft));
+  // Roles pass on many optional parameters that a project never sets.
+  for (const name of context.remaining())
+    if (/\(omit\b[^()]*\)\s*\}\}$/.test(String(getScalar(task.parameters.get(name)))))
+      restrict(context, name, context.take(name), []);
   const remaining = context.remaining().map((name) => (name === "_raw_params" ? "in free form" : name));
   if (remaining.length > 0)
     abandon(`The parameter ${remaining.join(", ")} of ${task.module} has no translation.`);
@@ -420,7 +426,11 @@ export function translateModuleTask(frame: Frame, task: Task): void {
       literal("The condition in failed_when is true."),
       `check_${nameTask(task.node)}`,
     );
-  const assigned = assignFacts(steps, ran, isLooped);
+  const assigned = assignFacts(
+    steps,
+    ran,
+    isLooped && drafted.some(({ context }) => context.hasLoop || context.guard.source !== ran.source),
+  );
   if (resultName) {
     const result = bindSteps(steps, changes, mayIgnoreErrors && !task.keywords.has("failed_when"));
     assigned.set(resultName, () => result);

@@ -182,7 +182,7 @@ function convertItems(frame: Frame, task: Task, keyword: string, terms: Expr): L
     }
     return call("list", "flatten", terms.type === "list" ? terms : list([terms]));
   };
-  switch (keyword) {
+  switch (keyword.replace(/(ansible\.builtin|community\.general)\./, "")) {
     case "loop":
     case "with_list":
       return { items: { ...terms, type: "list" } };
