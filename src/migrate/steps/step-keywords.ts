@@ -1,5 +1,6 @@
 /** @module Translates the keywords that control where and how a task runs. */
-import { call, type Expr, literal, literalValue, object, template } from "../expression/expr.ts";
+import { call, type Expr, index, literal, literalValue, object, template } from "../expression/expr.ts";
+import { firstValid } from "../expression/logic.ts";
 import { asString } from "../expression/parameter-types.ts";
 import { type Frame, findKeyword } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
@@ -8,6 +9,8 @@ import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
+import { inventoryVariables } from "../variables/jinja-call.ts";
+import { createScope } from "../variables/variable-scope.ts";
 import { convertLogin, loginSettings, overridesInventory } from "./login.ts";
 import type { TaskContext } from "./task-context.ts";
 
@@ -43,7 +46,21 @@ export function buildDelegation(frame: Frame): Expr | undefined {
   if (String(connection).endsWith("local") || name === "localhost" || name === "127.0.0.1") return localHost;
   if (target === undefined || target.source === "host.name" || name === null) return undefined;
   const isUnlisted = typeof name === "string" && frame.run.inventory?.hosts.has(name) === false;
-  return isUnlisted ? object({ address: name }) : asString(target);
+  if (isUnlisted) return object({ address: name });
+  const { run, body, play } = frame;
+  const isInPlay =
+    name === undefined
+      ? play.hostNames.length === run.inventory?.hosts.size
+      : play.hostNames.includes(String(name));
+  if (!run.inventory || (isInPlay && !body.role)) return asString(target);
+  // Only a circuit can pass on the login secrets of a host, and a module cannot name the hosts of other circuits.
+  if (run.inventory.hasSecrets) {
+    if (body.role && !isInPlay)
+      run.decisions.inlined.set(body.role, "It delegates a task to a host of another play.");
+    return asString(target);
+  }
+  const host = index(createScope(frame, false).lookup(inventoryVariables.plain).value, target);
+  return name === undefined ? firstValid(host, target) : host;
 }
 
 /** Returns the environment variables of a task and its parents. */

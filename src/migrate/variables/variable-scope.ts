@@ -32,7 +32,7 @@ const reservedInputs: ReadonlyMap<string, Input> = new Map([
     {
       name: "inventory",
       type: "any",
-      description: "All hosts of the inventory, for Jinja's groups and hostvars.",
+      description: "All hosts of the inventory, for run_on and for Jinja's groups and hostvars.",
       isRequired: true,
     },
   ],
