@@ -149,6 +149,8 @@ export interface Frame {
   readonly conditions: readonly (YamlNode | Expr)[];
   /** The keywords of the task and of its blocks, imports and roles, innermost first. */
   readonly keywords: readonly YamlEntries[];
+  /** The `src` of the template whose variables are being looked up, and the first file that it may name. */
+  readonly template?: { readonly name: Expr; readonly path: string | undefined };
   readonly loop?: Loop | undefined;
   readonly section: "step" | "on_error" | "finally";
   /** The steps that notify the task, if it is a handler. */

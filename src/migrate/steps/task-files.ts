@@ -20,6 +20,7 @@ import {
 } from "../variables/controller-files.ts";
 import { collectJinjaInputs, type JinjaNeeds, scanJinja } from "../variables/jinja-call.ts";
 import { hasSecretHostVariables } from "../variables/secret-values.ts";
+import { createScope } from "../variables/variable-scope.ts";
 
 interface Sources {
   /** The path in the output. */
@@ -131,7 +132,12 @@ export function findTemplate(
     isComplete: scans.every((one) => one.isComplete),
   };
   const text = [...templates, ...scan.files].map((one) => files.read(one).toString()).join("\n");
-  const { variables, optional, hosts, searchPath } = collectJinjaInputs(scope, scan, text, true);
+  const { variables, optional, hosts, searchPath } = collectJinjaInputs(
+    createScope({ ...frame, template: { name, path: templates[0] } }, true),
+    scan,
+    text,
+    true,
+  );
   if (
     [...variables.values()].some(
       (value) => value.type !== "string" && frame.body.unit.mentions(value, computedDictionary),

@@ -10,6 +10,7 @@ import { getComments, getScalar } from "../project/yaml-node.ts";
 import { bind, bindOptional, isUndefined, nameBinding, undefinedBinding, withFallback } from "./binding.ts";
 import { describeValues } from "./constant-values.ts";
 import { convertValue, vaultPasswordVariable } from "./convert-value.ts";
+import { expandManagedText } from "./expand-managed-text.ts";
 import { inferInputType } from "./input-types.ts";
 import { collectJinjaInputs, inventoryVariables, scanJinja } from "./jinja-call.ts";
 import { selectOwnHost } from "./select-host-values.ts";
@@ -199,16 +200,12 @@ function convertDefinition(scope: Scope, name: string, node: Definition): Bindin
 
 /** Returns the default of a variable from the first role that has one. */
 function lookupDefault(scope: Scope, name: string): Binding | undefined {
-  const { roles, play, body, run } = scope.frame;
+  const { roles, play, body } = scope.frame;
   const node = [...roles, ...(body.role ? [] : play.roles)]
     .find(({ defaults }) => defaults.has(name))
     ?.defaults.get(name);
   if (node !== undefined) return convertDefinition(scope, name, node);
-  if (name !== "ansible_managed") return undefined;
-  const configured = run.project.settings.get(name) ?? "Ansible managed";
-  return /[{%]/.test(configured)
-    ? abandon("ansible_managed in ansible.cfg contains placeholders. Define it as a variable instead.")
-    : bind(literal(configured));
+  return name === "ansible_managed" ? bind(expandManagedText(scope.frame)) : undefined;
 }
 
 /** Looks up a variable that the tasks of a module do not define. The caller may pass it. */
