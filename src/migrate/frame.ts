@@ -1,7 +1,7 @@
 /** @module Defines the state of a translation: of the whole run, of one circuit, and of the position of one task. */
 
 import type { Expr, StaticType } from "./expression/expr.ts";
-import type { Member, Unit } from "./output/unit.ts";
+import type { Input, Member, Unit } from "./output/unit.ts";
 import type { EvaluationResult, InventorySummary } from "./project/inventory-summary.ts";
 import type { Play, Project } from "./project/project.ts";
 import type { Role } from "./project/role.ts";
@@ -58,6 +58,8 @@ export interface Run {
   readonly modules: RoleModule[];
   /** The files to copy or create, by their path in the output. A string is the path of the original. */
   readonly copies: Map<string, string | Buffer>;
+  /** The variables that replace lookups on the controller. */
+  readonly lookups: Map<string, Input>;
   /** The number of tasks that have been visited. */
   readonly progress: { tasks: number };
 }

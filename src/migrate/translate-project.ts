@@ -94,6 +94,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
     plays: [],
     modules: [],
     copies: new Map(),
+    lookups: new Map(),
     progress: { tasks: 0 },
   };
   const inputs = new Map<string, Input>([[vaultPasswordVariable, vaultPasswordInput]]);

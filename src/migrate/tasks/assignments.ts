@@ -3,7 +3,14 @@ import { dirname, relative } from "node:path";
 import { call, type Expr, index, literal, literalValue, object, template } from "../expression/expr.ts";
 import { and, conditional, describeChoice, firstValid, not, or } from "../expression/logic.ts";
 import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
-import { type Assignment, type Binding, type Frame, type Layer, withVariables } from "../frame.ts";
+import {
+  type Assignment,
+  type Binding,
+  type Frame,
+  type Layer,
+  type Scope,
+  withVariables,
+} from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { isYamlName } from "../project/role.ts";
 import type { Task } from "../project/task.ts";
@@ -15,7 +22,7 @@ import { evaluateConstant } from "../variables/constant-values.ts";
 import { requirePath } from "../variables/controller-files.ts";
 import { convertValue, requireValue } from "../variables/convert-value.ts";
 import { callJinja } from "../variables/jinja-call.ts";
-import { adoptInputType, createScope } from "../variables/variable-scope.ts";
+import { adoptInputType, createScope, requireFromUser } from "../variables/variable-scope.ts";
 import { computeNamedRunCondition, computeRunCondition, convertFlag } from "./conditions.ts";
 import { expandLoop, getLoopVariable } from "./loops.ts";
 import { type FileSelection, findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
@@ -42,6 +49,15 @@ function assignFacts(frame: Frame, guard: Expr, values: ReadonlyMap<string, Bind
   frame.body.facts.unshift(layer);
 }
 
+/** Translates the value of a fact. A random password becomes an input variable. */
+function convertFact(scope: Scope, name: string, node: YamlNode, hasLoop: boolean): Binding {
+  const text = String(getScalar(node));
+  const isRandom = /^\{\{\s*lookup\(\s*["'][\w.]*password["']\s*,\s*["']\/dev\/null[^()]*\)\s*\}\}$/.test(
+    text,
+  );
+  return isRandom && !hasLoop ? requireFromUser(scope, `lookup_${name}`, text) : requireValue(scope, node);
+}
+
 export function translateSetFact(frame: Frame, task: Task): void {
   const entries = [...task.parameters].filter(([name]) => name !== "cacheable");
   if (entries.some(([name]) => !/^\w+$/.test(name) || name === "_raw_params"))
@@ -60,7 +76,10 @@ export function translateSetFact(frame: Frame, task: Task): void {
     const values = new Map(
       entries.map(([name, node]) => [
         name,
-        { ...requireValue(createScope(one, literalValue(guard) !== true), node), comments },
+        {
+          ...convertFact(createScope(one, literalValue(guard) !== true), name, node, loop !== undefined),
+          comments,
+        },
       ]),
     );
     const isShared =

@@ -1,4 +1,5 @@
 /** @module Translates YAML values and conditions, which may contain Jinja. */
+
 import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { isTemplate, type JinjaExpression, parseExpression, splitTemplate } from "../../lang/jinja/index.ts";
@@ -22,6 +23,7 @@ import type { Definition } from "../project/variable-file.ts";
 import { listItems, locate, type YamlNode } from "../project/yaml-node.ts";
 import { bind, derive, isUndefined } from "./binding.ts";
 import { copyToOutput } from "./controller-files.ts";
+import { replaceLookups } from "./controller-lookups.ts";
 import { callJinja, withJinjaErrors } from "./jinja-call.ts";
 import { toText } from "./jinja-filters.ts";
 import { convertCondition, convertExpression, isBoolean } from "./jinja-to-hcl.ts";
@@ -73,7 +75,10 @@ function inferType(node: JinjaExpression): StaticType {
  *
  * @param isName whether the result is a path or a name
  */
-export function convertString(scope: Scope, text: string, isName = false): Binding {
+export function convertString(scope: Scope, written: string, isName = false): Binding {
+  const text = /\bendraw\b/.test(written)
+    ? written
+    : written.replace(/\{[{%].*?([}%]\}|$)/gs, (code) => replaceLookups(scope.frame, code));
   if (!isTemplate(text)) return bind(literal(text));
   const parts = withJinjaErrors(scope.frame, () => splitTemplate(text));
   const [first] = parts;
@@ -164,7 +169,7 @@ export function convertConditions(scope: Scope, node: YamlNode): Expr {
       .replace(/^\{\{((?:(?!\}\}).)*)\}\}$/s, "$1");
     if (isTemplate(text))
       abandon(`The condition at ${locate(item)} contains {{ }}. Refer to the variables directly.`);
-    const parsed = withJinjaErrors(scope.frame, () => parseExpression(text));
+    const parsed = withJinjaErrors(scope.frame, () => parseExpression(replaceLookups(scope.frame, text)));
     all = and(all, convertCondition(literalValue(all) === true ? scope : scope.guarded(), parsed));
     if (literalValue(all) === false) break;
   }

@@ -9,6 +9,7 @@ import type { Definition } from "../project/variable-file.ts";
 import { getComments, getScalar } from "../project/yaml-node.ts";
 import { bind, bindOptional, isUndefined, nameBinding, undefinedBinding, withFallback } from "./binding.ts";
 import { describeValues } from "./constant-values.ts";
+import { controllerLookup, hasOptionalLookups, mayLookUpSecret } from "./controller-lookups.ts";
 import { convertValue, vaultPasswordVariable } from "./convert-value.ts";
 import { expandManagedText } from "./expand-managed-text.ts";
 import { inferInputType } from "./input-types.ts";
@@ -137,6 +138,11 @@ class VariableScope implements Scope {
     if (this.#active.includes(name) || this.#active.length > 50)
       abandon(`The variable ${name} is defined in terms of itself.`);
     const { frame } = this;
+    const supplied = frame.run.lookups.get(name);
+    if (supplied) {
+      frame.body.unit.inputs.set(name, supplied);
+      return bindInput(supplied);
+    }
     const nested = this.#active.length === 0 ? { count: 0 } : this.#nested;
     if (++nested.count > maximumNestedLookups)
       abandon(`The variable ${this.#active[0]} expands to too many other variables.`);
@@ -174,12 +180,9 @@ class VariableScope implements Scope {
 
 export const createScope = (frame: Frame, isGuarded: boolean) => new VariableScope(frame, isGuarded, []);
 
-/** Matches the lookups that read the controller's environment, run programs or create passwords. */
-const controllerLookup = /\b(lookup|query|q)\(\s*["'](?:[\w.]+\.)?(password|env|pipe)["']/;
-
 /** Makes a variable a required input, because its value cannot be computed from the project. */
-function requireFromUser({ frame }: Scope, name: string, text: string): Binding {
-  const isSensitive = controllerLookup.exec(text)?.[2] !== "env";
+export function requireFromUser({ frame }: Scope, name: string, text: string): Binding {
+  const isSensitive = mayLookUpSecret(text);
   const input: Input = {
     name: toInputName(name),
     type: "any",
@@ -195,7 +198,9 @@ function requireFromUser({ frame }: Scope, name: string, text: string): Binding 
 
 function convertDefinition(scope: Scope, name: string, node: Definition): Binding {
   const text = node.kind === "scalar" && node.tag !== "unsafe" ? String(node.value) : "";
-  return controllerLookup.test(text) ? requireFromUser(scope, name, text) : convertValue(scope, node);
+  return controllerLookup.test(text) && !hasOptionalLookups(text)
+    ? requireFromUser(scope, name, text)
+    : convertValue(scope, node);
 }
 
 /** Returns the default of a variable from the first role that has one. */
