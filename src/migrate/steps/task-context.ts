@@ -10,6 +10,7 @@ import type { ModuleTask, Settings } from "../modules/module-translator.ts";
 import type { Task } from "../project/task.ts";
 import { getScalar, type YamlNode } from "../project/yaml-node.ts";
 import type { DifferenceName } from "../report/differences.ts";
+import { parseFirstFound, selectSource } from "../tasks/select-file.ts";
 import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
@@ -93,6 +94,8 @@ export class TaskContext implements ModuleTask {
     const node = this.takeNode(...names);
     if (node === undefined) return undefined;
     const name = names.find((one) => this.task.parameters.has(one))!;
+    const files = name === "src" ? parseFirstFound(this.frame, node) : undefined;
+    if (files) return selectSource(this.frame, this.task, files).source;
     const { value, defined, requires } = requireValue(this.scope, node, nameParameter.test(name));
     this.needs.push(and(defined, requires));
     // An undefined variable is null, which a setting would take for an omitted value.

@@ -2,20 +2,20 @@
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { escapeRegExp } from "../../lang/regexp/escape-regexp.ts";
 import { call, type Expr, hcl, index, list, literal, literalValue, object } from "../expression/expr.ts";
-import { conditional, firstValid, listBranches } from "../expression/logic.ts";
+import { firstValid, listBranches } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import { itemPlaceholder } from "../expression/placeholders.ts";
 import { type Frame, getOwner, type Loop, withVariables } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { Task } from "../project/task.ts";
-import { getEntries, getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
+import { getEntries, getOriginalText, getScalar, listItems } from "../project/yaml-node.ts";
 import { bind } from "../variables/binding.ts";
 import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
-import { copyToOutput, listSearchDirectories } from "../variables/controller-files.ts";
+import { listSearchDirectories } from "../variables/controller-files.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { callJinja } from "../variables/jinja-call.ts";
 import { createScope } from "../variables/variable-scope.ts";
-import { selectFile, testSelection } from "./select-file.ts";
+import { findFirstFoundTerms, selectSource, testSelection } from "./select-file.ts";
 
 export interface LoopFrames {
   /** The frame in which the loop variable stands for any item, or undefined inside another computed loop. */
@@ -57,11 +57,15 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
   const node = task.keywords.get(keyword)!;
   const { unit } = frame.body;
   const orders = new Set(unit.keyOrders);
-  const terms =
-    keyword === "with_first_found"
-      ? undefined
-      : requireValue(createScope(frame, frame.conditions.length > 0), node);
-  const loop = terms ? convertItems(frame, task, keyword, terms.value) : selectFirstFound(frame, task, node);
+  const files = findFirstFoundTerms(frame, task, undefined);
+  if (files) {
+    const selection = selectSource(frame, task, files);
+    const conditions = [...(selection.isOptional ? [testSelection(selection)] : []), ...frame.conditions];
+    const only = { ...withVariables(frame, { [getLoopVariable(task)]: bind(selection.source) }), conditions };
+    return { general: only, unrolled: [only], items: list([selection.source]), defined: literal(true) };
+  }
+  const terms = requireValue(createScope(frame, frame.conditions.length > 0), node);
+  const loop = convertItems(frame, task, keyword, terms.value);
   // The order of a literal item's keys matters only if the item is used as a whole.
   if (
     node.kind === "list" &&
@@ -106,10 +110,9 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
         loop: { ...loop, items: hcl("list")`[for index, item in ${items} : { index = index, item = item }]` },
       }
     : { ...enter(entry(itemPlaceholder), literal(0)), loop };
-  const bound =
-    terms && /^(loop|with_items|with_list)$/.test(keyword)
-      ? findLengthBound(frame, terms.value, keyword === "with_items")
-      : undefined;
+  const bound = /^(loop|with_items|with_list)$/.test(keyword)
+    ? findLengthBound(frame, terms.value, keyword === "with_items")
+    : undefined;
   const position: Expr = { source: itemPlaceholder, type: "number" };
   const bounded = bound && {
     ...enter(index(items, position), position),
@@ -126,7 +129,7 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
     general: frame.loop ? undefined : (bounded ?? general),
     unrolled,
     items,
-    defined: terms?.defined ?? literal(true),
+    defined: terms.defined,
   };
 }
 
@@ -286,13 +289,4 @@ function matchFiles(frame: Frame, given: Expr): readonly string[] {
   return found.map((path) =>
     join(".", relative(frame.roles[0]?.directory ?? dirname(frame.play.play.path), path)),
   );
-}
-
-function selectFirstFound(frame: Frame, task: Task, terms: YamlNode): Loop {
-  const selection = selectFile(frame, task.module === "template" ? "templates" : "files", terms);
-  if (listItems(terms).some((term) => term.kind === "map" && term.entries.has("paths")))
-    abandon("The paths of with_first_found are supported only for includes.");
-  for (const path of selection.candidates.values()) copyToOutput(frame, path);
-  const items = list([selection.name]);
-  return { items: selection.isOptional ? conditional(testSelection(selection), items, list([])) : items };
 }

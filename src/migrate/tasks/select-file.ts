@@ -1,20 +1,25 @@
 /** @module Finds the files that a computed include, or `first_found`, can select. */
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
+import { type JinjaExpression, splitTemplate } from "../../lang/jinja/index.ts";
 import { call, type Expr, hcl, list, literal, literalValue, template } from "../expression/expr.ts";
+import { conditional, equals } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
 import type { Frame } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { isYamlName } from "../project/role.ts";
 import type { Task } from "../project/task.ts";
-import { getEntries, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
-import { evaluateConstant } from "../variables/constant-values.ts";
+import { getEntries, getScalar, listItems, scalarAt, type YamlNode } from "../project/yaml-node.ts";
+import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import {
   type Folder,
+  findPath,
   listBaseDirectories,
   listCandidates,
   listSearchDirectories,
 } from "../variables/controller-files.ts";
 import { requireValue } from "../variables/convert-value.ts";
+import { withJinjaErrors } from "../variables/jinja-call.ts";
+import { printJinja } from "../variables/print-jinja.ts";
 import { createScope, listUpperLayers } from "../variables/variable-scope.ts";
 
 export interface FileSelection {
@@ -39,29 +44,82 @@ function splitBaseDirectory(frame: Frame, name: Expr): readonly [string, Expr] |
   return base === undefined ? undefined : [base, template(String(start).slice(base.length + 1), ...rest)];
 }
 
+/** Converts an argument of `first_found` to YAML. A variable that holds a list or a mapping becomes its definition. */
+function toTerm(frame: Frame, at: YamlNode, node: JinjaExpression): YamlNode {
+  const convert = (inner: JinjaExpression) => toTerm(frame, at, inner);
+  if (node.kind === "list") return { ...at, kind: "list", items: node.items.map(convert) };
+  if (node.kind === "dict")
+    return {
+      ...at,
+      kind: "map",
+      entries: new Map(
+        node.entries.map(({ key, value }) => [String(getScalar(convert(key))), convert(value)]),
+      ),
+    };
+  if (node.kind === "literal" && typeof node.value === "string") return scalarAt(at, node.value);
+  const text = printJinja(node);
+  const found = listUpperLayers(frame)
+    .find((layer) => layer.has(text))
+    ?.get(text);
+  return typeof found === "object" && found.kind !== "encrypted" ? found : scalarAt(at, `{{ ${text} }}`);
+}
+
+/** Returns the terms of a value that consists of one `first_found` lookup, or undefined for any other value. */
+export function parseFirstFound(frame: Frame, node: YamlNode | undefined): YamlNode | undefined {
+  const text = String(getScalar(node)).trim();
+  if (!node || !/^\{\{\s*(lookup|query|q)\(\s*["'](ansible\.builtin\.)?first_found["']/.test(text))
+    return undefined;
+  const [part, ...rest] = withJinjaErrors(frame, () => splitTemplate(text));
+  const call = part?.kind === "expression" && rest.length === 0 ? part.expression : undefined;
+  if (call?.kind !== "call" || call.callee.kind !== "name") return undefined;
+  const options = new Map(call.keywords.map(({ name, value }) => [name, toTerm(frame, node, value)]));
+  if (getScalar(options.get("errors")) === "ignore") options.set("skip", scalarAt(node, true));
+  const terms = call.args.slice(1).flatMap((one) => listItems(toTerm(frame, node, one)));
+  if (terms.length === 0) return { ...node, kind: "map", entries: options };
+  const items = terms.map(
+    (term): YamlNode => ({
+      ...term,
+      kind: "map",
+      entries: new Map([...options, ...(term.kind === "map" ? term.entries : [["files", term] as const])]),
+    }),
+  );
+  return { ...node, kind: "list", items };
+}
+
 /** Returns the terms of a task's `first_found` lookup, or undefined if it has none. */
-export function findFirstFoundTerms(
+export const findFirstFoundTerms = (
   frame: Frame,
   task: Task,
   name: YamlNode | undefined,
-): YamlNode | undefined {
-  const call =
-    /^\{\{\s*(?:lookup|query|q)\(\s*["'](?:ansible\.builtin\.)?first_found["']\s*,\s*(\w+)\s*(,\s*errors=["']ignore["']\s*)?\)\s*\}\}\s*$/;
-  const [, variable, ignoresErrors] =
-    [name, task.keywords.get("loop")].map((node) => call.exec(String(getScalar(node)))).find(Boolean) ?? [];
-  if (variable === undefined) return task.keywords.get("with_first_found");
-  const terms = listUpperLayers(frame)
-    .find((layer) => layer.has(variable))
-    ?.get(variable);
-  if (typeof terms !== "object" || terms.kind === "encrypted")
-    return abandon("The terms of first_found are computed. List the files in the task's vars.");
-  if (!ignoresErrors) return terms;
-  const entries = terms.kind === "map" ? terms.entries : new Map([["files", terms]]);
-  return {
-    ...terms,
-    kind: "map",
-    entries: new Map([...entries, ["skip", { ...terms, kind: "scalar", value: true }]]),
-  };
+): YamlNode | undefined =>
+  parseFirstFound(frame, name) ??
+  parseFirstFound(frame, task.keywords.get("loop")) ??
+  task.keywords.get("with_first_found");
+
+/** Selects the `src` of a task with `first_found`. `source` is a name under which the task finds the file again. */
+export function selectSource(
+  frame: Frame,
+  task: Task,
+  terms: YamlNode,
+): FileSelection & { readonly source: Expr } {
+  const folder = task.module === "template" ? "templates" : "files";
+  const selection = selectFile(frame, folder, terms);
+  const name =
+    literalValue(selection.name) === undefined
+      ? frame.body.unit.defineLocal("first_found", selection.name)
+      : selection.name;
+  let source = literal("");
+  for (const [one, path] of selection.candidates) {
+    const found = [one, ...listBaseDirectories(frame).map((base) => relative(base, path))].find(
+      (candidate) => !/^(\.\.)?\//.test(candidate) && findPath(frame, folder, candidate) === path,
+    );
+    source = conditional(
+      equals(name, one),
+      found ?? abandon(`${one} is outside the role and the playbook. Move it there.`),
+      source,
+    );
+  }
+  return { ...selection, name, source };
 }
 
 /** Checks whether a file that a computed name matches contains variables or tasks, as the folder requires. */
@@ -84,14 +142,24 @@ export function selectFile(frame: Frame, folder: Folder, terms: YamlNode): FileS
     const paths = listItems(options.get("paths")).map(
       (node) => evaluateConstant(frame, convert(node)) ?? abandon("The paths of first_found are computed."),
     );
-    const directories = (paths.length > 0 ? paths : ["."]).flatMap((path) =>
-      listSearchDirectories(frame, folder).map((one) => resolve(one, String(path))),
+    const directories = listSearchDirectories(frame, folder).map((one) =>
+      resolve(one, paths.length === 1 ? String(paths[0]) : "."),
     );
-    for (const node of listItems(options.get("files"))) {
+    // Ansible tries all files in one path before the next path.
+    const prefixes = paths.length > 1 ? paths.map((path) => `${path}/`) : [""];
+    for (const [prefix, node] of prefixes.flatMap((one) =>
+      listItems(options.get("files")).map((file) => [one, file] as const),
+    )) {
       if (isCertain) break;
-      const written = convert(node);
+      const file = convert(node);
+      if (
+        file.type === "list" ||
+        file.type === "map" ||
+        sampleValues(frame, file)?.some((one) => one && typeof one === "object")
+      )
+        abandon("The files of first_found are computed. List them in the task.");
+      const written = prefix && !splitBaseDirectory(frame, file) ? template(prefix, file) : file;
       const [base, name] = splitBaseDirectory(frame, written) ?? [undefined, written];
-      if (name.type === "list") abandon("The files of first_found are computed. List them in the task.");
       const found = new Map(listCandidates(frame, base ? [base] : directories, name));
       const known = evaluateConstant(frame, name);
       if (known === undefined)
