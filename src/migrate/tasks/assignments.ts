@@ -1,7 +1,7 @@
 /** @module Translates `set_fact` and `include_vars` into local values. */
 import { dirname, relative } from "node:path";
 import { call, type Expr, index, literal, literalValue, object, template } from "../expression/expr.ts";
-import { and, conditional, describeChoice, firstValid, not, or } from "../expression/logic.ts";
+import { and, cannotFail, conditional, describeChoice, firstValid, not, or } from "../expression/logic.ts";
 import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
 import {
   type Assignment,
@@ -17,7 +17,14 @@ import type { Task } from "../project/task.ts";
 import { type Definition, readVariableFile } from "../project/variable-file.ts";
 import { getComments, getOriginalText, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { addAssertion, nameTask } from "../steps/add-member.ts";
-import { bind, bindOptional, choose, undefinedBinding, valueOrNull } from "../variables/binding.ts";
+import {
+  bind,
+  bindOptional,
+  choose,
+  undefinedBinding,
+  valueOrNull,
+  withFallback,
+} from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requirePath } from "../variables/controller-files.ts";
 import { convertValue, requireValue } from "../variables/convert-value.ts";
@@ -60,9 +67,9 @@ function convertFact(scope: Scope, name: string, node: YamlNode, hasLoop: boolea
 
 export function translateSetFact(frame: Frame, task: Task): void {
   const entries = [...task.parameters].filter(([name]) => name !== "cacheable");
-  if (entries.some(([name]) => !/^\w+$/.test(name) || name === "_raw_params"))
-    abandon("The name of a fact is computed. Use a map in a local value.");
   if (frame.notifiers) abandon("A handler cannot set a variable. Use a local value.");
+  if (entries.some(([name]) => !/^\w+$/.test(name) || name === "_raw_params"))
+    return void assignDefaults(frame, task);
   const text = getOriginalText(task.node).join("\n");
   const loop = expandLoop(frame, task);
   if (loop && !loop.unrolled) accumulate(frame, task, entries, loop.general && loop.items, text);
@@ -91,6 +98,29 @@ export function translateSetFact(frame: Frame, task: Task): void {
       );
     assignFacts(frame, guard, values, text);
   }
+}
+
+/** Translates a `set_fact` that makes each entry of a dictionary a variable, unless that variable is already defined. */
+function assignDefaults(frame: Frame, { parameters, keywords }: Task): void {
+  const outline = [
+    ...[...parameters].flatMap(([name, node]) => [name, getScalar(node)]),
+    ...listItems(keywords.get("when")).map(getScalar),
+  ];
+  const pattern =
+    /^\{\{item\.key\}\},\{\{item\.value\}\},notlookup\((ansible\.builtin\.)?varnames,\^[+~]item\.key[+~]\$\)$/;
+  const node = pattern.test(outline.join().replace(/[\s'"]/g, "")) ? keywords.get("with_dict") : undefined;
+  const shape = node && frame.body.unit.expand(requireValue(createScope(frame, false), node).value).shape;
+  if (shape?.kind !== "object") abandon("The name of a fact is computed. Use a map in a local value.");
+  const guard = computeRunCondition({ ...frame, conditions: frame.conditions.slice(0, -1) });
+  const layer = new Map<string, Assignment>();
+  for (const [name, entry] of shape.entries)
+    layer.set(name, (_, next) => {
+      // An entry is null if the selected file of variables lacks it.
+      const fallback = choose(guard, cannotFail(entry) ? bind(entry) : bindOptional(entry), undefinedBinding);
+      const result = withFallback(findPrevious(frame, name, fallback, next), fallback);
+      return literalValue(result.defined) === true ? result : { ...result, ...bindOptional(result.value) };
+    });
+  frame.body.facts.unshift(layer);
 }
 
 /** Translates a `set_fact` that loops over a computed list into one loop in Jinja. */
