@@ -1,6 +1,6 @@
 /** @module Models the circuit, procedure or module that a play or a role becomes. */
-import type { Expr, StaticType } from "../expression/expr.ts";
-import { cannotFail } from "../expression/logic.ts";
+import { type Expr, literalValue, reference, type StaticType, template } from "../expression/expr.ts";
+import { and, cannotFail, conditional, equals, not } from "../expression/logic.ts";
 import { dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
 import type { YamlNode } from "../project/yaml-node.ts";
 
@@ -32,6 +32,8 @@ export interface Member {
 interface Local {
   readonly value: Expr;
   readonly comments: readonly string[];
+  /** Whether the user has to supply the value. */
+  readonly isManual?: boolean;
 }
 
 /** An input variable. */
@@ -127,13 +129,44 @@ export class Unit {
       this.#localsBySource.get(key) ??
       claimName(this.#localNames, wanted.replace(/^(?=\d|conn3x_)/, "_").replace(/\W/g, "_"));
     this.#localsBySource.set(key, name);
-    if (!this.locals.has(name)) this.locals.set(name, { value, comments });
+    if (!this.locals.has(name))
+      this.locals.set(name, { value: conditional(this.testManualValues(value), value, null), comments });
     return { ...description, source: `local.${name}` };
+  }
+
+  /** Returns a local value that is null until the user has written a manual step, whose reason then names it. */
+  defineManualValue({ name: step, settings }: Member, variable: string, shape: string): Expr {
+    const key = `${variable} ${step}`;
+    const name = this.#localsBySource.get(key) ?? claimName(this.#localNames, `manual_${variable}`);
+    if (!this.locals.has(name)) {
+      const comments = [
+        ` The value of ${variable} after the step ${step}${shape}.`,
+        " The steps that use it are skipped while it is null.",
+      ];
+      this.#localsBySource.set(key, name);
+      this.locals.set(name, { value: reference("null"), comments, isManual: true });
+      settings.set("reason", template(settings.get("reason")!, ` Also set local.${name}.`));
+    }
+    return reference(`local.${name}`);
+  }
+
+  /** Builds the condition that the manual values are set which expressions need, directly or through other steps. */
+  testManualValues(...values: readonly Expr[]): Expr {
+    const text = [...this.withDependencies(...values.map(({ source }) => source))].join("\n");
+    const steps = new Set(text.match(/\bstep\.\w+/g));
+    const conditions = this.members
+      .filter(({ name }) => steps.has(`step.${name}`))
+      .map(({ when }) => when.source);
+    const names = findReferences("local", [text, ...conditions].join("\n")).filter(
+      (name) => this.locals.get(name)?.isManual,
+    );
+    return and(...names.map((name) => not(equals(reference(`local.${name}`), null))));
   }
 
   /** Returns the definition of a local value, or any other expression as it is. */
   expand(expr: Expr): Expr {
-    return this.locals.get(/^local\.(\w+)$/.exec(expr.source)?.[1] ?? "")?.value ?? expr;
+    const local = this.locals.get(/^local\.(\w+)$/.exec(expr.source)?.[1] ?? "");
+    return local && !local.isManual ? local.value : expr;
   }
 
   /** Returns the given sources and those of all local values that they depend on. */
@@ -151,6 +184,10 @@ export class Unit {
   }
 
   dependsOnSteps(expr: Expr): boolean {
-    return this.mentions(expr, /(?<![\w.])step\.\w/);
+    return this.mentions(expr, /(?<![\w.])step\.\w/) || this.needsManualValue(expr);
+  }
+
+  needsManualValue(expr: Expr): boolean {
+    return literalValue(this.testManualValues(expr)) !== true;
   }
 }

@@ -36,6 +36,8 @@ const keywordDifferences = {
     "The remaining tasks and handlers of this module or play are skipped on the hosts where the condition is true. Other modules may still run.",
   "value-required":
     "Ansible gets a value from a lookup on the controller, such as `password`, `env` or `pipe`. It became an input variable that you must set.",
+  "manual-value":
+    "The task uses a variable that a manual task sets. The step is skipped until you set the local value `manual_NAME`, which the `manual` block names.",
   "temporary-path":
     "The temporary file or directory has a fixed path below `/var/cache/conn3x`, and stays on the host for later runs.",
   "unplanned-change":

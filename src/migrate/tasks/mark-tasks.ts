@@ -1,34 +1,39 @@
 import { dirname } from "node:path";
 import { type Frame, getOwner } from "../frame.ts";
 import { attempt, MigrationError } from "../migration-error.ts";
-import { isBlock, parseTask } from "../project/task.ts";
+import { isBlock, parseTask, type Task } from "../project/task.ts";
 import { getEntries, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { findPath } from "../variables/controller-files.ts";
 
 export const taskIncludes: ReadonlySet<string> = new Set(["include", "include_tasks", "import_tasks"]);
 
-/** Records an outcome for tasks that get no steps, and for the tasks in their blocks and included files. */
+/** Records an outcome for tasks that get no steps, and for the tasks in their blocks and included files. Returns them. */
 export function markTasks(
   frame: Frame,
   nodes: readonly YamlNode[],
   status: "manual" | "left out",
   reason: string,
   seen = new Set<string>(),
-): void {
+): readonly Task[] {
+  const tasks: Task[] = [];
   for (const node of nodes) {
     if (isBlock(node)) {
-      markTasks(
-        frame,
-        ["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))),
-        status,
-        reason,
-        seen,
+      tasks.push(
+        ...markTasks(
+          frame,
+          ["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))),
+          status,
+          reason,
+          seen,
+        ),
       );
       continue;
     }
     frame.run.outcomes.record(node, getOwner(frame), status, reason);
     const task = attempt(() => parseTask(node));
-    if (task instanceof MigrationError || !taskIncludes.has(task.module)) continue;
+    if (task instanceof MigrationError) continue;
+    tasks.push(task);
+    if (!taskIncludes.has(task.module)) continue;
     const path = findPath(
       frame,
       "tasks",
@@ -37,13 +42,16 @@ export function markTasks(
     if (path === undefined || seen.has(path)) continue;
     seen.add(path);
     attempt(() =>
-      markTasks(
-        { ...frame, directory: dirname(path) },
-        listItems(frame.run.project.files.readYaml(path)),
-        status,
-        reason,
-        seen,
+      tasks.push(
+        ...markTasks(
+          { ...frame, directory: dirname(path) },
+          listItems(frame.run.project.files.readYaml(path)),
+          status,
+          reason,
+          seen,
+        ),
       ),
     );
   }
+  return tasks;
 }

@@ -27,7 +27,7 @@ import {
 } from "../steps/add-member.ts";
 import { getResultName, listUsedResults } from "../steps/results.ts";
 import { translateModuleTask } from "../steps/translate-module-task.ts";
-import { bind } from "../variables/binding.ts";
+import { bind, undefinedBinding } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
@@ -43,6 +43,7 @@ import {
 import { countTask } from "./count-task.ts";
 import { describeValue, flushHandlers } from "./handlers.ts";
 import { expandLoop, findLoopKeyword, getLoopVariable } from "./loops.ts";
+import { assignManualValues, listGatheredFacts } from "./manual-values.ts";
 import { markTasks, taskIncludes } from "./mark-tasks.ts";
 import { findFirstFoundTerms, selectFile, testSelection } from "./select-file.ts";
 import { findOptInName, selectsOtherSteps } from "./tags.ts";
@@ -74,7 +75,8 @@ export function translateTasks(frame: Frame, nodes: readonly YamlNode[]): void {
 
 function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
   const member = addManualTask(frame, node, reason);
-  markTasks(frame, [node], "manual", `It is part of the manual task at ${locate(node)}.`);
+  for (const part of markTasks(frame, [node], "manual", `It is part of the manual task at ${locate(node)}.`))
+    frame.body.facts.unshift(assignManualValues(frame, part, member));
   const task = attempt(() => parseTask(node));
   if (task instanceof MigrationError) return;
   attempt(() =>
@@ -84,20 +86,13 @@ function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
       frame.notifiers ?? [member],
     ),
   );
-  const names = task.module === "set_fact" ? [...task.parameters.keys()] : [];
-  const explain = (name: string) => `It uses ${name}, which the manual task at ${locate(node)} sets.`;
-  const layer = new Map(rejectVariables(names, explain));
   const result = getResultName(task);
   const isOnlyChange = listUsedResults(frame, task).every((one) => one === "changed");
   const changed = changePlaceholder(frame.body.changes.push(frame.notifiers ?? [member]) - 1);
-  if (result)
-    layer.set(
-      result,
-      isOnlyChange
-        ? () => ({ ...bind(object({ changed })), ran: literal(true) })
-        : () => abandon(explain(result)),
+  if (result && isOnlyChange)
+    frame.body.facts.unshift(
+      new Map([[result, () => ({ ...bind(object({ changed })), ran: literal(true) })]]),
     );
-  frame.body.facts.unshift(layer);
 }
 
 function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
@@ -107,6 +102,9 @@ function translateNode(outer: Frame, node: YamlNode): "left out" | undefined {
   if (isBlock(node)) return translateBlock(outer, node);
   const task = parseTask(node);
   const frame = enterFrame(outer, resolveTags(outer, task.keywords));
+  // The condition may test whether the task's own fact has been gathered.
+  const [fact] = listGatheredFacts(task);
+  if (fact) body.facts.push(new Map([[fact, () => undefinedBinding]]));
   if (isNeverRun(frame, findLoopKeyword(task) && getLoopVariable(task))) {
     markTasks(frame, [node], "left out", "Its condition is never true on these hosts.");
     const name = getResultName(task);

@@ -26,6 +26,7 @@ function evaluate(
   if (
     dependsOnItem(expr) ||
     dependsOnChange(expr) ||
+    unit.needsManualValue(expr) ||
     unit.mentions(expr, /\b(lookup|query|q) ?\( ?['\\]|\b(now\(|random|shuffle)/)
   )
     return undefined;

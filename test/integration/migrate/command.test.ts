@@ -81,7 +81,7 @@ test("makes a task manual instead of dropping one of its keywords", async () => 
     - { name: until ignores errors, ${retried}, register: b, until: b is succeeded, ignore_errors: true }
     - { name: until status, uri: { url: "http://localhost", status_code: [200, 503] }, register: c, until: c.status == 200 }
     - { name: hidden failure, command: /bin/check, register: d, failed_when: d.rc > 1, ignore_errors: true }
-    - { name: uses hidden failure, command: /bin/repair, when: d is failed }
+    - { name: kept use of hidden failure, command: /bin/repair, when: d is failed }
     - { name: delegated fact, set_fact: { x: 1 }, delegate_to: db, delegate_facts: true }
     - { name: checked fact, set_fact: { y: 1 }, failed_when: y == 1 }
     - { name: kept registered fact, set_fact: { z: 1 }, register: e }
