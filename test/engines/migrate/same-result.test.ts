@@ -16,6 +16,7 @@ import { afterAll, expect, test } from "vitest";
 import { builtProgram } from "../../support/program.ts";
 import { findEngines } from "../engine.ts";
 import { findTestProgram } from "../programs.ts";
+import { collectionProject } from "./collection-project.ts";
 import { keywordProject, vaultedValue, vaultPassword } from "./keyword-project.ts";
 import { project } from "./project.ts";
 
@@ -46,9 +47,14 @@ function writeProject(directory: string, files: Readonly<Record<string, string>>
 writeProject(".", project);
 writeProject("keywords", keywordProject);
 
-async function runAnsible(args: readonly string[], expectedStatus = 0): Promise<Record<string, string>> {
+async function runAnsible(
+  args: readonly string[],
+  expectedStatus = 0,
+  extraEnv = {},
+): Promise<Record<string, string>> {
   const root = mkdtempSync(join(cwd, "ansible-"));
   const env = {
+    ...extraEnv,
     HOME: cwd,
     LC_ALL: "C.UTF-8",
     ANSIBLE_REMOTE_TMP: join(cwd, "tmp"),
@@ -139,5 +145,43 @@ test.skipIf(!ansible)(
     expect(written).toContain('"lineage"');
     expect(written.match(/secret_content += /g)).toHaveLength(2);
     expect(written + output).not.toContain(vaultedValue);
+  },
+);
+
+test.skipIf(!ansible)(
+  "translates collections and lookups, and skips the steps that need a manual value until it is set",
+  { timeout: 300_000 },
+  async () => {
+    writeProject("shop", collectionProject);
+    const env = { ANSIBLE_CONFIG: "shop/ansible.cfg", SHOP_TOKEN: "exported-token" };
+    const files = await runAnsible(["-i", "shop/hosts", "shop/site.yml"], 0, env);
+    const root = mkdtempSync(join(cwd, "collection-"));
+    await builtProgram.run(
+      ["migrate", "ansible", "shop/site.yml", "-inventory=shop/hosts", "-out=collection"],
+      { cwd, env },
+    );
+    const main = join(cwd, "collection/main.circuit.hcl");
+    const variables = [
+      `root=${root}`,
+      "lookup_password_secrets_db=stored-password",
+      "lookup_env_SHOP_TOKEN=exported-token",
+    ];
+    const editAndApply = (pattern: RegExp, replacement: string) => {
+      writeFileSync(main, readFileSync(main, "utf8").replace(pattern, replacement));
+      return conn3x("-chdir=collection", "apply", "-auto-approve", ...variables.map((one) => `-var=${one}`));
+    };
+    const output = await editAndApply(
+      /manual \{[^}]*local\.manual_answer[^}]*\}/,
+      'query { run = "echo a b" }',
+    );
+    expect(Object.keys(readTree(root))).toEqual(
+      Object.keys(files).filter((name) => !name.startsWith("later")),
+    );
+    await editAndApply(/(?<=manual_answer += )null/, "{ text = step.ping.stdout }");
+    expect(readTree(root)).toEqual(files);
+    const written = readdirSync(dirname(main), { recursive: true, withFileTypes: true })
+      .filter((entry) => entry.isFile())
+      .map(({ parentPath, name }) => readFileSync(join(parentPath, name), "utf8"));
+    expect(written + output).not.toMatch(/stored-password|exported-token/);
   },
 );
