@@ -75,7 +75,7 @@ export function parseFirstFound(frame: Frame, node: YamlNode | undefined): YamlN
   const options = new Map(call.keywords.map(({ name, value }) => [name, toTerm(frame, node, value)]));
   if (getScalar(options.get("errors")) === "ignore") options.set("skip", scalarAt(node, true));
   const terms = call.args.slice(1).flatMap((one) => listItems(toTerm(frame, node, one)));
-  if (terms.length === 0) return { ...node, kind: "map", entries: options };
+  if (terms.length === 0) terms.push(...listItems(options.get("files")));
   const items = terms.map(
     (term): YamlNode => ({
       ...term,

@@ -36,6 +36,8 @@ export const collectionProject: Readonly<Record<string, string>> = {
 - template: { src: "{{ lookup('first_found', ['missing.j2', 'other.j2']) }}", dest: "{{ root }}/found", mode: "0644" }
 - copy: { src: "{{ item }}", dest: "{{ root }}/paths", mode: "0644" }
   loop: "{{ query('first_found', files=[tier, 'other'], paths=['one', 'two']) }}"
+- copy: { src: "{{ item }}", dest: "{{ root }}/mapping", mode: "0644" }
+  with_first_found: [{ files: ["{{ tier }}", other], paths: [one, two] }]
 - copy: { src: "{{ item }}", dest: "{{ root }}/computed", mode: "0644" }
   with_first_found: ["two/{{ tier }}", one/other]
 - copy: { src: "{{ item }}", dest: "{{ root }}/skipped" }
