@@ -96,7 +96,9 @@ export function isFixed({ run, roles, body }: Frame, name: string): boolean {
   if (run.inputs.includes("all") || run.inputs.includes(name) || /^(ansible_|play_|item$)|\W/.test(name))
     return false;
   if (body.role && run.decisions.provided.has(`${body.role.directory} ${name}`)) return false;
-  const test = new RegExp(String.raw`\b${name}(\s+is\s+(not\s+|un)?defined|\s*\|\s*(d|default))\b`);
+  const test = new RegExp(
+    String.raw`\n${name}:|\b${name}(\s+is\s+(not\s+|un)?defined|\s*\|\s*(d|default))\b`,
+  );
   return roles.some(
     (role) => role.defaults.has(name) || test.test(role.yamlText) || test.test(role.templateText),
   );
