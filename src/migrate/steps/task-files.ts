@@ -52,7 +52,7 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
   // A template that another task names is not meant for this one. If the name depends on facts, any other mention
   // may be one of its values.
   const isSampled = sampleValues(frame, name) !== undefined;
-  const sources = [...text.matchAll(/\btemplate:(?:(?!\n *- )[^])*?\bsrc[:=] *["']?([^\s"',}]+)/g)];
+  const sources = [...text.matchAll(/\btemplate:(?:(?!\n *- ).)*?\bsrc[:=] *["']?([^\s"',}]+)/gs)];
   const isForOtherTask = (one: string) =>
     isSampled ? text.includes(basename(one, ".j2")) : sources.some(([, source]) => source === one);
   const possible = [...listCandidates(frame, [home], name)].filter(
