@@ -3,6 +3,7 @@ import { call, type Expr, list, literalValue, template } from "../expression/exp
 import { conditional, mapValue, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import { hasSample, takeDefaults, takeRequired } from "./parameters/choices.ts";
+import { exposeHome } from "./parameters/file-attributes.ts";
 import { sh } from "./parameters/shell-words.ts";
 import { editOutline, matchParts, outline, splitAt, textIfSet } from "./parameters/strings.ts";
 
@@ -18,7 +19,9 @@ function testPath(path: Expr): Expr {
 /** Takes the parameters that all commands share, and returns the step. */
 function commandSteps(task: ModuleTask, body: Settings): readonly StepDraft[] {
   task.ignore("warn");
-  const [creates, removes] = [task.takeString("creates"), task.takeString("removes")];
+  const [creates, removes] = [task.takeString("creates"), task.takeString("removes")].map(
+    (path) => path && exposeHome(task, path),
+  );
   const isPlain = creates && /^[/\0][^*?[]*$/.test(outline(creates)) && !hasSample(task, creates, /^[^/]/);
   if (hasSample(task, creates, /[*?[]/) && !/[*?[]/.test(outline(creates!)))
     task.manual("The parameter creates is a computed pattern. Write the check in the setting unless.");

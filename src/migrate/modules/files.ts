@@ -193,6 +193,8 @@ function linkSteps(
   kind: "hard" | undefined,
 ): readonly StepDraft[] {
   const target = src ?? task.manual("The link has no src. Write the step by hand.");
+  if (outline(target).startsWith("~"))
+    task.manual("The target of the link starts with ~. Write an absolute path.");
   const isOwnedByRoot = [attributes.owner, attributes.group].every(
     (one) => !one || literalValue(one) === "root",
   );
@@ -254,7 +256,7 @@ const file: ModuleTranslator = {
       task,
       path: takePath(task, "path", "dest", "name"),
       attributes: takeFileAttributes(task, states.includes("directory")),
-      src: task.takeString("src"),
+      src: task.has("src") ? takePath(task, "src") : task.takeString("src"),
       force: task.takeBool("force"),
       follow: orElse(task.takeBool("follow"), true),
       recurse,

@@ -16,9 +16,24 @@ export interface FileAttributes {
   readonly group: Expr | undefined;
 }
 
+/** Returns a path in which a home directory is a literal `~`. Ansible expands it and environment variables in every path. */
+export function exposeHome(task: ModuleTask, given: Expr): Expr {
+  const expanded = /^~|\$\{?[A-Z_]{3}/;
+  return mapValue(given, (one) => {
+    if (!expanded.test(outline(one)) && !hasSample(task, one, expanded)) return one;
+    const known = task.evaluate(one);
+    const path = editOutline(typeof known === "string" ? literal(known) : one, (text) =>
+      text.replace(/^\$(HOME|\{HOME\})(?=\/|$)/, "~"),
+    );
+    return /^~[^$]*$/.test(outline(path))
+      ? path
+      : task.manual("The path contains an environment variable or a computed ~. Write an absolute path.");
+  });
+}
+
 /** Takes a required path on the host. The home directory of root is the only one that is known without a host. */
 export function takePath(task: ModuleTask, ...names: readonly [string, ...string[]]): Expr {
-  return mapValue(takeRequired(task, ...names), (path) => {
+  return mapValue(exposeHome(task, takeRequired(task, ...names)), (path) => {
     if (!outline(path).startsWith("~")) return path;
     const isOwn = outline(path).startsWith("~/") && literalValue(task.findUser()) === "root";
     return editOutline(path, (text) => text.replace(isOwn ? /^~/ : /^~root(?=\/)/, "/root"));

@@ -27,8 +27,11 @@ export const quoteWords = (words: Expr): Expr =>
 
 /** Quotes a path as one word, except for a leading `~` or `~USER`, which Ansible expands. */
 function quotePath(path: Expr): Expr {
-  const [home, rest] = matchParts(path, /^(~[\w.-]*\/)(.+)$/s) ?? [];
-  return home && rest ? template(home, quoteWord(rest)) : quoteWord(path);
+  const [user, slash, rest] = matchParts(path, /^~([\w.@\0-]*)(\/|$)(.*)$/s) ?? [];
+  if (!user || !slash || !rest) return quoteWord(path);
+  // The shell does not expand a quoted name, so a computed one is checked instead.
+  const name = outline(user).includes("\0") ? call("string", "regex", String.raw`^[\w.@-]*\$?$`, user) : user;
+  return template("~", name, slash, outline(rest) === "" ? "" : quoteWord(rest));
 }
 
 /** Builds a command in which each expression is one quoted word. Strings and `{ raw }` are inserted as they are. */
