@@ -19,6 +19,8 @@ const keywordDifferences = {
   "handler-timing":
     "The handler runs at the end of its role's module. Ansible runs it after the later roles and tasks of the play, and only once if several roles notify it.",
   "handler-selection": "The handler may run in cases in which Ansible would skip it or run another one.",
+  "handler-tags":
+    "The task follows changes of steps with other tags. `-tags` and `-skip-tags` may run or skip it where Ansible would not, so give them all the same tags. A run without these options is not affected.",
   "final-state":
     "A later task changes the same object again. A circuit declares one state for each object, so the intermediate state does not occur.",
   "loop-order": "The items of the loop may be processed in a different order than in Ansible.",

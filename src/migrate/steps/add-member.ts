@@ -15,7 +15,7 @@ import {
   locate,
   type YamlNode,
 } from "../project/yaml-node.ts";
-import { buildTags, listTags } from "../tasks/tags.ts";
+import { buildTags, listTaskTags } from "../tasks/tags.ts";
 
 /** Adds a condition to a member, including the parts that `when` does not guard. */
 function skipUnless(condition: Expr, member: Member): Member {
@@ -88,7 +88,7 @@ export function addAssertion(
   name?: string,
 ): void {
   if (literalValue(condition) === true) return;
-  const tags = buildTags(listTags(frame.keywords));
+  const tags = buildTags(listTaskTags(frame));
   const member = createMember(frame, task, "assert", { condition, message }, name);
   if (tags) member.options.set("tags", tags);
   addMember(frame, member, getOwner(frame));

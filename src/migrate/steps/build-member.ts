@@ -22,7 +22,7 @@ import { quoteWords } from "../modules/parameters/shell-words.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import type { Member, NestedBlock } from "../output/unit.ts";
 import { convertFlag } from "../tasks/conditions.ts";
-import { buildTags, listTags } from "../tasks/tags.ts";
+import { buildTags, listTaskTags } from "../tasks/tags.ts";
 import { sampleValues } from "../variables/constant-values.ts";
 import { getConstantCondition } from "./command-settings.ts";
 import { readKinds } from "./results.ts";
@@ -181,7 +181,7 @@ export function buildStep(
   );
   options
     .set("ignore_errors", literalValue(ignoresErrors) === false ? undefined : ignoresErrors)
-    .set("tags", buildTags(listTags(frame.keywords)));
+    .set("tags", buildTags(listTaskTags(frame)));
   const requirements = [...context.requirements].map(([message, condition]): NestedBlock => {
     const checked =
       dependsOnItem(condition) && !hasLoop ? not(anyItem(and(filter, not(condition)))) : condition;

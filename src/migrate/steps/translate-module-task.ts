@@ -14,7 +14,7 @@ import type { Task } from "../project/task.ts";
 import { getScalar } from "../project/yaml-node.ts";
 import { computeRunCondition, convertFlag } from "../tasks/conditions.ts";
 import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
-import { findOptInName } from "../tasks/tags.ts";
+import { findOptInName, sharesTags } from "../tasks/tags.ts";
 import { bind, choose } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions, requireValue } from "../variables/convert-value.ts";
@@ -191,6 +191,7 @@ function placeDraft(context: TaskContext, draft: StepDraft, name: string): Place
     sources && frame.section === "step" && !(needsResult && draft.kind === "command")
       ? toAction(context, draft)
       : undefined;
+  if (changes && !(action && frame.notifiers) && !sharesTags(frame, changes)) context.differ("handler-tags");
   if (action && frame.notifiers === undefined && action.kind !== draft.kind && !isServiceAction(draft))
     context.differ("unplanned-change");
   if (action) return { context, draft, sources: sources!, member: buildHandler(context, action, name, rest) };

@@ -90,7 +90,7 @@ export function flushHandlers(frame: Frame, translate: TaskListTranslator): void
         parameters: inherited.parameters,
         vars: inherited.vars,
         keywords: inherited.keywords.map(
-          (layer) => new Map([...layer].filter(([name]) => name !== "notify" && name !== "tags")),
+          (layer) => new Map([...layer].filter(([name]) => name !== "notify")),
         ),
         conditions: [],
         loop: undefined,

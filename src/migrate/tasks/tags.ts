@@ -23,11 +23,28 @@ export const listTags = (layers: readonly YamlEntries[]): readonly string[] => [
 export const buildTags = (tags: readonly string[]): Expr | undefined =>
   tags.some((tag) => tag !== "never") ? list(tags.filter((tag) => tag !== "never")) : undefined;
 
+const readTags = ({ options }: Member): readonly string[] =>
+  [...(options.get("tags")?.source ?? "").matchAll(/"([^"]+)"/g)].map(([, tag]) => tag!);
+
+/** Returns the tags that select a task. Ansible runs a notified handler regardless of tags, so it has those of its notifiers. */
+export const listTaskTags = ({ notifiers, keywords }: Frame): readonly string[] =>
+  notifiers ? [...new Set(notifiers.flatMap(readTags))] : listTags(keywords);
+
+/** Checks whether every selection by tags includes either a task and all these steps, or none of them. */
+export function sharesTags(frame: Frame, steps: readonly Member[]): boolean {
+  const own = listTaskTags(frame)
+    .filter((tag) => tag !== "never")
+    .sort()
+    .join();
+  return steps.every((step) => step.kind === "manual" || readTags(step).toSorted().join() === own);
+}
+
 /** Returns the tags of each step, including the steps of modules. */
 const listStepTags = (frame: Frame, members: readonly Member[]): readonly (readonly string[])[] =>
-  members.flatMap(({ type, kind, options }) => {
+  members.flatMap((member) => {
+    const { type, kind, options } = member;
     if (type === "handler" || kind === "manual") return [];
-    const own = [...(options.get("tags")?.source ?? "").matchAll(/"([^"]+)"/g)].map(([, tag]) => tag!);
+    const own = readTags(member);
     if (type !== "module") return [own];
     const source = literalValue(options.get("source"));
     const { unit } = frame.run.modules.find(({ body }) => `./${body.unit.directory}` === source)!.body;
@@ -48,8 +65,8 @@ export function selectsOtherSteps(frame: Frame, included: readonly Member[]): bo
 }
 
 /** Returns the name of the input variable that enables a task with the tag `never`. The tag `always` overrides that tag. */
-export function findOptInName({ keywords }: Frame): string | undefined {
-  const tags = listTags(keywords);
+export function findOptInName(frame: Frame): string | undefined {
+  const tags = listTaskTags(frame);
   if (!tags.includes("never") || tags.includes("always")) return undefined;
   return `run_${toIdentifier(tags.find((tag) => tag !== "never") ?? "never", "tag")}`;
 }
