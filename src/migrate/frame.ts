@@ -55,6 +55,8 @@ export interface Run {
   readonly decisions: Decisions;
   readonly outcomes: Outcomes;
   readonly plays: Unit[];
+  /** The outermost frame of each play that has started. */
+  readonly playFrames: Frame[];
   readonly modules: RoleModule[];
   /** The files to copy or create, by their path in the output. A string is the path of the original. */
   readonly copies: Map<string, string | Buffer>;
@@ -111,6 +113,8 @@ export interface Body {
 
 export interface PlayState {
   readonly play: Play;
+  /** The value of `hosts`. */
+  readonly pattern: string;
   /** The hosts in the inventory that the play may select. */
   readonly hostNames: readonly string[];
   readonly handlers: HandlerDefinition[];

@@ -92,6 +92,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
     decisions,
     outcomes: new Outcomes(),
     plays: [],
+    playFrames: [],
     modules: [],
     copies: new Map(),
     lookups: new Map(),

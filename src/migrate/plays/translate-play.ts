@@ -29,6 +29,7 @@ import { convertString } from "../variables/convert-value.ts";
 import { createScope, getInput } from "../variables/variable-scope.ts";
 import { assertAssumptions } from "./assert-assumptions.ts";
 import { buildHosts, listMatchingHosts } from "./host-pattern.ts";
+import { inheritAssignments } from "./inherit-assignments.ts";
 
 /** The keywords that the tasks of a play inherit. */
 const inheritedKeywords =
@@ -63,6 +64,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
   unit.comments.push(...getComments(node.source, node.previousLine + 1, node.line - 1));
   const state: PlayState = {
     play,
+    pattern,
     isProcedure,
     hostNames: listMatchingHosts(pattern, run.inventory),
     handlers: [],
@@ -94,6 +96,8 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     depth: 0,
   };
   const frame = play.imports.reduce(enterFrame, base);
+  inheritAssignments(frame);
+  run.playFrames.push(frame);
   /** Runs a part of the translation that belongs to no task. */
   const translate = (at: YamlNode | undefined, part: () => void): void => {
     const error = attempt(() =>

@@ -176,7 +176,7 @@ function findObstacle(frame: Frame): string | undefined {
 }
 
 /** The layers that stand for the variables that a module sets, with the module's role. */
-const moduleLayers = new WeakMap<Layer, Role>();
+export const moduleLayers = new WeakMap<Layer, Role>();
 
 /** Returns a layer whose variables, when they are used, make the next attempt translate the role without a module. */
 function exportVariables({ run }: Frame, role: Role, layers: readonly Layer[], except?: string): Layer {

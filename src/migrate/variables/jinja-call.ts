@@ -165,7 +165,9 @@ function collectFacts(scope: Scope, text: string): { readonly value: Expr; reado
 function collectHosts(scope: Scope, { variables }: JinjaNeeds, text: string): Expr | undefined {
   if (!variables.includes("hostvars"))
     return variables.includes("groups") ? scope.lookup(inventoryVariables.plain).value : undefined;
-  const assigned = scope.frame.body.facts.flatMap((layer) => [...layer.keys()]);
+  const assigned = [scope.frame, ...scope.frame.run.playFrames]
+    .flatMap(({ body }) => [...body.facts, ...body.included])
+    .flatMap((layer) => [...layer.keys()]);
   const shared = assigned.find(
     (name) => text.includes(`].${name}`) || text.includes(`]['${name}']`) || text.includes(`]["${name}"]`),
   );
