@@ -18,7 +18,7 @@ import {
 import { addManualTask } from "../steps/add-member.ts";
 import { buildLogin, loginKeywords } from "../steps/step-keywords.ts";
 import { loadSelectedVariables } from "../tasks/assignments.ts";
-import { callRoleEntry, parseRoleEntry } from "../tasks/call-role.ts";
+import { announceImports, callRoleEntry, parseRoleEntry } from "../tasks/call-role.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { addRoleHandlers, flushHandlers, listHandlers, markUnusedHandlers } from "../tasks/handlers.ts";
 import { selectFile } from "../tasks/select-file.ts";
@@ -128,6 +128,9 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
       translate(value, () => abandon(`The play keyword ${name} has no equivalent.`));
   const roles = listItems(keywords.get("roles"));
   for (const entry of roles) attempt(() => announceRole(frame, entry, undefined, 0));
+  // Ansible parses the sections in this order.
+  for (const section of ["pre_tasks", "post_tasks", "tasks"])
+    announceImports(frame, listItems(keywords.get(section)));
   state.handlers.push(
     ...listHandlers(run.project.files, listItems(keywords.get("handlers")), undefined, frame.directory),
   );

@@ -18,7 +18,7 @@ import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { listUsedInputs } from "../output/print-directory.ts";
 import { claimName, type Input } from "../output/unit.ts";
 import type { Role } from "../project/role.ts";
-import { taskKeywords } from "../project/task.ts";
+import { parseTask, taskKeywords } from "../project/task.ts";
 import { getScalar, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
 import { addManualTask, addMember } from "../steps/add-member.ts";
 import { bind, isUndefined, undefinedBinding, valueOrNull } from "../variables/binding.ts";
@@ -28,7 +28,7 @@ import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
 import { computeRunCondition, isNeverRun } from "./conditions.ts";
 import { countTask } from "./count-task.ts";
-import { addRoleHandlers, describeValue, type TaskListTranslator } from "./handlers.ts";
+import { addRoleHandlers, describeValue, listHandlers, type TaskListTranslator } from "./handlers.ts";
 import { getRoleModule, readEntry } from "./role-module.ts";
 import { buildTags, findOptInName, listTags } from "./tags.ts";
 
@@ -69,6 +69,19 @@ export function parseRoleEntry(node: YamlNode): {
     keywords: new Map(entries.filter(([key]) => taskKeywords.has(key))),
     parameters: new Map(parameters),
   };
+}
+
+/** Makes the variables of imported roles available to the earlier tasks too, as Ansible does when it parses a file. */
+export function announceImports(
+  { run: { project }, play, roles, directory }: Frame,
+  tasks: readonly YamlNode[],
+): void {
+  for (const { node } of listHandlers(project.files, tasks, roles[0], directory))
+    attempt(() => {
+      const { module, parameters } = parseTask(node);
+      if (module !== "import_role" || getScalar(parameters.get("public")) === false) return;
+      play.roles.unshift(project.findRole(String(getScalar(parameters.get("name"))), play.play, roles[0]));
+    });
 }
 
 /** Translates an entry of `roles` or `dependencies`. */

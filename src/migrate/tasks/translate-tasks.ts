@@ -32,7 +32,7 @@ import { evaluateConstant } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
 import { translateIncludeVars, translateSetFact } from "./assignments.ts";
-import { callRole } from "./call-role.ts";
+import { announceImports, callRole } from "./call-role.ts";
 import {
   computeNamedRunCondition,
   computeRunCondition,
@@ -280,10 +280,15 @@ function includeTasks(frame: Frame, task: Task, outer: Frame): void {
       // A computed name often also matches the file that contains the include.
       if (!selection.isCertain && frame.run.project.files.name(path) === task.node.source.name) continue;
       const conditions = [...inner.conditions, equals(selection.name, one)];
-      translateTasks(
-        { ...inner, conditions, directory: dirname(path), parameters: [variables, ...inner.parameters] },
-        listItems(frame.run.project.files.readYaml(path)),
-      );
+      const file = {
+        ...inner,
+        conditions,
+        directory: dirname(path),
+        parameters: [variables, ...inner.parameters],
+      };
+      const tasks = listItems(frame.run.project.files.readYaml(path));
+      if (task.module === "include_tasks") announceImports(file, tasks);
+      translateTasks(file, tasks);
     }
   }
 }
