@@ -1,0 +1,74 @@
+import { userInfo } from "node:os";
+import type { TestProject } from "./generate-project.ts";
+
+/** Adds an inventory with the hosts `NAME_1` to `NAME_COUNT` in the group `NAME`. */
+const createProject = (
+  name: string,
+  count: number,
+  playbook: string,
+  files: TestProject["files"] = {},
+): TestProject => ({
+  name,
+  files: {
+    "hosts.yml": `${name}: { hosts: { "${name}_[1:${count}]": { ansible_connection: local, address: inventory } } }`,
+    "site.yml": playbook,
+    ...files,
+  },
+});
+
+const { username, homedir } = userInfo();
+/** The root directory, as a path that starts in a home directory. */
+const throughHome = `~{{ item }}${homedir.replace(/[^/]+/g, "..")}`;
+
+/** Projects whose translation once had another effect, although the report did not say so. */
+export const regressionProjects: readonly TestProject[] = [
+  createProject(
+    "plays",
+    2,
+    `
+- hosts: plays_1
+  gather_facts: false
+  vars: { place: first }
+  tasks:
+    - set_fact: { address: "{{ place }}" }
+    - include_vars: late.yml
+- hosts: plays
+  gather_facts: false
+  vars: { place: second }
+  tasks:
+    - copy: { dest: "{{ out }}values", content: "{{ address }} {{ late | default('-') }} {{ place }}" }
+`,
+    { "vars/late.yml": "late: in {{ place }}" },
+  ),
+  createProject(
+    "tilde",
+    1,
+    `
+- hosts: tilde
+  gather_facts: false
+  vars: { users: "{{ ['${username}'] if address else [] }}" }
+  tasks:
+    - raw: touch {{ out }}kept {{ out }}removed
+    - file: { path: "${throughHome}{{ out }}removed", state: absent }
+      loop: "{{ users }}"
+    - shell: { cmd: "echo ran >{{ out }}kept", creates: "${throughHome}{{ out }}kept" }
+      loop: "{{ users }}"
+`,
+  ),
+  {
+    ...createProject(
+      "checked",
+      1,
+      `
+- hosts: checked
+  gather_facts: false
+  tasks:
+    - { copy: { dest: "{{ out }}config", content: new }, tags: red, notify: [check, restart] }
+  handlers:
+    - { name: check, raw: "echo check >>{{ out }}log", register: check, failed_when: check.rc > 1 }
+    - { name: restart, raw: "echo restart >>{{ out }}log" }
+`,
+    ),
+    selection: "tags=red",
+  },
+];
