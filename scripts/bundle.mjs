@@ -3,10 +3,8 @@
  * which fails in an ESM bundle. Native add-ons are optional and are not bundled.
  */
 import { createHash } from "node:crypto";
-import { chmod, readFile } from "node:fs/promises";
-import { createRequire } from "node:module";
+import { chmod } from "node:fs/promises";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
 import { esbuildProductSource } from "./product-source.mjs";
 import { shellStart } from "./shell-start.mjs";
@@ -147,35 +145,6 @@ const withAgeLibrary = replaceAgeLibrary(bundleAgeLibrary);
 /** Keeps the age library out of the CLI's main bundle. Only runs that decrypt a file load it. */
 const separateAgeBundle = replaceAgeLibrary(() => 'require("./conn3x-age.cjs")');
 
-let miniJinjaBundle;
-
-/** Returns an expression for the files of `minijinja-js`. Its WebAssembly module is compressed from 1 MB to a third. */
-function bundleMiniJinja() {
-  const path = createRequire(import.meta.url).resolve("minijinja-js");
-  miniJinjaBundle ??= Promise.all([readFile(path, "utf8"), readFile(path.replace(/\.js$/, "_bg.wasm"))]).then(
-    ([source, wasm]) =>
-      `({ source: ${JSON.stringify(source)}, wasm: require("node:zlib").gunzipSync(Buffer.from("${gzipSync(wasm).toString("base64")}", "base64")) })`,
-  );
-  return miniJinjaBundle;
-}
-
-/** Replaces `minijinja-library.ts` with a module that returns the value of the expression that `getExpression` resolves to. */
-const replaceMiniJinjaLibrary = (getExpression) => ({
-  name: "minijinja-library",
-  setup({ onLoad, onResolve }) {
-    onResolve({ filter: /^\.\/conn3x-minijinja\.cjs$/ }, ({ path }) => ({ path, external: true }));
-    onLoad({ filter: /\/minijinja-library\.ts$/ }, async () => ({
-      contents: `export const getMiniJinjaLibrary = () => ${await getExpression()};`,
-    }));
-  },
-});
-
-/** Embeds MiniJinja, because the provider and each library is a single file. */
-const withMiniJinja = replaceMiniJinjaLibrary(bundleMiniJinja);
-
-/** Keeps MiniJinja out of the CLI's main bundle. Only runs that render a template with statements load it. */
-const separateMiniJinjaBundle = replaceMiniJinjaLibrary(() => 'require("./conn3x-minijinja.cjs")');
-
 export const bundleOptions = (version) => ({
   absWorkingDir: join(import.meta.dirname, ".."),
   bundle: true,
@@ -192,7 +161,6 @@ export const bundleOptions = (version) => ({
     withoutProtoFiles,
     withPluginThread,
     withAgeLibrary,
-    withMiniJinja,
     esbuildShellText,
     esbuildProductSource,
   ],
@@ -268,7 +236,6 @@ export async function buildCli(directory, version, plugins = []) {
       plugins: [
         ...plugins,
         separateAgeBundle,
-        separateMiniJinjaBundle,
         ...commands.plugins,
         separateProtobufBundle,
         separateCertificateBundle,
@@ -279,16 +246,12 @@ export async function buildCli(directory, version, plugins = []) {
     }),
     build({
       ...programOptions("src/migrate/index.ts", version),
-      plugins: [separateAgeBundle, separateMiniJinjaBundle, ...commands.plugins],
+      plugins: [separateAgeBundle, ...commands.plugins],
       outfile: join(directory, "conn3x-migrate.cjs"),
     }),
     build({
       stdin: { contents: `module.exports = ${await bundleAgeLibrary()};` },
       outfile: join(directory, "conn3x-age.cjs"),
-    }),
-    build({
-      stdin: { contents: `module.exports = ${await bundleMiniJinja()};` },
-      outfile: join(directory, "conn3x-minijinja.cjs"),
     }),
     build({
       ...bundleOptions(version),

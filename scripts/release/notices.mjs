@@ -13,9 +13,8 @@ export async function bundledLicences() {
     "src/analyzers/loaders/cel-library.ts",
     "src/analyzers/loaders/typescript-hooks.ts",
     "src/engine/state/backend/s3/aws-library.ts",
-    // The programs embed these libraries as strings, so they are not among their imports.
+    // The programs embed this library as a string, so it is not among their imports.
     "age-encryption",
-    "minijinja-js",
   ];
   return collectLicences([
     { ...bundleOptions(""), entryPoints },

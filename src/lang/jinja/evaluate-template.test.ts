@@ -21,6 +21,7 @@ mkdirSync(join(role, ".git"), { recursive: true });
 writeFileSync(join(root, "outside"), "private");
 writeFileSync(join(role, ".git/config"), "private");
 writeFileSync(join(role, "part.j2"), "{{ item }} {{ port }}\n{{ missing.key }}");
+writeFileSync(join(role, "cycle.j2"), "{% extends 'cycle.j2' %}");
 symlinkSync("../outside", join(role, "link"));
 symlinkSync("..", join(role, "parent"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -97,7 +98,11 @@ describe("errors", () => {
     const variables = () => {
       throw failure;
     };
-    for (const source of ["{{ a | default(1) }}", "{% if a is defined %}{% endif %}"])
+    for (const source of [
+      "{{ a | default(1) }}",
+      "{% if a is defined %}{% endif %}",
+      "{% macro m() %}{{ a }}{% endmacro %}{{ m() | default(1) }}",
+    ])
       expect(() => evaluateString(source, { variables })).toThrow(failure);
   });
 });
@@ -137,6 +142,11 @@ describe("the sandbox", () => {
     "{{ [[{}] * 2000] * 2000 }}",
     "{% set l = [] | list %}{{ l.append(l) }}{{ l }}.",
     "{% macro m() %}{{ m() }}{% endmacro %}{{ m() }}",
+    "{% macro m(a=m()) %}{% endmacro %}{{ m() }}",
+    "{% for i in [1] recursive %}{{ loop([1]) }}{% endfor %}",
+    "{% block a %}{{ self.a() }}{% endblock %}",
+    "{% extends 'cycle.j2' %}",
+    "{% set l = range(9999) %}{% for i in l %}{% for j in l %}{% endfor %}{% endfor %}",
     `{{ ${"(".repeat(5000)}1${")".repeat(5000)} }}`,
   ])("ends the runaway template %# with an error, and works afterwards", (source) => {
     expect(catchError(() => evaluateString(source, options)).kind).toBe("limit");
@@ -163,6 +173,16 @@ describe("the sandbox", () => {
       evaluateString("{{ d.list.append(2) }}{{ d.update(a=1) }}{{ d | length }}", { variables: () => dict }),
     ).toBe(2n);
     expect(dict).toEqual(new Map([["list", [1n]]]));
+  });
+
+  it("does not modify a caller's value that another template passes to a macro", () => {
+    const list = [1n];
+    writeTemplate("call.j2", "{{ f(list) }}");
+    const source =
+      "{% macro m(l) %}{{ l.append(2) }}{{ l }}{% endmacro %}{{ lookup('template', 'call.j2', template_vars={'f': m}) }}";
+    const variables = (name: string) => (name === "list" ? list : undefined);
+    expect(evaluateString(source, { ...options, variables })).toEqual([1n, 2n]);
+    expect(list).toEqual([1n]);
   });
 });
 

@@ -45,23 +45,6 @@ test("loads the character tables from their separate bundle", async () => {
   expect(stdout).toContain('"k/qWew=="');
 });
 
-test("loads MiniJinja from its separate bundle", async () => {
-  expect(readBundle("conn3x-commands.cjs")).not.toContain("__wbindgen");
-  const directory = join(cwd, "jinja");
-  mkdirSync(directory);
-  writeFileSync(
-    join(directory, "main.circuit.hcl"),
-    `terraform {
-      required_providers {
-        conn3x = { source = "conn3x/conn3x" }
-      }
-    }
-    output "a" { value = provider::conn3x::jinja_value("{% for n in range(3) %}<{{ n }}>{% endfor %}", {}) }`,
-  );
-  const { stdout } = await program.spawn(process.execPath, [program.file, "plan"], { cwd: directory });
-  expect(stdout).toContain('"<0><1><2>"');
-});
-
 test.each(["version", "validate", "plan"])("%s works without the separate bundles", async (command) => {
   const { status, stderr } = await program.spawn(process.execPath, ["conn3x.cjs", command], { cwd });
   expect(status, stderr).toBe(0);

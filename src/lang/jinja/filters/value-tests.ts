@@ -104,9 +104,7 @@ export const valueTests: BuiltinTable = {
   any: unary((items) => listItems(items).some(isTruthy)),
   boolean: unary((value) => typeof value === "boolean"),
   callable: unary(
-    (value) =>
-      value instanceof PythonObject &&
-      (value.call !== undefined || /^(Macro|LoopContext|Undefined)$/.test(value.typeName)),
+    (value) => value instanceof PythonObject && (value.call !== undefined || value.typeName === "Undefined"),
   ),
   contains: binary(contains),
   defined: unary(isDefined),

@@ -44,3 +44,9 @@ export function capture<T>(operation: () => T): T | Marker {
 
 /** Returns whether a value is undefined, as opposed to defined or failed. */
 export const isUndefined = (value: unknown): boolean => value instanceof Marker && value.kind === "undefined";
+
+/** Converts a stack overflow or a failed allocation to a marker, and returns any other error unchanged. */
+export const toMarker = (error: unknown): unknown =>
+  error instanceof RangeError
+    ? new Marker("limit", "A value or a template is too large or nested too deeply.")
+    : error;

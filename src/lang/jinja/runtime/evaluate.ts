@@ -3,8 +3,8 @@ import type { JinjaLocation } from "../jinja-error.ts";
 import { joinStrings, reserveList, reserveString, spend, stepCost } from "../python/budget.ts";
 import { compare, contains, isEqual } from "../python/compare.ts";
 import { noKeywords } from "../python/define-builtin.ts";
-import { isLiteral, markLiteral, wrapLiterals } from "../python/literal-containers.ts";
-import { capture, fail, failUnsupported, Marker } from "../python/marker.ts";
+import { isLiteral, markLiteral } from "../python/literal-containers.ts";
+import { capture, fail, Marker } from "../python/marker.ts";
 import { getAttribute, getItem, getSlice, MutatingMethod } from "../python/members.ts";
 import { asFloat } from "../python/numbers.ts";
 import { calculate } from "../python/operators.ts";
@@ -30,17 +30,7 @@ import {
 import { isTemplate } from "../syntax/syntax-options.ts";
 import type { ArgumentList, CallExpression, ComparisonOperator, Expression } from "../syntax/syntax-tree.ts";
 import { flattenExpression } from "../syntax/traversal.ts";
-import type { Run } from "./program.ts";
-
-/** The surroundings of an expression. */
-export interface Scope {
-  readonly file: string;
-  /** Returns the value of a local variable, a variable or a global function. */
-  readonly resolve: (name: string) => Value | undefined;
-  readonly run: Pick<Run, "copiesVariables" | "requireCopies">;
-  /** The subexpressions that MiniJinja has evaluated because they call macros. */
-  readonly known?: ReadonlyMap<Expression, Value> | undefined;
-}
+import { passOn, type Scope } from "./scope.ts";
 
 /** `lookup` or `query`. Ansible evaluates a string literal in their arguments as a template. */
 export class LookupFunction extends PythonObject {
@@ -52,10 +42,6 @@ export class LookupFunction extends PythonObject {
   }
 }
 
-/** Returns a value as Ansible passes it on. Copies make a difference only in a run that modifies containers. */
-export const passOn = (value: Value, { run }: Pick<Scope, "run">): Value =>
-  run.copiesVariables ? wrapLiterals(value) : value;
-
 /**
  * Evaluates an expression with the semantics of Python and Ansible.
  * @throws {Marker} if an operator fails or uses a marker. A failed filter or call returns its marker instead.
@@ -63,8 +49,7 @@ export const passOn = (value: Value, { run }: Pick<Scope, "run">): Value =>
 export function evaluate(node: Expression, scope: Scope): Value {
   try {
     spend(stepCost);
-    const known = scope.known?.get(node);
-    const value = known === undefined ? evaluateNode(node, scope) : known;
+    const value = evaluateNode(node, scope);
     if (value instanceof Marker) value.location ??= { file: scope.file, line: node.line };
     return value;
   } catch (error) {
@@ -102,7 +87,7 @@ function evaluateNode(node: Expression, scope: Scope): Value {
       const operand = passOn(run(node.operand), scope);
       const { args, keywords } = evaluateArguments(node, scope);
       // These filters detect shared lists and dictionaries, which must not depend on how the caller stores variables.
-      if (/^to_(nice_)?yaml$/.test(toShortName(node.name))) scope.run.requireCopies();
+      if (/^to_(nice_)?yaml$/.test(toShortName(node.name))) scope.context.run.requireCopies();
       return charge(applyPlugin(node.kind, node.name, [operand, ...args], keywords));
     }
     case "spread":
@@ -173,7 +158,7 @@ function describe(node: Expression): string {
 }
 
 /** Evaluates the arguments of a call, and expands `*list` and `**dict`. */
-export function evaluateArguments(list: ArgumentList, scope: Scope): { args: Value[]; keywords: Keywords } {
+function evaluateArguments(list: ArgumentList, scope: Scope): { args: Value[]; keywords: Keywords } {
   const args: Value[] = [];
   const entries: [string, Value][] = [];
   for (const node of list.args) {
@@ -206,12 +191,12 @@ function evaluateCall(node: CallExpression, scope: Scope): Value {
       };
       return callee.call!(args.map(render), keywords);
     }
-    for (const value of [...args, ...keywords.values()])
-      spend(typeof use(value) === "string" ? String(value).length / 16 : 1);
-    if (callee instanceof PythonObject && callee.typeName === "Macro")
-      failUnsupported("Calling a macro in this way", "Call it by its name.");
+    // Only a macro accepts undefined arguments.
+    if (!(callee instanceof PythonObject && callee.typeName === "Macro"))
+      for (const value of [...args, ...keywords.values()])
+        spend(typeof use(value) === "string" ? String(value).length / 16 : 1);
     if (!(callee instanceof PythonObject) || !callee.call) return failType("a function", callee);
-    if (callee instanceof MutatingMethod) scope.run.requireCopies();
+    if (callee instanceof MutatingMethod) scope.context.run.requireCopies();
     const result = callee.call(args, keywords);
     // These methods return a new container, whose items may be literals.
     const isNew = node.callee.kind === "attribute" && ["copy", "items", "values"].includes(node.callee.name);

@@ -1,16 +1,16 @@
 import { isEqual } from "../python/compare.ts";
-import { fail, Marker } from "../python/marker.ts";
+import { defineBuiltin } from "../python/define-builtin.ts";
+import { fail, failUnsupported } from "../python/marker.ts";
 import { createFunction, listItems, PythonObject, type Value } from "../python/value.ts";
-import type { Target } from "../syntax/syntax-tree.ts";
 
 /**
- * The `loop` variable. Like Jinja2, and unlike MiniJinja, it tests the loop's condition for an item only when it needs
+ * The `loop` variable. Like Jinja2, it tests the loop's condition for an item only when it needs
  * the item, so that the condition sees the changes of earlier iterations.
  */
 export class Loop extends PythonObject {
   /** The upper bound for the number of iterations. */
-  readonly capacity: number;
-  readonly depth: number;
+  private readonly capacity: number;
+  private readonly depth: number;
   private readonly source: readonly Value[];
   private readonly accepts: (item: Value) => boolean;
   private readonly accepted: Value[] = [];
@@ -18,8 +18,13 @@ export class Loop extends PythonObject {
   private index = -1;
   private lastChanged: Value[] | undefined;
 
-  constructor(items: Value, accepts: (item: Value) => boolean, depth: number) {
-    super("LoopContext", (name) => this.readAttribute(name));
+  constructor(
+    items: Value,
+    accepts: (item: Value) => boolean,
+    depth: number,
+    recurse: (items: Value) => Value,
+  ) {
+    super("LoopContext", (name) => this.readAttribute(name), defineBuiltin("iterable", recurse));
     this.source = listItems(items, 1);
     this.capacity = this.source.length;
     this.accepts = accepts;
@@ -34,6 +39,7 @@ export class Loop extends PythonObject {
   next(): Value | undefined {
     const item = this.peek(this.index + 1);
     if (item !== undefined) this.index++;
+    if (this.index >= this.capacity) failUnsupported("Extending a list in a loop over that list");
     return item;
   }
 
@@ -85,13 +91,4 @@ export class Loop extends PythonObject {
     }
     return undefined;
   }
-}
-
-/** Returns the values for the names in a target, in their order. */
-export function unpack(target: Target, value: Value): Value[] {
-  if (typeof target === "string") return [value];
-  const items = listItems(value);
-  if (items.length !== target.length)
-    throw new Marker("invalid", `Expected ${target.length} values to unpack, but got ${items.length}.`);
-  return target.flatMap((inner, i) => unpack(inner, items[i]!));
 }

@@ -1,20 +1,18 @@
 import type { JinjaLocation } from "../jinja-error.ts";
 import { spend, stepCost, withBudget } from "../python/budget.ts";
 import { findBuiltin } from "../python/define-builtin.ts";
-import { wrapOutput } from "../python/literal-containers.ts";
-import { capture, Marker } from "../python/marker.ts";
+import { capture, Marker, toMarker } from "../python/marker.ts";
 import { clearMarkup } from "../python/markup.ts";
 import { copyValue, type Value } from "../python/value.ts";
 import { defaultSyntax, isTemplate, readHeader, type SyntaxOptions } from "../syntax/syntax-options.ts";
-import { evaluate, LookupFunction, type Scope } from "./evaluate.ts";
+import { LookupFunction } from "./evaluate.ts";
 import { globals, lookupFunctions } from "./globals.ts";
-import { HandleTable } from "./handle-table.ts";
 import { type LookupContext, runLookup } from "./lookups.ts";
-import { Engine, type MiniJinjaTemplate, type Slot } from "./minijinja.ts";
 import { concatenate, restoreNewlines } from "./output.ts";
-import type { Run, Variant } from "./program.ts";
+import { runTemplate } from "./run-template.ts";
+import { createContext, type Run } from "./scope.ts";
 import type { SearchPath } from "./search-path.ts";
-import { type CachedTemplate, getCompiled, getTemplate, pool, trimCache } from "./template-cache.ts";
+import { getTemplate, type Template } from "./template-cache.ts";
 
 /**
  * Returns the value of a variable, or `undefined` if there is no such variable. It may return a marker, also inside a
@@ -32,6 +30,8 @@ export interface RenderRequest {
   readonly searchPath: SearchPath;
   /** A directory in which included templates are looked for first. */
   readonly firstDirectory?: string;
+  /** The run whose lookup renders this template. They exchange values, so either both or neither copy variables. */
+  readonly outer?: Run;
 }
 
 /**
@@ -41,7 +41,6 @@ export interface RenderRequest {
 export function limitEvaluation<T>(origin: JinjaLocation, run: () => T): T {
   try {
     return withBudget((isOutermost) => {
-      if (isOutermost) trimCache();
       try {
         return run();
       } finally {
@@ -54,27 +53,14 @@ export function limitEvaluation<T>(origin: JinjaLocation, run: () => T): T {
   }
 }
 
-const toMarker = (error: unknown): unknown =>
-  error instanceof RangeError
-    ? new Marker("limit", "A value or a template is too large or nested too deeply.")
-    : error;
-
 /** Renders a template to a value of any type. If the template fails, the result is a marker. */
 export function render(request: RenderRequest): Value {
   const { source, form } = request;
   spend(8 * stepCost + source.length / 16);
   if (!isTemplate(source, request.syntax)) return source;
   const { syntax, body, origin } = readHeader(source, request.syntax, request.origin);
-  const variant: Variant = {
-    origin,
-    syntax,
-    literalBackslashes: form === "string",
-    inherited: [],
-    context: "shared",
-    seesVariables: true,
-  };
-  const template = getTemplate(body, variant);
-  const result = capture(() => concatenate(new TemplateRun(request).execute(template)));
+  const template = getTemplate(body, { origin, syntax, literalBackslashes: form === "string" });
+  const result = capture(() => concatenate(new TemplateRun(request, syntax).execute(template)));
   return restoreNewlines(result, source, request.syntax.newline_sequence);
 }
 
@@ -83,66 +69,56 @@ const restart = Symbol("restart");
 
 /** One rendering of a template. */
 class TemplateRun implements Run {
-  handles = new HandleTable(pool.texts);
-  lastTested: Slot;
+  depth = 0;
   private readonly request: RenderRequest;
   private readonly variables = new Map<string, Value | undefined>();
   /** Whether variables are copied, which only a template that modifies a list or a dictionary needs. */
   copiesVariables = false;
-  private engine: Engine | undefined;
-  /** The template that must be added to the engine before the next attempt. */
-  private missing: MiniJinjaTemplate | undefined;
-  private location: JinjaLocation;
+  /** The settings after the template's header, which also apply to the templates that it loads. */
+  private readonly syntax: SyntaxOptions;
 
-  constructor(request: RenderRequest) {
+  constructor(request: RenderRequest, syntax: SyntaxOptions) {
     this.request = request;
-    this.location = request.origin;
+    this.syntax = syntax;
   }
 
   /** Returns the output of the template. */
-  execute(template: CachedTemplate): Value[] {
-    this.copiesVariables = template.needsCopies ?? false;
-    for (;;) {
-      try {
-        return template.isPlain ? this.evaluatePlain(template) : this.runCompiled(getCompiled(template));
-      } catch (thrown) {
-        const error = toMarker(thrown);
-        if (error instanceof Marker) error.location ??= this.location;
-        if (error !== restart) throw error;
-        template.needsCopies = this.copiesVariables;
-        this.variables.clear();
-        this.handles = new HandleTable(pool.texts);
-      }
+  execute(template: Template): Value[] {
+    this.copiesVariables = this.request.outer?.copiesVariables ?? template.needsCopies;
+    const context = createContext(this, (name) => this.getVariable(name));
+    const output: Value[] = [];
+    try {
+      runTemplate(template, context, output);
+      return output;
+    } catch (error) {
+      if (error !== restart || this.request.outer) throw error;
+      template.needsCopies = true;
+      this.variables.clear();
+      return this.execute(template);
     }
   }
 
-  resolve(name: string, seesVariables: boolean): Value | undefined {
-    const variable = seesVariables ? this.getVariable(name) : undefined;
-    if (variable !== undefined) return variable;
+  getGlobal(name: string): Value | undefined {
     if (!lookupFunctions.includes(name)) return findBuiltin(globals, name);
     return new LookupFunction(
       (args, keywords) => runLookup(this.createLookupContext(), name !== "lookup", args, keywords),
       (source, origin) =>
-        withBudget(() => render({ ...this.request, source, origin, form: "string", syntax: defaultSyntax })),
+        withBudget(() =>
+          render({ ...this.request, source, origin, form: "string", syntax: defaultSyntax, outer: this }),
+        ),
     );
   }
 
   requireCopies(): void {
-    if (this.copiesVariables) return;
-    this.copiesVariables = true;
-    throw restart;
+    if (!this.copiesVariables) throw restart;
   }
 
-  load(name: string, variant: Omit<Variant, "origin">): string | undefined {
+  load(name: string): Template | undefined {
+    spend(8 * stepCost);
     const file = this.request.searchPath.findTemplate(name, this.request.firstDirectory);
     if (!file) return undefined;
-    const template = getCompiled(
-      getTemplate(file.text, { ...variant, origin: { file: file.path, line: 1 } }),
-    );
-    if (this.engine?.has(template)) return template.name;
-    // `minijinja-js` has no loader. The engine keeps the template, so only the first host pays for the restart.
-    this.missing = template;
-    throw restart;
+    const origin = { file: file.path, line: 1 };
+    return getTemplate(file.text, { origin, syntax: this.syntax, literalBackslashes: false });
   }
 
   private getVariable(name: string): Value | undefined {
@@ -159,37 +135,7 @@ class TemplateRun implements Run {
       searchPath,
       getVariable: (name) => this.getVariable(name),
       variables,
-      renderFile: (file) => withBudget(() => render({ ...file, form: "file", searchPath })),
+      renderFile: (file) => withBudget(() => render({ ...file, form: "file", searchPath, outer: this })),
     };
-  }
-
-  private evaluatePlain({ body, variant }: CachedTemplate): Value[] {
-    const scope: Scope = {
-      file: variant.origin.file,
-      resolve: (name) => this.resolve(name, true),
-      run: this,
-    };
-    return body.map((node) =>
-      node.kind === "output"
-        ? wrapOutput(evaluate(node.expression, scope))
-        : node.kind === "text"
-          ? node.text
-          : null,
-    );
-  }
-
-  private runCompiled(template: MiniJinjaTemplate): Value[] {
-    const output = Engine.borrow((engine) => {
-      this.engine = engine;
-      engine.add(template);
-      if (this.missing) engine.add(this.missing);
-      return engine.run(template, (index, operands) => {
-        const { location, execute } = pool.operations[index]!;
-        this.location = location;
-        spend((2 + operands.length) * stepCost);
-        return execute(this, operands);
-      });
-    });
-    return this.handles.readOutput(output);
   }
 }

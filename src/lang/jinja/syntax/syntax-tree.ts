@@ -65,7 +65,7 @@ export interface MacroDefinition {
   readonly body: readonly Statement[];
 }
 
-/** The variable that holds the output of a filter block or a set block. A template cannot spell this name. */
+/** The variable that holds the output of a filter or set block, or the body of a call block. A template cannot spell it. */
 export const capturedName = "0";
 
 /** A piece of a template. Whitespace control has already been applied to the text. */

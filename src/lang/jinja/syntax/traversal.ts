@@ -2,12 +2,12 @@
 import type { ArgumentList, Expression, Statement, Target } from "./syntax-tree.ts";
 
 /** Returns the expressions in an argument list. */
-export function listArguments({ args, keywords }: ArgumentList): Expression[] {
+function listArguments({ args, keywords }: ArgumentList): Expression[] {
   return [...args, ...keywords.map(({ value }) => value)];
 }
 
 /** Returns the direct children of an expression, in the order of evaluation. */
-export function listSubexpressions(node: Expression): readonly Expression[] {
+function listSubexpressions(node: Expression): readonly Expression[] {
   switch (node.kind) {
     case "literal":
     case "name":
