@@ -41,6 +41,8 @@ export interface Decisions {
   readonly deferred: Set<string>;
   /** The variables that a caller defines for a module, each after the directory of the role and a space. */
   readonly provided: Set<string>;
+  /** Like `provided`, followed by a space and the type of a call's argument, or `null` if it may have no value. */
+  readonly passed: Set<string>;
 }
 
 /** One attempt to translate the project. */

@@ -83,6 +83,7 @@ async function translateUntilValid(project: Project, options: MigrationOptions, 
     supplied: new Set(),
     deferred: new Set(),
     provided: new Set(),
+    passed: new Set(),
   };
   for (let check = 1; ; check++) {
     const translation = translateProject(project, options, decisions);

@@ -266,6 +266,12 @@ function checkPrecedence(frame: Frame, { role, body: inner }: RoleModule): void 
   }
 }
 
+/** Returns the type of an input variable that accepts a value unchanged, or `null` if the value may be missing. */
+function describeArgument({ value: { type, element, nullable }, defined, mayFail }: Binding): string {
+  if (nullable || mayFail || literalValue(defined) !== true) return "null";
+  return type === "map" || (type === "list" && element !== "string") ? "any" : type;
+}
+
 /** Returns the value that the play passes for a variable of a module, or undefined if the module's default applies. */
 function findArgument(
   caller: Frame,
@@ -299,6 +305,7 @@ function findArgument(
   const isDirect =
     typeof parameter === "object" && !body.facts.concat(body.included).some((layer) => layer.has(name));
   const binding = isDirect ? convertValue(scope, parameter) : scope.lookupAbove(name, bottom, false);
+  if (!input.default) run.decisions.passed.add(`${role.directory} ${name} ${describeArgument(binding)}`);
   if (isUndefined(binding) || binding === fallback) return undefined;
   const total =
     literalValue(fallback.value) === null

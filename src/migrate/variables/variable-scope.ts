@@ -1,7 +1,16 @@
 /** @module Looks up variables with Ansible's precedence. Source: "Understanding variable precedence" in Ansible's documentation. */
 import { scanString } from "../../lang/jinja/index.ts";
 import { isPlainObject, type Plain } from "../../values/plain-data.ts";
-import { call, type Expr, hcl, index, literal, object, reference } from "../expression/expr.ts";
+import {
+  call,
+  type Expr,
+  hcl,
+  index,
+  literal,
+  object,
+  reference,
+  type StaticType,
+} from "../expression/expr.ts";
 import type { Assignment, Binding, Frame, Layer, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { type Input, toInputName } from "../output/unit.ts";
@@ -97,7 +106,7 @@ export function isFixed({ run, roles, body }: Frame, name: string): boolean {
     return false;
   if (body.role && run.decisions.provided.has(`${body.role.directory} ${name}`)) return false;
   const test = new RegExp(
-    String.raw`\n${name}:|\b${name}(\s+is\s+(not\s+|un)?defined|\s*\|\s*(d|default))\b`,
+    String.raw`\n${name}:|(?<![\w.])${name}(\s+is\s+(not\s+|un)?defined|\s*\|\s*(d|default))\b`,
   );
   return roles.some(
     (role) => role.defaults.has(name) || test.test(role.yamlText) || test.test(role.templateText),
@@ -215,10 +224,21 @@ function lookupDefault(scope: Scope, name: string): Binding | undefined {
   return name === "ansible_managed" ? bind(expandManagedText(scope.frame)) : undefined;
 }
 
+/** Returns the type of a module's variable, or undefined unless every call passes a value for it. */
+function findPassedType({ run, body }: Frame, name: string): StaticType | undefined {
+  const isPassed = (type: string) => run.decisions.passed.has(`${body.role!.directory} ${name} ${type}`);
+  if (isPassed("null") || run.inputs.includes("all")) return undefined;
+  const [first, ...others] = (["any", "string", "number", "bool", "list"] as const).filter(isPassed);
+  return others.length > 0 ? "any" : first;
+}
+
 /** Looks up a variable that the tasks of a module do not define. The caller may pass it. */
 function lookupInModule(scope: Scope, name: string): Binding {
   const { frame } = scope;
   if (frame.body.unit.inputs.get(name)?.default !== undefined) return bindInput(getInput(frame, name));
+  const type = findPassedType(frame, name);
+  if (type)
+    return bindInput(Object.assign(getInput(frame, name), { type, isRequired: true, isDeclared: false }));
   const isOverridden =
     frame.run.inventory?.hosts.size &&
     [...frame.run.inventory.hosts.values()].some(({ vars }) => name in vars);
