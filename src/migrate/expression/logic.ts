@@ -68,7 +68,7 @@ export function equals(leftOperand: Operand, rightOperand: Operand): Expr {
 export function cannotFail({ source, shape }: Expr): boolean {
   if (shape?.kind === "list") return shape.items.every(cannotFail);
   if (shape?.kind === "object") return [...shape.entries.values()].every(cannotFail);
-  return shape?.kind === "literal" || /^(var|local)\.[\w-]+$/.test(source);
+  return shape?.kind === "literal" || source === "{}" || /^(var|local)\.[\w-]+$/.test(source);
 }
 
 /** Describes the result of an expression that returns one of several values. */
@@ -84,7 +84,7 @@ export function describeChoice(options: readonly Expr[]): Omit<Expr, "source"> {
 
 /**
  * Builds a choice between two values. HCL converts both results of `? :` to a common type, so values that may have
- * different types are selected from a list. If evaluating them could fail, they pass through JSON instead.
+ * different types are selected from a list. A value that could fail is evaluated only if it is selected.
  */
 export function conditional(condition: Expr, yesOperand: Operand, noOperand: Operand): Expr {
   const [yes, no] = [toExpr(yesOperand), toExpr(noOperand)];
@@ -108,16 +108,12 @@ export function conditional(condition: Expr, yesOperand: Operand, noOperand: Ope
     (result.type === "list" && isScalar(result.element));
   const { source } = keepsTypes
     ? hcl("any")`${condition} ? ${yes} : ${no}`
-    : cannotFail(yes) && cannotFail(no)
-      ? hcl("any")`[${yes}, ${no}][${condition} ? 0 : 1]`
-      : hcl("any")`jsondecode(${condition} ? ${encode(yes)} : ${encode(no)})`;
+    : hcl("any")`[${onlyIf(condition, yes)}, ${onlyIf(not(condition), no)}][${condition} ? 0 : 1]`;
   return { ...result, source, shape: { kind: "conditional", condition, yes, no } };
 }
 
-const encode = (value: Expr): Expr =>
-  value.shape?.kind === "conditional" && value.source.startsWith("jsondecode(")
-    ? { source: value.source.slice("jsondecode".length), type: "string" }
-    : call("string", "jsonencode", value);
+const onlyIf = (condition: Expr, value: Expr): Expr =>
+  cannotFail(value) ? value : hcl("any")`${condition} ? ${value} : null`;
 
 /** Returns the values among which an expression chooses. */
 export const listBranches = (value: Expr): readonly Expr[] =>
