@@ -118,8 +118,12 @@ export function bindResult(
   const step = reference(`step.${main?.member.name}`);
   if (frame.loop === undefined || !main?.member.options.has("for_each"))
     return { value: object({ ...describe(step), changed, skipped: not(ran) }), defined: literal(true), ran };
+  const text = getProjectText(frame, frame.run.project.roles) + getProjectText(frame, []);
+  const { stat, ...own } = describe(hcl("any")`${step}[format("%03d", index)]`);
+  const isRead = ([name]: readonly [string, Expr]) => new RegExp(String.raw`[."']${name}\b`).test(text);
   const entry = object({
-    ...describe(hcl("any")`${step}[format("%03d", index)]`),
+    ...own,
+    stat: stat?.shape?.kind === "object" ? object(new Map([...stat.shape.entries].filter(isRead))) : stat,
     item: reference("item"),
     ansible_loop_var: "item",
   });

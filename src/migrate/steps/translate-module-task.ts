@@ -16,7 +16,7 @@ import { computeRunCondition, convertFlag } from "../tasks/conditions.ts";
 import { expandLoop, getLoopVariable } from "../tasks/loops.ts";
 import { findOptInName, sharesTags } from "../tasks/tags.ts";
 import { bind, choose } from "../variables/binding.ts";
-import { evaluateConstant } from "../variables/constant-values.ts";
+import { evaluateConstant, foldCondition } from "../variables/constant-values.ts";
 import { convertConditions, requireValue } from "../variables/convert-value.ts";
 import { usesVariables } from "../variables/secret-values.ts";
 import { createScope } from "../variables/variable-scope.ts";
@@ -51,7 +51,9 @@ function draftTask(frame: Frame, task: Task): DraftedTask {
   const translate = controlModules.get(task.module) ?? moduleTranslators.get(task.module)?.translate;
   if (translate === undefined)
     abandon(`The module ${task.module} has no translation. Use a command step, or a custom step.`);
-  const drafts = translate(context).map((draft) => applyKeywords(context, draft));
+  const drafts = translate(context).map((draft) =>
+    applyKeywords(context, draft.when ? { ...draft, when: foldCondition(frame, draft.when) } : draft),
+  );
   // Roles pass on many optional parameters that a project never sets.
   for (const name of context.remaining())
     if (/\(omit\b[^()]*\)\s*\}\}$/.test(String(getScalar(task.parameters.get(name)))))

@@ -6,6 +6,7 @@ import {
   call,
   type Expr,
   list,
+  literal,
   literalValue,
   object,
   reference,
@@ -235,6 +236,9 @@ export function callJinja(scope: Scope, text: string, type: StaticType = "any", 
     ...(options.source === "{}" ? [] : [options]),
   );
   const known = evaluateConstant(frame, value);
+  // Other constant calls stay, so that they follow later edits of the local values that they use.
+  const isDecided = /\{%-?\s*if\b/.test(text) || !value.source.includes("local.");
+  if (isDecided && (typeof known === "string" || typeof known === "boolean")) return bind(literal(known));
   if (known !== undefined) return bind({ ...value, ...describeValues([known]), nullable: known === null });
   const mayFail =
     type !== "bool" &&

@@ -1,7 +1,9 @@
 /** @module Translates the filters, tests and string methods of Jinja that have an exact equivalent in HCL. */
 import { call, type Expr, hcl, list, literal, literalValue, type StaticType } from "../expression/expr.ts";
-import { conditional, equals, mapValue, not, or } from "../expression/logic.ts";
-import type { Binding } from "../frame.ts";
+import { and, conditional, equals, mapValue, not, or } from "../expression/logic.ts";
+import { dependsOnItem } from "../expression/placeholders.ts";
+import type { Binding, Frame } from "../frame.ts";
+import { evaluateConstant } from "./constant-values.ts";
 import { factsSource } from "./special-variables.ts";
 
 /** Returns the translation, or undefined if HCL has no equivalent for operands of these types. */
@@ -89,6 +91,7 @@ export const filters: ReadonlyMap<string, Translation> = new Map<string, Transla
   ["trim", trim],
   ["length", length],
   ["count", length],
+  ["flatten", ({ value }) => (is("list", value) && value.element === "string" ? value : undefined)],
   ["mandatory", ({ value }) => value],
   ["list", ({ value }) => (is("list", value) ? value : undefined)],
   [
@@ -133,6 +136,48 @@ export const filters: ReadonlyMap<string, Translation> = new Map<string, Transla
     },
   ],
 ]);
+
+/** Translates `dirname` or `basename`. HCL's functions agree with Python's only for a normalised absolute path. */
+export const splitPath =
+  (frame: Frame, name: "dirname" | "basename"): Translation =>
+  ({ value }) => {
+    const known = evaluateConstant(frame, value);
+    if (typeof known === "string" && /^(\/\.?[^/.][^/]*)+$/.test(known)) return call("string", name, value);
+    return name === "basename"
+      ? call("string", "regex", "[^/]*$", value)
+      : call("string", "replace", value, "/^(/+)[^/]*$|/*[^/]*$/", "$1");
+  };
+
+/**
+ * Translates the test `version` with `>=` or `<` and a numeric limit. Ansible fails if it has to compare anything but
+ * numbers with such a limit, so the other parts of a version do not matter.
+ */
+export const testVersion =
+  (frame: Frame): Translation =>
+  ({ value }, limit, operator, ...rest) => {
+    const { unit } = frame.body;
+    const [text, sign] = [limit, operator].map((one) => String(one && evaluateConstant(frame, one)));
+    if (rest.length > 0 || dependsOnItem(value) || !/^\d+(\.\d+)* (>=|ge|<|lt)$/.test(`${text} ${sign}`))
+      return undefined;
+    const numbers = text!.split(".").map(Number);
+    const majors = frame.run.systems.map((facts) => Number(facts.get("distribution_major_version")));
+    const orient = (test: Expr) => (sign === ">=" || sign === "ge" ? test : not(test));
+    if (value.source === `${factsSource}.distribution_version` && majors.length > 0) {
+      if (majors.every((one) => one < numbers[0]!)) return orient(literal(false));
+      if (majors.every((one) => one >= numbers[0]! + Number(numbers.length > 1)))
+        return orient(literal(true));
+    }
+    const name = /\.([a-z_]\w*)\)*$/i.exec(value.source)?.[1] ?? "version";
+    const parts = unit.defineLocal(`${name}_parts`, hcl("list")`try(regexall("[0-9]+", ${value}), [])`);
+    const isAtLeast = (at: number): Expr => {
+      const [part, number] = [hcl("number")`try(${parts}[${at}], -1)`, numbers[at]!];
+      const reaches = hcl("bool")`${part} >= ${number}`;
+      return at === numbers.length - 1
+        ? reaches
+        : or(hcl("bool")`${part} > ${number}`, and(reaches, isAtLeast(at + 1)));
+    };
+    return orient(unit.defineLocal(`${name}_at_least_${text}`, isAtLeast(0)));
+  };
 
 const affixTest =
   (name: string): Translation =>
@@ -182,6 +227,10 @@ const patternTest =
       : undefined;
 
 export const tests: ReadonlyMap<string, Translation> = new Map<string, Translation>([
+  [
+    "truthy",
+    (operand, ...args) => (args.length === 0 ? toCondition({ ...operand, presumed: undefined }) : undefined),
+  ],
   ["none", ({ value }) => equals(value, null)],
   ["string", typeTest("string")],
   ["number", typeTest("number", "bool")],

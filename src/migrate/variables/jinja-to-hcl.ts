@@ -11,9 +11,11 @@ import { callJinja } from "./jinja-call.ts";
 import {
   filters,
   methods,
+  splitPath,
   testEquality,
   testMembership,
   tests,
+  testVersion,
   toCondition,
   toText,
 } from "./jinja-filters.ts";
@@ -62,11 +64,7 @@ export function convertExpression(scope: Scope, node: JinjaExpression): Binding 
         ? applyTranslation(scope, methods.get(node.callee.name), node.callee.object, node)
         : undefined;
     case "filter":
-      if (["default", "d"].includes(shortName(node.name))) return convertDefault(scope, node);
-      return (
-        convertResultTest(scope, node) ??
-        applyTranslation(scope, filters.get(shortName(node.name)), node.operand, node)
-      );
+      return convertFilter(scope, node);
     case "test":
       return convertTest(scope, node);
     case "unary":
@@ -162,7 +160,8 @@ function convertAccess(scope: Scope, base: Binding, key: Binding): Binding | und
     );
   if (base.value.shape?.kind === "object" && name !== undefined)
     return base.value.shape.entries.has(String(name)) ? derive(value, base) : undefinedBinding;
-  return { ...derive(value, base, key), mayFail: true, failsIfUndefined: true };
+  const presumed = /\.stat\)\.(exists|is[a-z]+)$/.test(value.source) ? "bool" : undefined;
+  return { ...derive(value, base, key), mayFail: true, failsIfUndefined: true, presumed };
 }
 
 function convertResultAccess(
@@ -182,6 +181,20 @@ function convertResultAccess(
     defined: and(defined, ran, exists),
     ...(value.shape?.kind === "object" && { ran }),
   };
+}
+
+function convertFilter(scope: Scope, node: Node<"filter" | "test">): Binding | undefined {
+  const name = shortName(node.name);
+  if (name === "default" || name === "d") return convertDefault(scope, node);
+  const translate =
+    name === "dirname" || name === "basename" ? splitPath(scope.frame, name) : filters.get(name);
+  const result = convertResultTest(scope, node) ?? applyTranslation(scope, translate, node.operand, node);
+  if (result === undefined || name !== "bool" || node.operand.kind !== "name") return result;
+  // The conversion of a string is long, and many tasks usually test the same variable.
+  const { value, defined } = scope.lookup(node.operand.name);
+  return value.type === "string" && /^var\.\w+$/.test(value.source) && literalValue(defined) === true
+    ? bind(scope.frame.body.unit.defineLocal(node.operand.name, result.value))
+    : result;
 }
 
 function convertDefault(
@@ -228,6 +241,8 @@ function convertResultTest(scope: Scope, node: Node<"filter" | "test">): Binding
 function convertTest(scope: Scope, node: Node<"filter" | "test">): Binding | undefined {
   const name = shortName(node.name);
   if (/^(file|is_file|exists)$/.test(name)) return convertFileTest(scope, node.operand);
+  if (/^version(_compare)?$/.test(name))
+    return applyTranslation(scope, testVersion(scope.frame), node.operand, node);
   if (name !== "defined" && name !== "undefined")
     return convertResultTest(scope, node) ?? applyTranslation(scope, tests.get(name), node.operand, node);
   const operand = convertExpression(scope.guarded(), node.operand);
@@ -298,24 +313,31 @@ function convertComparison(scope: Scope, node: Node<"compare">): Binding | undef
     (typeof node.comparisons)[0],
     ...unknown[],
   ];
-  const other: JinjaExpression =
-    written.kind === "tuple" && operator.endsWith("in") ? { ...written, kind: "list" } : written;
-  const [left, right] = (rest.length === 0 && convertAll(scope, [node.left, other])) || [];
+  const isMembership = operator.endsWith("in");
+  const left = rest.length === 0 ? convertExpression(scope, node.left) : undefined;
+  const right = left && (isMembership ? convertCollection : convertExpression)(scope, written);
   if (!left || !right) return undefined;
-  const compare = (operand: Binding): Expr | undefined => {
-    if (operator === "==" || operator === "in")
-      return (operator === "in" ? testMembership : testEquality)(operand, right);
-    if (operator === "!=" || operator === "not in") {
-      const positive = (operator === "!=" ? testEquality : testMembership)(operand, right);
-      return positive && not(positive);
-    }
-    const isNumeric =
-      [operand, right].some(({ value }) => value.type === "number") &&
-      [operand, right].every(({ value }) => value.type === "number" || value.type === "any");
-    return isNumeric
-      ? { source: `(${operand.value.source}) ${operator} (${right.value.source})`, type: "bool" }
-      : undefined;
-  };
-  const value = compare(left);
-  return value && derive(value, left, right);
+  if (isMembership || operator === "==" || operator === "!=") {
+    const test = (isMembership ? testMembership : testEquality)(left, right);
+    return test && derive(operator === "!=" || operator === "not in" ? not(test) : test, left, right);
+  }
+  const types = [left.value.type, right.value.type];
+  return types.includes("number") && types.every((type) => type === "number" || type === "any")
+    ? derive(
+        { source: `(${left.value.source}) ${operator} (${right.value.source})`, type: "bool" },
+        left,
+        right,
+      )
+    : undefined;
+}
+
+/** Translates the right operand of `in`, for which the order of the elements does not matter. */
+function convertCollection(scope: Scope, node: JinjaExpression): Binding | undefined {
+  if (node.kind === "call" && node.callee.kind === "attribute" && node.callee.name === "keys") {
+    const map = convertExpression(scope, node.callee.object);
+    return map && { ...map, value: { ...map.value, type: "map" } };
+  }
+  const found = convertExpression(scope, node.kind === "tuple" ? { ...node, kind: "list" } : node);
+  const isEmpty = found && scope.frame.body.unit.expand(found.value).source === "[]";
+  return isEmpty ? { ...found, value: { ...found.value, element: "string" } } : found;
 }
