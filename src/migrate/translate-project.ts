@@ -5,6 +5,7 @@ import { quote } from "../lang/hcl/print/quote.ts";
 import { reference } from "./expression/expr.ts";
 import type { Decisions, HclEvaluator, Run } from "./frame.ts";
 import { abandon, attempt } from "./migration-error.ts";
+import { nameRepeatedConditions } from "./output/name-repeated-conditions.ts";
 import type { DirectoryContent } from "./output/print-directory.ts";
 import type { Input } from "./output/unit.ts";
 import { isProcedure } from "./plays/is-procedure.ts";
@@ -110,6 +111,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
   markUnreachedTasks(run);
   markKeyOrderConflicts(run, listUnits(run));
   addProjectNotes(run);
+  for (const unit of listUnits(run)) nameRepeatedConditions(unit);
   const hasHostKeyOrder = [...(inventory?.hosts.values() ?? [])].some(
     ({ vars }) => "conn3x_key_order" in vars,
   );

@@ -2,9 +2,11 @@
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { formatPrinted } from "../../lang/hcl/print/print.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { type Expr, literalValue } from "../expression/expr.ts";
+import { cannotFail } from "../expression/logic.ts";
 import type { YamlNode } from "../project/yaml-node.ts";
-import { printExpr } from "./print-expr.ts";
+import { keyOrderVariable, printExpr } from "./print-expr.ts";
 import { findReferences, type Input, type Member, type NestedBlock, type Unit } from "./unit.ts";
 
 export interface DirectoryContent {
@@ -98,16 +100,51 @@ const listValues = (unit: Unit): readonly Expr[] => [
 /** Returns the names of the input variables that a unit uses. */
 export const listUsedInputs = (unit: Unit): ReadonlySet<string> => listUsed("var", unit, listValues(unit));
 
+/** Returns the references to literal local values whose only use is as a variable of a template or a module. */
+function findInlinedLocals(unit: Unit): ReadonlySet<string> {
+  const values = listValues(unit);
+  const definitions = [...listUsed("local", unit, values)].flatMap(
+    (name) => unit.locals.get(name)?.value ?? [],
+  );
+  const uses = groupBy(
+    [...values, ...definitions].flatMap(({ source }) => findReferences("local", source)),
+    (name) => `local.${name}`,
+  );
+  const passed = unit.members.flatMap(({ type, settings }) => {
+    const { shape } = settings.get("vars") ?? {};
+    return type === "module"
+      ? [...settings.values()]
+      : shape?.kind === "object"
+        ? [...shape.entries.values()]
+        : [];
+  });
+  const isLiteral = (value: Expr) => value.shape !== undefined && cannotFail(value);
+  return new Set(
+    passed
+      .filter((one) => uses.get(one.source)?.length === 1 && isLiteral(unit.expand(one)))
+      .map(({ source }) => source),
+  );
+}
+
+type Setting = readonly [string, Pick<Expr, "source" | "shape">];
+
 function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): string {
   const hasKeyOrder = hasHostKeyOrder || unit.keyOrders.size > 0;
-  // A template step reads the key order of the host's variables by itself.
-  const printSettings = (settings: Iterable<readonly [string, Pick<Expr, "source">]>): string =>
-    [...settings]
-      .map(
-        ([name, { source }]) =>
-          `${name} = ${printExpr(source, name === "vars" && !source.includes("jinja_value(") ? unit.keyOrders.size > 0 : hasKeyOrder)}\n`,
-      )
-      .join("");
+  const inlined = findInlinedLocals(unit);
+  const printSetting = ([name, { source, shape }]: Setting): string => {
+    // A template step reads the key order of the host's variables by itself.
+    const keepsOrder =
+      name === "vars" && !source.includes("jinja_value(") ? unit.keyOrders.size > 0 : hasKeyOrder;
+    if (
+      name === "vars" &&
+      shape?.kind === "object" &&
+      [...shape.entries.values()].some((one) => inlined.has(one.source))
+    )
+      return `vars = {\n${printSettings([...shape.entries].filter(([key]) => keepsOrder || key !== keyOrderVariable))}}\n`;
+    const local = inlined.has(source) ? unit.locals.get(source.slice("local.".length)) : undefined;
+    return `${printComments(local?.comments)}${name} = ${printExpr(local?.value.source ?? source, keepsOrder)}\n`;
+  };
+  const printSettings = (settings: Iterable<Setting>): string => [...settings].map(printSetting).join("");
   const printBlock = ({ type, settings, blocks = [] }: NestedBlock): string =>
     `${type} {\n${printSettings(settings)}${blocks.map(printBlock).join("")}}\n`;
   const printMember = (member: Member): string => {
@@ -134,7 +171,7 @@ function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): s
   };
   const used = listUsed("local", unit, listValues(unit));
   const locals = [...unit.locals]
-    .filter(([name]) => used.has(name))
+    .filter(([name]) => used.has(name) && !inlined.has(`local.${name}`))
     .map(([name, { value, comments }]) => printComments(comments) + printSettings([[name, value]]));
   const members = new Map(unit.members.map((member) => [member, printMember(member)]));
   if ([...locals, ...members.values()].some((text) => text.includes("local.key_order"))) {

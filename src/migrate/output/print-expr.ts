@@ -1,10 +1,29 @@
 import { SourceFile } from "../../diagnostics/source.ts";
 import { parseExpression } from "../../lang/hcl/parse/parse.ts";
-import { printValue } from "../../lang/hcl/print/print-expression.ts";
+import { print, printValue } from "../../lang/hcl/print/print-expression.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 
 /** The variable that carries the order of dictionary keys to Jinja. */
 export const keyOrderVariable = "conn3x_key_order";
+
+const maximumWidth = 110;
+
+/** Prints a chain of conditionals or of one logical operator with a line for each link, and anything else as one. */
+function splitOperands(node: Expression): readonly string[] {
+  const printOperand = (one: Expression) =>
+    one.kind === "conditional" || (one.kind === "binary" && one.operator === "||")
+      ? `(${print(one).text})`
+      : print(one).text;
+  if (node.kind === "conditional")
+    return [
+      `${printOperand(node.condition)} ? ${printOperand(node.then)} :`,
+      ...splitOperands(node.otherwise),
+    ];
+  if (node.kind !== "binary" || !["&&", "||"].includes(node.operator)) return [print(node).text];
+  const { left, operator, right } = node;
+  const isChain = left.kind === "binary" && left.operator === operator;
+  return [...(isChain ? splitOperands(left) : [printOperand(left)]), `${operator} ${printOperand(right)}`];
+}
 
 /**
  * Prints a generated expression without redundant parentheses, and a string of several lines as a heredoc. Invalid
@@ -35,6 +54,8 @@ export function printExpr(source: string, hasKeyOrder: boolean): string {
       : "";
   const isHeredoc =
     simple.kind === "template" && /\n.*\n$/s.test(text) && !/(?![\n\t])\p{C}|^[ \t]+$/mu.test(text);
+  const lines = splitOperands(simple);
+  if (lines.length > 1 && lines.join(" ").length > maximumWidth) return `(\n${lines.join("\n")}\n)`;
   return printValue(
     isHeredoc ? { ...simple, form: "heredoc", heredoc: { marker: "EOT", indented: true } } : simple,
   ).text;
