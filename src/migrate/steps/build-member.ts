@@ -21,9 +21,11 @@ import type { Settings, StepDraft } from "../modules/module-translator.ts";
 import { quoteWords } from "../modules/parameters/shell-words.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import type { Member, NestedBlock } from "../output/unit.ts";
+import { describeTask } from "../project/task.ts";
 import { convertFlag } from "../tasks/conditions.ts";
 import { buildTags, listTaskTags } from "../tasks/tags.ts";
 import { sampleValues } from "../variables/constant-values.ts";
+import { nameTask } from "./add-member.ts";
 import { getConstantCondition } from "./command-settings.ts";
 import { readKinds } from "./results.ts";
 import { buildDelegation, buildLogin, buildRetries } from "./step-keywords.ts";
@@ -78,10 +80,14 @@ function finish(
   context: TaskContext,
   member: Omit<Member, "task" | "comments" | "notify" | "dependsOn">,
 ): Member {
+  const { node, keywords } = context.task;
   const finished = {
     ...member,
-    task: context.task.node,
-    comments: [],
+    task: node,
+    comments:
+      keywords.has("name") && !member.name.startsWith(nameTask(node))
+        ? [` ${describeTask(node).replace(/\s+/g, " ")}`]
+        : [],
     notify: new Set<string>(),
     dependsOn: [],
   };

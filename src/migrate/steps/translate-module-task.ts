@@ -25,6 +25,7 @@ import { buildHandler, buildStep, isServiceAction, toAction } from "./build-memb
 import { applyKeywords, findFailureCondition, getConstantCondition } from "./command-settings.ts";
 import { controlModules } from "./control-modules.ts";
 import { listOverriddenVariables } from "./login.ts";
+import { nameStep } from "./name-step.ts";
 import { resolveConflicts } from "./resolve-conflicts.ts";
 import { type BuiltStep, bindResult, getResultName, readKinds } from "./results.ts";
 import { checkKeywords } from "./step-keywords.ts";
@@ -249,11 +250,11 @@ function requireInputs(context: TaskContext): void {
 }
 
 /** Builds the members for the drafts of a task, and adds their names to `names`. */
-function placeDrafts(task: Task, drafted: readonly DraftedTask[], names: Set<string>): readonly PlacedStep[] {
+function placeDrafts(drafted: readonly DraftedTask[], names: Set<string>): readonly PlacedStep[] {
   const placed: PlacedStep[] = [];
   for (const { context, drafts, suffix } of drafted)
     for (const draft of drafts.filter(({ when }) => literalValue(when) !== false)) {
-      const name = claimName(names, [nameTask(task.node), suffix, draft.suffix].filter(Boolean).join("_"));
+      const name = claimName(names, nameStep(context, draft, suffix, names));
       const read = draft.whenRead?.(referToInstance(placed.at(-1)!.member));
       placed.push(placeDraft(context, read ? { ...draft, when: and(draft.when, read) } : draft, name));
     }
@@ -375,7 +376,7 @@ export function translateModuleTask(frame: Frame, task: Task): void {
   const { body } = frame;
   const drafted = draftLoop(frame, task);
   const names = new Set(body.unit.memberNames);
-  const placed = placeDrafts(task, drafted, names);
+  const placed = placeDrafts(drafted, names);
   const evaluate = (node: Task["node"]) =>
     evaluateConstant(frame, requireValue(createScope(frame, false), node).value);
   const handlers = resolveNotifications(frame, findKeyword(frame, "notify"), evaluate);
