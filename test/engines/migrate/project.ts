@@ -5,6 +5,8 @@ export const project: Readonly<Record<string, string>> = {
 from_inventory: inventory
 from_play: inventory
 flag: yes
+release: 9.10p1
+paths: { bare: a, top: /a, slash: a//b/, double: /a//b }
 zones: { west: 1, east: 2 }
 needs_role: "{{ app_name }}!"
 `,
@@ -125,6 +127,13 @@ words: [zulu, alpha]
     - file: { path: "{{ root }}/skipped", state: directory }
       when: probe.rc == 0
   when: app_name == 'shop'
+- copy:
+    dest: "{{ root }}/functions"
+    content: >-
+      {{ release is version('9.2', '>=') }} {{ release is version('9.10', '<') }} {{ release is version('10.0', 'ge') }}
+      {{ '9' is version('9.0', '>=') }} {{ 'west' not in zones.keys() }} {{ '/a/.b' | dirname }} {{ '/a/.b' | basename }}
+      {{ paths.bare | dirname }},{{ paths.top | dirname }},{{ paths.slash | dirname }},{{ paths.double | dirname }}
+      {{ paths.bare | basename }},{{ paths.slash | basename }},{{ (paths.missing if release == '1' else entries) | length }}
 - file: { path: "{{ root }}/twice", state: directory, mode: "0755" }
 - file: { path: "{{ root }}/twice", mode: "0700" }
 `,

@@ -71,11 +71,15 @@ async function runAnsible(
 
 let expected: Promise<Record<string, string>> | undefined;
 
-async function compareWithAnsible(name: string, engine: readonly string[]): Promise<void> {
+async function compareWithAnsible(
+  name: string,
+  engine: readonly string[],
+  ...options: readonly string[]
+): Promise<void> {
   expected ??= runAnsible(["-i", "inventory/hosts", "site.yml"]);
   const files = await expected;
   const root = mkdtempSync(join(cwd, `${name}-`));
-  await conn3x("migrate", "ansible", "site.yml", "-inventory", "inventory/hosts", "-out", name);
+  await conn3x("migrate", "ansible", "site.yml", "-inventory", "inventory/hosts", "-out", name, ...options);
   await conn3x(`-chdir=${name}`, "fmt", "-check", "-recursive");
   await conn3x(`-chdir=${name}`, "apply", ...engine, "-auto-approve", "-var", `root=${root}`);
   expect(readTree(root)).toEqual(files);
@@ -88,8 +92,8 @@ test.skipIf(!ansible)(
   () => compareWithAnsible("embedded", []),
 );
 
-test.skipIf(!ansible || !tofu)("OpenTofu does the same", { timeout: 300_000 }, () =>
-  compareWithAnsible("tofu", [`-engine=${tofu!.program}`]),
+test.skipIf(!ansible || !tofu)("OpenTofu does the same with -inputs=all", { timeout: 300_000 }, () =>
+  compareWithAnsible("tofu", [`-engine=${tofu!.program}`], "-inputs=all"),
 );
 
 test.skipIf(!ansible)(

@@ -71,6 +71,41 @@ test("classifies every task, and fails validation for the manual ones", async ()
   expect(diagnostics.map(({ code }: { code: string }) => code)).toEqual(Array(4).fill("manual-task"));
 });
 
+test("specialises for the inventory and the systems, and rejects other hosts", async () => {
+  const touch = (name: string, when: string) =>
+    `- { name: ${name}, copy: { dest: /conn3x-${name}, content: x }, when: "${when}" }\n`;
+  const { cwd, run, read, listResults } = createProject({
+    hosts: "web ansible_connection=local\n",
+    "site.yml": "- { hosts: all, roles: [{ role: shop, passed: true }] }",
+    "roles/shop/defaults/main.yml": "{ fixed: false, kept: false, passed: false }",
+    "roles/shop/tasks/main.yml": [
+      ...["fixed", "kept", "passed"].map((name) => touch(name, name)),
+      touch("optional", "extra is defined"),
+      touch("old", "ansible_distribution_version is version('6.5', '<')"),
+      touch("minor", "ansible_distribution_version is version('7.5', '<')"),
+      touch("other", "ansible_os_family == 'Suse'"),
+      ...["one", "two"].map((name) =>
+        touch(name, "ansible_os_family == 'RedHat' and ansible_service_mgr == 'systemd'"),
+      ),
+    ].join(""),
+  });
+  await run("migrate", "ansible", "site.yml", "-inventory=hosts", "-os=debian-7,Rocky-7", "-inputs=kept");
+  const leftOut = Object.entries(listResults()).filter(([, result]) => result === "left out");
+  expect(leftOut.map(([name]) => name)).toEqual(["fixed", "optional", "old", "other"]);
+  const module = read("modules/shop/shop.circuit.hcl");
+  expect(module.match(/(?<=^variable ")\w+/gm)).toEqual(["kept", "passed"]);
+  expect(module.match(/"systemd"/g)).toHaveLength(1);
+  const failToPlan = async (directory: string) => {
+    const { status, stdout, stderr } = await run(`-chdir=${directory}`, "plan");
+    expect(status).toBe(1);
+    return (stdout + stderr).replace(/[\s│]+/g, " ");
+  };
+  expect(await failToPlan("conn3x")).toContain("The steps support only Debian 7, Rocky 7.");
+  await run("migrate", "ansible", "site.yml", "-inventory=hosts", "-out=any");
+  writeFileSync(join(cwd, "hosts"), "web ansible_connection=local fixed=True extra=1 unrelated=1\n");
+  expect(await failToPlan("any")).toContain("The steps ignore extra, fixed in the inventory.");
+});
+
 test("makes a task manual instead of dropping one of its keywords", async () => {
   const retried = "command: /bin/check, retries: 3";
   const { run, read, listResults } = createProject({
