@@ -108,8 +108,14 @@ export function isFixed({ run, roles, body }: Frame, name: string): boolean {
   const test = new RegExp(
     String.raw`\n${name}:|(?<![\w.])${name}(\s+is\s+(not\s+|un)?defined|\s*\|\s*(d|default))\b`,
   );
+  // A macro may test its argument under another name.
+  const argument = new RegExp(String.raw`\{\{-?\s*\w+\(([^()]*,)?\s*${name}\s*[,)]`);
   return roles.some(
-    (role) => role.defaults.has(name) || test.test(role.yamlText) || test.test(role.templateText),
+    (role) =>
+      role.defaults.has(name) ||
+      test.test(role.yamlText) ||
+      test.test(role.templateText) ||
+      argument.test(role.templateText),
   );
 }
 
