@@ -146,7 +146,9 @@ function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): s
   };
   const printSettings = (settings: Iterable<Setting>): string => [...settings].map(printSetting).join("");
   const printBlock = ({ type, settings, blocks = [] }: NestedBlock): string =>
-    `${type} {\n${printSettings(settings)}${blocks.map(printBlock).join("")}}\n`;
+    type === "ssh" && settings.size === 1 && literalValue(settings.get("become")) === true
+      ? "ssh { become = true }\n"
+      : `${type} {\n${printSettings(settings)}${blocks.map(printBlock).join("")}}\n`;
   const printMember = (member: Member): string => {
     const handlers = (names: Iterable<string>) => ({
       source: `[${[...names].map((name) => `handler.${name}`).join(", ")}]`,
