@@ -73,7 +73,7 @@ test("classifies every task, and fails validation for the manual ones", async ()
 
 test("specialises for the inventory and the systems, and rejects other hosts", async () => {
   const touch = (name: string, when: string) =>
-    `- { name: ${name}, copy: { dest: /conn3x-${name}, content: x }, when: "${when}" }\n`;
+    `- { name: ${name}, copy: { dest: ${join(workspace, name)}, content: x }, when: "${when}" }\n`;
   const { cwd, run, read, listResults } = createProject({
     hosts: "web ansible_connection=local\n",
     "site.yml": "- { hosts: all, roles: [{ role: shop, passed: true }] }",
@@ -95,15 +95,16 @@ test("specialises for the inventory and the systems, and rejects other hosts", a
   const module = read("modules/shop/shop.circuit.hcl");
   expect(module.match(/(?<=^variable ")\w+/gm)).toEqual(["kept", "passed"]);
   expect(module.match(/"systemd"/g)).toHaveLength(1);
-  const failToPlan = async (directory: string) => {
-    const { status, stdout, stderr } = await run(`-chdir=${directory}`, "plan");
+  const failToApply = async (directory: string) => {
+    const { status, stdout, stderr } = await run(`-chdir=${directory}`, "apply", "-auto-approve");
     expect(status).toBe(1);
+    expect(existsSync(join(workspace, "passed"))).toBe(false);
     return (stdout + stderr).replace(/[\s│]+/g, " ");
   };
-  expect(await failToPlan("conn3x")).toContain("The steps support only Debian 7, Rocky 7.");
+  expect(await failToApply("conn3x")).toContain("The steps support only Debian 7, Rocky 7.");
   await run("migrate", "ansible", "site.yml", "-inventory=hosts", "-out=any");
   writeFileSync(join(cwd, "hosts"), "web ansible_connection=local fixed=True extra=1 unrelated=1\n");
-  expect(await failToPlan("any")).toContain("The steps ignore extra, fixed in the inventory.");
+  expect(await failToApply("any")).toContain("The steps ignore extra, fixed in the inventory.");
 });
 
 test("makes a task manual instead of dropping one of its keywords", async () => {
