@@ -32,8 +32,10 @@ export function nameStep(
     const { source } = (dependsOnItem(toExpr(part)) && frame.loop?.items) || toExpr(part);
     return /\b(?:var|local|vars\))\.(\w+)/.exec(source)?.[1] ?? "";
   };
-  const { path, name, names } = draft.settings;
-  const segments = splitParts(toExpr(name ?? path ?? names ?? ""))
+  const { path, name, names, marker } = draft.settings;
+  const segments = splitParts(
+    toExpr(draft.kind === "cron" && marker ? marker : (name ?? path ?? names ?? "")),
+  )
     .map(describe)
     .join("")
     .split("/")
