@@ -26,6 +26,8 @@ const keywordDifferences = {
   "loop-order": "The items of the loop may be processed in a different order than in Ansible.",
   "loop-over-read":
     "The items come from a read of the host during the plan. If earlier steps change them, a second apply is needed.",
+  "loop-query":
+    "A loop needs the output during the plan, when earlier steps may not have installed the program yet. The step therefore ignores the exit status. Delete `any_exit_code` if the command works on a new host.",
   "dictionary-order":
     "The template receives a computed dictionary. If it iterates over that dictionary, the keys may be in sorted order.",
   "computed-variable-names":

@@ -314,11 +314,22 @@ function recordOutcome(
   }
 }
 
+/** Lets the queries behind a `for_each` fail, because the first plan runs them before their programs are installed. */
+function relaxLoopQueries({ body: { unit }, run }: Frame, items: Expr | undefined): void {
+  for (const { kind, name, settings, task } of items ? unit.members : []) {
+    if (kind !== "query" || settings.has("any_exit_code")) continue;
+    if (!unit.mentions(items!, new RegExp(`step\\.${name}\\b`))) continue;
+    settings.set("any_exit_code", literal(true));
+    run.outcomes.differ(task, "loop-query");
+  }
+}
+
 function addPlacedStep(frame: Frame, task: Task, one: PlacedStep): PlacedStep {
   const { run } = frame;
   const member = addMember(frame, one.member, getOwner(frame));
   for (const source of one.sources) source.notify.add(member.name);
   resolveConflicts(frame, member);
+  relaxLoopQueries(frame, member.options.get("for_each"));
   if (listMemberValues(member).some((value) => usesVariables(frame, value, run.decisions.supplied)))
     run.outcomes.differ(task.node, "value-required");
   return { ...one, member };

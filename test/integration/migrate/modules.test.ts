@@ -120,6 +120,17 @@ test("reboots after a change, but never on a host that skips the changing task",
   expect(report).toContain("reboot-handler");
 });
 
+test("ignores the exit status only of a query whose output a loop needs in the plan", async () => {
+  const { report, circuit } = await translate([
+    "{ shell: list-a, register: a, changed_when: false }",
+    "{ shell: list-b, register: b, changed_when: false }",
+    "{ copy: { dest: '/srv/{{ item }}', content: '{{ b.stdout }}' }, loop: '{{ a.stdout_lines }}' }",
+  ]);
+  expect(circuit).toContain('query { run = "list-a" any_exit_code = true }');
+  expect(circuit).toContain('query { run = "list-b" }');
+  expect(report).toContain("loop-query");
+});
+
 const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt: name=a state=build-dep", "supports state only"],
   ["apt: name=a policy_rc_d=101", "policy_rc_d"],
