@@ -65,6 +65,10 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["locale_gen: { name: [de_DE.UTF-8, fr_FR.UTF-8] }", 'locale { name = "fr_FR.UTF-8" }'],
   ["timezone: name=Europe/Berlin", 'timezone { name = "Europe/Berlin" }'],
   ["file: { path: /srv/a, state: directory, mode: 'u=rwx,go=' }", 'path = "/srv/a" mode = "0700"'],
+  [
+    String.raw`copy: { dest: /srv/v, content: v, validate: "{% if 1 %}\n  cat %s\n{% endif %}" }`,
+    "validate = trimspace(",
+  ],
   ["copy: { dest: /srv/b, content: b, mode: 644 }", 'mode = "01204"'],
   ["ini_file: { path: /srv/c, section: s, option: o, value: v, no_extra_spaces: yes }", 'separator = "="'],
   [

@@ -78,7 +78,9 @@ function expandVariable(reference: string): string | undefined {
  */
 export function escapeCommandLine(task: ModuleTask, line: Expr): Expr {
   const scanner = { quote: "" as keyof typeof safeValues };
-  const escaped = splitParts(line).map((part) => {
+  // A line from a Jinja block ends in a line break, which is shell syntax.
+  const parts = outline(line) === "\0" ? [call("string", "trimspace", line)] : splitParts(line);
+  const escaped = parts.map((part) => {
     if (typeof part === "string") return escapeText(part, scanner);
     const pattern = safeValues[scanner.quote];
     if (!listSamples(task, part).every((one) => new RegExp(pattern).test(String(one))))
