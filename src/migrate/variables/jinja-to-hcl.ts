@@ -279,6 +279,7 @@ function convertBinary(scope: Scope, node: Node<"binary">): Binding | undefined 
       : undefined;
   const [a, b] = [left.value, right.value];
   const types = [a.type, b.type];
+  if (isLogical && literalValue(a) === (operator === "or")) return left;
   if (isLogical)
     return types.every((type) => type === "bool") ? bind(convertCondition(scope, node)) : undefined;
   if (a.nullable || b.nullable) return undefined;

@@ -135,6 +135,16 @@ test("ignores the exit status only of a query whose output a loop needs in the p
   expect(report).toContain("loop-query");
 });
 
+test("follows a change through a fact that also tests a task for another system", async () => {
+  const { report, manualTasks, circuit } = await translate([
+    "{ copy: { dest: /a, content: a }, register: a }",
+    "set_fact: { installed: '{{ (false and b.changed) or a.changed }}' }",
+    "{ name: secure, shell: secure, when: installed | bool }",
+  ]);
+  expect(manualTasks, report).toBe(0);
+  expect(circuit).toContain("notify = [handler.secure]");
+});
+
 const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt: name=a state=build-dep", "supports state only"],
   ["apt: name=a policy_rc_d=101", "policy_rc_d"],
