@@ -175,6 +175,18 @@ const fileStates: Readonly<Record<string, (file: FileTask) => readonly StepDraft
   file({ task, path, attributes, follow }) {
     restrict(task, "follow", follow, [true]);
     const steps = permissionsStep(path, attributes).map((step) => ({ ...step, suffix: undefined }));
+    // Playbooks ignore the failure to skip missing files. A failed step would appear in every later plan.
+    if (task.ignoresFailure && steps[0])
+      return [
+        {
+          kind: "stat",
+          suffix: "existing",
+          settings: { path, follow },
+          when: steps[0].when,
+          isAuxiliary: true,
+        },
+        { ...steps[0], whenRead: (stat) => equals(index(stat, "exists"), true) },
+      ];
     return steps.length > 0 ? steps : [conditionalCommand(sh`ls -d ${path}`, sh`test -e ${path}`, path)];
   },
   absent({ path }) {

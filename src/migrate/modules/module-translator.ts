@@ -29,6 +29,8 @@ export interface ModuleTask {
   readonly inProcedure: boolean;
   /** Whether the task has a loop. Parameters then refer to the current item. */
   readonly hasLoop: boolean;
+  /** Whether the task itself has `failed_when: false` or `ignore_errors: true`. */
+  readonly ignoresFailure: boolean;
   /** The attributes of the registered result that the project uses, such as `stat.checksum` or `stdout`. */
   readonly usedResults: readonly string[];
   /** Returns the user that the task runs as. If that is unknown, it returns `root` and records a difference. */

@@ -60,6 +60,13 @@ export class TaskContext implements ModuleTask {
     return this.scope.frame;
   }
 
+  get ignoresFailure(): boolean {
+    const { keywords } = this.task;
+    return (
+      getScalar(keywords.get("failed_when")) === false || getScalar(keywords.get("ignore_errors")) === true
+    );
+  }
+
   findUser(): Expr {
     const user = findEffectiveUser(this.frame);
     if (user === undefined) this.differ("assumed-root");

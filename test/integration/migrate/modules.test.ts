@@ -69,6 +69,10 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
     String.raw`copy: { dest: /srv/v, content: v, validate: "{% if 1 %}\n  cat %s\n{% endif %}" }`,
     "validate = trimspace(",
   ],
+  [
+    "{ name: optional, file: { path: /srv/w, mode: a-s }, failed_when: false }",
+    "when = step.optional_existing.exists",
+  ],
   ["copy: { dest: /srv/b, content: b, mode: 644 }", 'mode = "01204"'],
   ["ini_file: { path: /srv/c, section: s, option: o, value: v, no_extra_spaces: yes }", 'separator = "="'],
   [
