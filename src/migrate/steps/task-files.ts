@@ -29,6 +29,15 @@ interface Sources {
   readonly originals: readonly string[];
 }
 
+/** Returns the constant text with which a computed string starts. */
+function findStart(frame: Frame, value: Expr | string): string {
+  if (typeof value === "string") return value;
+  const { shape } = frame.body.unit.expand(value);
+  return shape?.kind === "template"
+    ? findStart(frame, shape.parts[0]!)
+    : String(evaluateConstant(frame, value) ?? "");
+}
+
 /** Copies the files that a name may refer to. All files of a computed name go into one folder of the output. */
 function copySources(frame: Frame, folder: "files" | "templates", name: Expr, guard: Expr): Sources {
   const known = evaluateConstant(frame, name);
@@ -37,6 +46,11 @@ function copySources(frame: Frame, folder: "files" | "templates", name: Expr, gu
     return { path: copyToOutput(frame, original), originals: [original] };
   }
   const { files } = frame.run.project;
+  const start = findStart(frame, name);
+  if (start.startsWith("/") && !files.isAllowed(start))
+    abandon(
+      "The source is outside the project, and must exist before the plan. Copy it into the configuration, or use a download step.",
+    );
   for (const source of frame.body.unit.withDependencies(name.source, frame.loop?.items.source ?? ""))
     for (const input of findReferences("var", source)) frame.body.fileInputs.set(input, folder);
   const home = join(
