@@ -88,7 +88,7 @@ function serviceSteps(task: ModuleTask, name: Expr): readonly StepDraft[] {
 const service: ModuleTranslator = {
   names: ["service", "systemd", "systemd_service", "sysvinit"],
   becomes:
-    "`service`. Conn3x reloads systemd when necessary, so `daemon_reload` needs a `command` only if it stands alone.",
+    "`service`. Conn3x reloads systemd when necessary, so `daemon_reload` needs a `command` only if it stands alone. Unlike in Ansible, a start fails if the service does not run afterwards, for example because a condition of its unit is not met.",
   translate(task) {
     takeDefaults(task, { scope: "system", arguments: "", runlevel: "default", force: false });
     task.ignore("use");
