@@ -151,7 +151,7 @@ test("follows a change through a fact that also tests a task for another system"
 
 const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt: name=a state=build-dep", "supports state only"],
-  ["apt: name=a policy_rc_d=101", "policy_rc_d"],
+  ["apt: name=a fail_on_autoremove=yes", "fail_on_autoremove"],
   ["copy: { src: '/var/cache/{{ ansible_architecture }}/a', dest: /a }", "outside the project"],
   ["file: path=relative state=directory", "The setting path of a directory step"],
   ["lineinfile: { path: /a, regexp: '^(?!#)a', line: a }", "RE2"],
