@@ -99,6 +99,8 @@ export interface Body {
   readonly overwritten: Set<string>;
   /** The variables of roles that the steps expect no host to set. */
   readonly fixed: Set<string>;
+  /** The variables of the tasks that use each input. Ansible evaluates the caller's value with them. */
+  readonly inputScopes: Map<string, Set<Layer>>;
   /** The steps behind each `RESULT.changed`. */
   readonly changes: (readonly Member[])[];
   /** The handlers that are waiting to run, with the steps that notify them. */
@@ -210,6 +212,7 @@ export const createBody = (unit: Unit, role: Role | undefined, keywords: readonl
   included: [],
   overwritten: new Set(),
   fixed: new Set(),
+  inputScopes: new Map(),
   changes: [],
   notified: new Map(),
   topics: new Map(),

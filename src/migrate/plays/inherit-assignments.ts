@@ -5,7 +5,6 @@ import { dependsOnChange } from "../expression/placeholders.ts";
 import type { Assignment, Binding, Frame, Layer, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { Unit } from "../output/unit.ts";
-import { moduleLayers } from "../tasks/call-role.ts";
 import { undefinedBinding, withFallback } from "../variables/binding.ts";
 
 const inheritedLayers = new WeakSet<Layer>();
@@ -52,7 +51,6 @@ function inheritLayer(earlier: Frame, layer: Layer, applies: Expr): Layer {
     };
   const inherited = new Map([...layer].map(([name, entry]) => [name, inherit(name, entry as Assignment)]));
   inheritedLayers.add(inherited);
-  if (moduleLayers.has(layer)) moduleLayers.set(inherited, moduleLayers.get(layer)!);
   return inherited;
 }
 

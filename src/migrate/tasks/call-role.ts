@@ -188,9 +188,6 @@ function findObstacle(frame: Frame): string | undefined {
   return findOptInName(frame) ? "It has the tag never." : undefined;
 }
 
-/** The layers that stand for the variables that a module sets, with the module's role. */
-export const moduleLayers = new WeakMap<Layer, Role>();
-
 /** Returns a layer whose variables, when they are used, make the next attempt translate the role without a module. */
 function exportVariables({ run }: Frame, role: Role, layers: readonly Layer[], except?: string): Layer {
   const names = layers.flatMap((layer) => [...layer.keys()]).filter((name) => name !== except);
@@ -200,9 +197,7 @@ function exportVariables({ run }: Frame, role: Role, layers: readonly Layer[], e
       run.decisions.inlined.set(role, `It sets ${name}, which is used outside the role.`);
       return next();
     };
-  const layer = new Map(names.map((name) => [name, assign(name)]));
-  moduleLayers.set(layer, role);
-  return layer;
+  return new Map(names.map((name) => [name, assign(name)]));
 }
 
 function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskListTranslator): void {
@@ -247,16 +242,17 @@ function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskLis
   }
   body.facts.unshift(exportVariables(frame, role, module.body.facts));
   body.included.unshift(exportVariables(frame, role, module.body.included));
+  // Ansible evaluates the condition again for each task, so it is one of the uses of the role's assignments.
+  computeRunCondition(frame);
 }
 
 /** Rejects a module if the caller overrides a variable that is not an input of the module. */
 function checkPrecedence(frame: Frame, { role, body: inner }: RoleModule): void {
   const included = [role.vars, ...inner.included];
-  const others = (layers: readonly Layer[]) => layers.filter((layer) => moduleLayers.get(layer) !== role);
   const contests: readonly (readonly [readonly Layer[], readonly Pick<Layer, "has">[]])[] = [
     [frame.parameters, [...included, inner.overwritten]],
-    [others(frame.body.facts), included],
-    [[...others(frame.body.included), ...frame.vars], [role.vars]],
+    [frame.body.facts, included],
+    [[...frame.body.included, ...frame.vars], [role.vars]],
   ];
   for (const [winners, losers] of contests) {
     const name = winners
@@ -283,13 +279,13 @@ function findArgument(
   const { run, body } = caller;
   const withOwn = (layers: readonly Layer[], own: readonly Layer[]) => [
     exportVariables(caller, role, own, name),
-    ...layers.filter((layer) => moduleLayers.get(layer) !== role),
+    ...layers,
   ];
   const frame = {
     ...caller,
     body: {
       ...body,
-      facts: withOwn(body.facts, inner.facts),
+      facts: withOwn(body.facts, [...inner.facts, ...(inner.inputScopes.get(name) ?? [])]),
       included: withOwn(body.included, inner.included),
     },
   };

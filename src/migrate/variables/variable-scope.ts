@@ -241,6 +241,8 @@ function findPassedType({ run, body }: Frame, name: string): StaticType | undefi
 /** Looks up a variable that the tasks of a module do not define. The caller may pass it. */
 function lookupInModule(scope: Scope, name: string): Binding {
   const { frame } = scope;
+  const { inputScopes } = frame.body;
+  inputScopes.set(name, new Set([...(inputScopes.get(name) ?? []), ...frame.parameters, ...frame.vars]));
   if (frame.body.unit.inputs.get(name)?.default !== undefined) return bindInput(getInput(frame, name));
   const type = findPassedType(frame, name);
   if (type)

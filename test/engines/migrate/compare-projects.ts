@@ -5,6 +5,9 @@ import { builtProgram } from "../../support/program.ts";
 import { runInReusedProcess, stopReusedProcesses } from "../../support/reused-cli.ts";
 import type { TestProject } from "./generate-project.ts";
 
+/** The number of projects for one Ansible process. Each task gets slower as the inventory grows. */
+const batchSize = 25;
+
 type Files = Readonly<Record<string, string>>;
 
 interface Comparison {
@@ -58,8 +61,13 @@ async function runAnsible(ansible: string, root: string, projects: readonly Test
     ANSIBLE_RUN_VARS_PLUGINS: "start",
     PYTHONDONTWRITEBYTECODE: "1",
   };
-  for (const selection of new Set(projects.map((one) => one.selection))) {
-    const names = projects.filter((one) => one.selection === selection).map(({ name }) => name);
+  for (let rest = projects; rest.length > 0; ) {
+    const { selection } = rest[0]!;
+    const names = rest
+      .filter((one) => one.selection === selection)
+      .slice(0, batchSize)
+      .map(({ name }) => name);
+    rest = rest.filter(({ name }) => !names.includes(name));
     const args = [
       ...(selection ? [`--${selection}`] : []),
       ...names.map((name) => `--inventory=${name}/hosts.yml`),

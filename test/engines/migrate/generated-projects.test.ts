@@ -12,7 +12,6 @@ import { regressionProjects } from "./regression-projects.ts";
 
 const ansible = findTestProgram("ansible-playbook");
 const count = Number(process.env.CONN3X_PLAYBOOKS || 12);
-const batchSize = 50;
 const root = mkdtempSync(join(tmpdir(), "conn3x-playbooks-"));
 afterAll(() => rmSync(root, { recursive: true }));
 
@@ -22,17 +21,15 @@ test.skipIf(!ansible)(
   async () => {
     const projects = Array.from({ length: count }, (_, at) => generateProject(testSeed, `p${at + 1}`));
     const counts = { same: 0, wrong: 0, different: 0, manual: 0 };
-    for (let start = 0; start < count; start += batchSize) {
-      const batch = projects.slice(start, start + batchSize);
-      const comparisons = await compareProjects(ansible!, root, batch);
-      for (const [at, { name, status, expected, actual, error }] of comparisons.entries()) {
-        const source = [`Seed ${testSeed}, project ${name}`, ...Object.entries(batch[at]!.files).flat()].join(
-          "\n",
-        );
-        expect.soft(error, source).toBeUndefined();
-        if (status === "translated") expect.soft(actual, source).toEqual(expected);
-        counts[status !== "translated" ? status : isDeepStrictEqual(actual, expected) ? "same" : "wrong"]++;
-      }
+    const comparisons = await compareProjects(ansible!, root, projects);
+    for (const [at, { name, status, expected, actual, error }] of comparisons.entries()) {
+      const source = [
+        `Seed ${testSeed}, project ${name}`,
+        ...Object.entries(projects[at]!.files).flat(),
+      ].join("\n");
+      expect.soft(error, source).toBeUndefined();
+      if (status === "translated") expect.soft(actual, source).toEqual(expected);
+      counts[status !== "translated" ? status : isDeepStrictEqual(actual, expected) ? "same" : "wrong"]++;
     }
     console.log(counts);
     // The comparison proves nothing if the report excuses most projects.

@@ -55,6 +55,29 @@ export const regressionProjects: readonly TestProject[] = [
       loop: "{{ users }}"
 `,
   ),
+  createProject(
+    "calls",
+    1,
+    `
+- hosts: calls
+  gather_facts: false
+  vars: { greeting: "to {{ who | default('nobody') }}" }
+  tasks:
+    - copy: { dest: "{{ out }}early", content: "{{ imported | default('-') }}" }
+    - { import_role: { name: once }, when: done is not defined }
+    - include_role: { name: greet }
+    - include_role: { name: count }
+    - include_role: { name: count }
+`,
+    {
+      "roles/once/defaults/main.yml": "imported: default",
+      "roles/once/tasks/main.yml":
+        '[set_fact: { done: true }, copy: { dest: "{{ out }}skipped", content: x }]',
+      "roles/greet/tasks/main.yml":
+        '- { copy: { dest: "{{ out }}greeting", content: "{{ greeting }}" }, vars: { who: task } }',
+      "roles/count/tasks/main.yml": `[set_fact: { marks: "{{ marks | default('') }}i" }, copy: { dest: "{{ out }}{{ marks }}", content: x }]`,
+    },
+  ),
   {
     ...createProject(
       "checked",
