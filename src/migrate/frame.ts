@@ -101,6 +101,8 @@ export interface Body {
   readonly fixed: Set<string>;
   /** The variables of the tasks that use each input. Ansible evaluates the caller's value with them. */
   readonly inputScopes: Map<string, Set<Layer>>;
+  /** The names that have been read from the `vars` of tasks and blocks. */
+  readonly taskVariables: Set<string>;
   /** The steps behind each `RESULT.changed`. */
   readonly changes: (readonly Member[])[];
   /** The handlers that are waiting to run, with the steps that notify them. */
@@ -213,6 +215,7 @@ export const createBody = (unit: Unit, role: Role | undefined, keywords: readonl
   overwritten: new Set(),
   fixed: new Set(),
   inputScopes: new Map(),
+  taskVariables: new Set(),
   changes: [],
   notified: new Map(),
   topics: new Map(),

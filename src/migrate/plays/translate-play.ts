@@ -5,7 +5,7 @@ import { createBody, enterFrame, type Frame, type PlayState, type Run } from "..
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { claimName, type Input, toIdentifier, toInputName, Unit } from "../output/unit.ts";
 import type { Play } from "../project/project.ts";
-import type { Role } from "../project/role.ts";
+import { parseRoleEntry } from "../project/role-entry.ts";
 import {
   getComments,
   getEntries,
@@ -18,7 +18,7 @@ import {
 import { addManualTask } from "../steps/add-member.ts";
 import { buildLogin, loginKeywords } from "../steps/step-keywords.ts";
 import { loadSelectedVariables } from "../tasks/assignments.ts";
-import { announceImports, callRoleEntry, parseRoleEntry } from "../tasks/call-role.ts";
+import { announceImports, callRoleEntry } from "../tasks/call-role.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
 import { addRoleHandlers, flushHandlers, listHandlers, markUnusedHandlers } from "../tasks/handlers.ts";
 import { selectFile } from "../tasks/select-file.ts";
@@ -26,6 +26,7 @@ import { translateTasks } from "../tasks/translate-tasks.ts";
 import { bind } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertString } from "../variables/convert-value.ts";
+import { withDependencies } from "../variables/role-layers.ts";
 import { createScope, getInput } from "../variables/variable-scope.ts";
 import { assertAssumptions } from "./assert-assumptions.ts";
 import { buildHosts, listMatchingHosts } from "./host-pattern.ts";
@@ -127,7 +128,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     if (!inheritedKeywords.test(name) && !playKeywords.test(name) && !loginKeywords.has(name))
       translate(value, () => abandon(`The play keyword ${name} has no equivalent.`));
   const roles = listItems(keywords.get("roles"));
-  for (const entry of roles) attempt(() => announceRole(frame, entry, undefined, 0));
+  for (const entry of roles) attempt(() => announceRole(frame, entry));
   // Ansible parses the sections in this order.
   for (const section of ["pre_tasks", "post_tasks", "tasks"])
     announceImports(frame, listItems(keywords.get(section)));
@@ -153,12 +154,14 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
 }
 
 /** Makes the variables and handlers of a role and its dependencies available before the role runs, as Ansible does. */
-function announceRole(frame: Frame, entry: YamlNode, parent: Role | undefined, depth: number): void {
-  const role = frame.run.project.findRole(parseRoleEntry(entry).name, frame.play.play, parent);
-  if (frame.play.roles.includes(role) || depth > 20) return;
-  for (const dependency of role.dependencies) attempt(() => announceRole(frame, dependency, role, depth + 1));
-  frame.play.roles.unshift(role);
-  addRoleHandlers(frame, role);
+function announceRole(frame: Frame, entry: YamlNode): void {
+  const { run, play } = frame;
+  const roles = withDependencies(
+    frame,
+    run.project.findRole(parseRoleEntry(entry).name, play.play, undefined),
+  );
+  play.roles.unshift(...roles);
+  for (const role of roles.toReversed()) addRoleHandlers(frame, role);
 }
 
 function loadPlayVariables(frame: Frame): void {

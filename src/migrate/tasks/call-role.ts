@@ -18,12 +18,14 @@ import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { listUsedInputs } from "../output/print-directory.ts";
 import { claimName, type Input } from "../output/unit.ts";
 import type { Role } from "../project/role.ts";
-import { parseTask, taskKeywords } from "../project/task.ts";
-import { getScalar, type YamlEntries, type YamlNode } from "../project/yaml-node.ts";
+import { parseRoleEntry } from "../project/role-entry.ts";
+import { parseTask } from "../project/task.ts";
+import { getEntries, getScalar, type YamlNode } from "../project/yaml-node.ts";
 import { addManualTask, addMember } from "../steps/add-member.ts";
 import { bind, isUndefined, undefinedBinding, valueOrNull } from "../variables/binding.ts";
 import { type Folder, findPath } from "../variables/controller-files.ts";
 import { convertValue } from "../variables/convert-value.ts";
+import { withDependencies } from "../variables/role-layers.ts";
 import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
 import { computeRunCondition, isNeverRun } from "./conditions.ts";
@@ -37,7 +39,7 @@ interface RoleCall {
   readonly name: string;
   /** The file of tasks with which the role starts. */
   readonly entry: string;
-  /** Whether the rest of the play can use the role's variables. */
+  /** Whether the call makes the role's variables available to the rest of the play. */
   readonly isPublic: boolean;
   /** The properties of an `include_role` or `import_role` task. */
   readonly include?: {
@@ -47,53 +49,51 @@ interface RoleCall {
   };
 }
 
-/** Splits an entry of `roles` or `dependencies`. */
-export function parseRoleEntry(node: YamlNode): {
-  readonly name: string;
-  readonly keywords: YamlEntries;
-  readonly parameters: YamlEntries;
-} {
-  const entries = node.kind === "map" ? [...node.entries] : [];
-  const name = String(
-    getScalar(
-      node.kind === "map"
-        ? (node.entries.get("role") ?? node.entries.get("name") ?? node.entries.get("src"))
-        : node,
-    ),
-  );
-  const parameters = entries.filter(
-    ([key]) => !taskKeywords.has(key) && !["role", "src", "version", "scm"].includes(key),
-  );
-  return {
-    name,
-    keywords: new Map(entries.filter(([key]) => taskKeywords.has(key))),
-    parameters: new Map(parameters),
-  };
-}
-
 /** Makes the variables of imported roles available to the earlier tasks too, as Ansible does when it parses a file. */
-export function announceImports(
-  { run: { project }, play, roles, directory }: Frame,
-  tasks: readonly YamlNode[],
-): void {
+export function announceImports(frame: Frame, tasks: readonly YamlNode[]): void {
+  const { play, roles, directory } = frame;
+  const { project } = frame.run;
   for (const { node } of listHandlers(project.files, tasks, roles[0], directory))
     attempt(() => {
       const { module, parameters } = parseTask(node);
       if (module !== "import_role" || getScalar(parameters.get("public")) === false) return;
-      play.roles.unshift(project.findRole(String(getScalar(parameters.get("name"))), play.play, roles[0]));
+      const role = project.findRole(String(getScalar(parameters.get("name"))), play.play, roles[0]);
+      play.roles.unshift(...withDependencies(frame, role));
     });
+}
+
+const entryLayers = new WeakSet<Layer>();
+
+/**
+ * Adds the variables of a role entry below those of includes and tasks, and above those of the enclosing entries.
+ *
+ * @param stronger further variables that override those of the enclosing entries
+ */
+function addEntryLayer(
+  layers: readonly Layer[],
+  own: Layer,
+  stronger: readonly Layer[] = [],
+): readonly Layer[] {
+  const enclosing = layers.find((layer) => entryLayers.has(layer));
+  const kept = [...(enclosing ?? [])].filter(([name]) => !stronger.some((layer) => layer.has(name)));
+  const merged = new Map([...kept, ...own]);
+  entryLayers.add(merged);
+  return [...layers.filter((layer) => layer !== enclosing), merged];
 }
 
 /** Translates an entry of `roles` or `dependencies`. */
 export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListTranslator): void {
   const error = attempt(() => {
     const { name, keywords, parameters } = parseRoleEntry(node);
+    const role = outer.run.project.findRole(name, outer.play.play, outer.roles[0]);
+    const roleVars = withDependencies(outer, role).map(({ vars }) => vars);
     const frame = {
       ...enterFrame(outer, keywords),
-      parameters: [parameters, ...outer.parameters],
+      parameters: addEntryLayer(outer.parameters, parameters),
+      vars: addEntryLayer(outer.vars, getEntries(keywords.get("vars")), roleVars),
       depth: outer.depth + 1,
     };
-    callRole(frame, { node, name, entry: "main", isPublic: true }, translate);
+    callRole(frame, { node, name, entry: "main", isPublic: false }, translate);
   });
   if (error instanceof MigrationError) addManualTask(outer, node, error.message);
 }
@@ -156,7 +156,7 @@ export function callRole(outer: Frame, call: RoleCall, translate: TaskListTransl
   if (outer.depth > 20) abandon(`The role ${role.name} depends on itself.`);
   const caller = isNeverRun(outer, undefined) ? undefined : skipRepeatedCall(outer, role, call);
   if (caller === undefined) return;
-  if (call.isPublic && !play.roles.includes(role)) play.roles.unshift(role);
+  if (call.isPublic && !play.roles.includes(role)) play.roles.unshift(...withDependencies(outer, role));
   const frame: Frame = {
     ...caller,
     roles: [role, ...caller.roles],
@@ -248,11 +248,12 @@ function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskLis
 
 /** Rejects a module if the caller overrides a variable that is not an input of the module. */
 function checkPrecedence(frame: Frame, { role, body: inner }: RoleModule): void {
-  const included = [role.vars, ...inner.included];
+  const included = [role.vars, inner.taskVariables, ...inner.included];
   const contests: readonly (readonly [readonly Layer[], readonly Pick<Layer, "has">[]])[] = [
     [frame.parameters, [...included, inner.overwritten]],
     [frame.body.facts, included],
-    [[...frame.body.included, ...frame.vars], [role.vars]],
+    [frame.body.included, [role.vars, inner.taskVariables]],
+    [frame.vars, [role.vars]],
   ];
   for (const [winners, losers] of contests) {
     const name = winners

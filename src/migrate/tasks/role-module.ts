@@ -10,6 +10,7 @@ import { findHandlers } from "../steps/add-member.ts";
 import { describePlayLogin } from "../steps/login.ts";
 import { convertValue } from "../variables/convert-value.ts";
 import { inferInputType } from "../variables/input-types.ts";
+import { withDependencies } from "../variables/role-layers.ts";
 import { createScope, isFixed, listUpperLayers } from "../variables/variable-scope.ts";
 import { describeValue, flushHandlers, type TaskListTranslator } from "./handlers.ts";
 
@@ -33,7 +34,7 @@ const nameRole = ({ name }: Role): string =>
 const listProvidedNames = (caller: Frame, role: Role): readonly string[] => [
   ...listUpperLayers(caller).flatMap((layer) => [...layer.keys()]),
   ...caller.play.hostNames.flatMap((name) => Object.keys(caller.run.inventory!.hosts.get(name)!.vars)),
-  ...[...caller.roles, ...caller.play.roles]
+  ...[...withDependencies(caller, role), ...caller.roles, ...caller.play.roles]
     .flatMap(({ defaults }) => [...defaults.keys()])
     .filter((name) => !role.defaults.has(name)),
 ];

@@ -23,6 +23,7 @@ import { convertValue, vaultPasswordVariable } from "./convert-value.ts";
 import { expandManagedText } from "./expand-managed-text.ts";
 import { inferInputType } from "./input-types.ts";
 import { collectJinjaInputs, inventoryVariables, scanJinja } from "./jinja-call.ts";
+import { listRoleLayers } from "./role-layers.ts";
 import { selectOwnHost } from "./select-host-values.ts";
 import { getSpecialVariable } from "./special-variables.ts";
 
@@ -86,13 +87,12 @@ export function adoptInputType({ body: { role, unit }, run }: Frame, name: strin
 /** Returns the layers above the inventory, in order of decreasing precedence. */
 export function listUpperLayers(frame: Frame): readonly Layer[] {
   const { body, play } = frame;
-  const roles = body.role ? frame.roles : [...frame.roles, ...play.roles];
   return [
     ...frame.parameters,
     ...body.facts,
     ...body.included,
     ...frame.vars,
-    ...roles.map(({ vars }) => vars),
+    ...listRoleLayers(frame, "vars"),
     ...(body.role ? [] : play.vars),
   ];
 }
@@ -167,6 +167,7 @@ class VariableScope implements Scope {
     const entries = listUpperLayers(frame).flatMap((layer) => layer.get(name) ?? []);
     if (entries.length > 0 && frame.run.inventory?.mentioned.has(name))
       frame.run.decisions.deferred.add(name);
+    if (frame.vars.some((layer) => layer.has(name))) frame.body.taskVariables.add(name);
     const resolve = (position: number): Binding => {
       const entry: Definition | Assignment | undefined = entries[position];
       if (typeof entry === "function") return entry(scope, () => resolve(position + 1));
@@ -222,10 +223,9 @@ function convertDefinition(scope: Scope, name: string, node: Definition): Bindin
 
 /** Returns the default of a variable from the first role that has one. */
 function lookupDefault(scope: Scope, name: string): Binding | undefined {
-  const { roles, play, body } = scope.frame;
-  const node = [...roles, ...(body.role ? [] : play.roles)]
-    .find(({ defaults }) => defaults.has(name))
-    ?.defaults.get(name);
+  const node = listRoleLayers(scope.frame, "defaults")
+    .find((layer) => layer.has(name))
+    ?.get(name);
   if (node !== undefined) return convertDefinition(scope, name, node);
   return name === "ansible_managed" ? bind(expandManagedText(scope.frame)) : undefined;
 }
