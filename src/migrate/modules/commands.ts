@@ -1,5 +1,5 @@
 /** @module Translates the modules that run commands and scripts. */
-import { call, type Expr, list, literalValue, template } from "../expression/expr.ts";
+import { call, type Expr, hcl, list, literalValue, template } from "../expression/expr.ts";
 import { conditional, mapValue, orElse } from "../expression/logic.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import { hasSample, takeDefaults, takeRequired } from "./parameters/choices.ts";
@@ -46,7 +46,9 @@ const takeLine = (task: ModuleTask): Expr =>
 /** Takes the program and its arguments, which Ansible runs without a shell. */
 function takeArguments(task: ModuleTask): Settings {
   const expands = orElse(task.takeBool("expand_argument_vars"), true);
-  const argv = task.takeList("argv");
+  const items = task.takeList("argv");
+  const mayOmit = items?.shape?.kind === "list" && items.shape.items.some((one) => one.nullable);
+  const argv = mayOmit ? hcl("list")`[for word in ${items} : word if word != null]` : items;
   const given = argv ?? takeLine(task);
   const text = literalValue(given);
   // The shell only splits such a line, but its own echo treats options differently from the program.
