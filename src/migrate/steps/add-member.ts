@@ -1,6 +1,6 @@
 /** @module Adds steps and handlers to the circuit, and records which handlers they notify. */
 
-import { type Expr, hcl, literal, literalValue, reference } from "../expression/expr.ts";
+import { type Expr, hcl, literal, literalValue } from "../expression/expr.ts";
 import { and, not, or } from "../expression/logic.ts";
 import { type Frame, getOwner, type HandlerDefinition } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
@@ -23,7 +23,9 @@ function skipUnless(condition: Expr, member: Member): Member {
   if (items)
     member.options.set(
       "for_each",
-      hcl("map")`${condition} ? ${items} : ${reference(items.source.startsWith("toset(") ? "[]" : "{}")}`,
+      items.source.startsWith("toset(")
+        ? hcl("any")`${condition} ? ${items} : []`
+        : hcl("map")`merge(${condition} ? ${items} : null, {})`,
     );
   const guard = (check: NestedBlock) => ({
     ...check,

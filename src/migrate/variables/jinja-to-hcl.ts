@@ -316,6 +316,11 @@ function convertComparison(scope: Scope, node: Node<"compare">): Binding | undef
   ];
   const isMembership = operator.endsWith("in");
   const left = rest.length === 0 ? convertExpression(scope, node.left) : undefined;
+  if (left && isMembership && printJinja(written) === "vars") {
+    const name = evaluateConstant(scope.frame, left.value);
+    const defined = typeof name === "string" ? isDefined(scope.guarded().lookup(name)) : undefined;
+    return defined && bind(operator === "in" ? defined : not(defined));
+  }
   const right = left && (isMembership ? convertCollection : convertExpression)(scope, written);
   if (!left || !right) return undefined;
   if (isMembership || operator === "==" || operator === "!=") {
