@@ -151,7 +151,7 @@ export function collectJinjaInputs(
   };
 }
 
-/** Returns the entries of `ansible_facts` that a text reads. `isOwn` is true if a task has set one of them. */
+/** Returns the entries of `ansible_facts` that a text reads. `isOwn` is true if `host.facts.ansible` lacks one of them. */
 function collectFacts(scope: Scope, text: string): { readonly value: Expr; readonly isOwn: boolean } {
   const names = listAttributes(text, "ansible_facts");
   if (names === undefined) return { value: reference(factsSource, "map"), isOwn: false };
@@ -160,7 +160,7 @@ function collectFacts(scope: Scope, text: string): { readonly value: Expr; reado
     const fact = isOwn(name) ? scope.lookup(`ansible_facts.${name}`) : getFact(scope.frame, name);
     return fact ? [[name, fact.value] as const] : [];
   });
-  return { value: object(new Map(entries)), isOwn: names.some(isOwn) };
+  return { value: object(new Map(entries)), isOwn: names.some(isOwn) || names.includes("mounts") };
 }
 
 function collectHosts(scope: Scope, { variables }: JinjaNeeds, text: string): Expr | undefined {

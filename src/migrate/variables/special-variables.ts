@@ -7,7 +7,7 @@ import {
   supportedFacts,
 } from "../../host/inventory/ansible-context/variable-names.ts";
 import { type Expr, hcl, list, literal, object, reference, type StaticType } from "../expression/expr.ts";
-import type { Binding, Frame } from "../frame.ts";
+import { type Binding, type Frame, getProjectText } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { qualifyRole } from "../project/role.ts";
 import { bind } from "./binding.ts";
@@ -21,8 +21,23 @@ const factTypes: readonly (readonly [RegExp, StaticType])[] = [
   [/^fips$/, "bool"],
 ];
 
+/** Matches the uses of `ansible_mounts` for which `host.facts.mounts` is not enough. */
+const otherMountFacts =
+  /\b(size|block|inode)_(total|available|used)\b|[.'"](uuid|options)\b|\bnfs4?\b(?![/-])(?<!\.nfs4?)/;
+
 /** Returns a fact by its name without the prefix `ansible_`, or undefined if Ansible has no such fact. */
-export function getFact({ run }: Frame, name: string): Binding | undefined {
+export function getFact(frame: Frame, name: string): Binding | undefined {
+  const { run, roles } = frame;
+  if (name === "mounts" && !otherMountFacts.test(getProjectText(frame, roles))) {
+    run.outcomes.notes.add(
+      "The fact ansible_mounts has only mount, device and fstype, and lacks NFS mounts.",
+    );
+    return bind(
+      hcl(
+        "list",
+      )`[for one in host.facts.mounts : { mount = one.path, device = one.device, fstype = one.type }]`,
+    );
+  }
   const [known, ...others] = new Set(run.systems.map((facts) => facts.get(name)));
   if (known !== undefined && others.length === 0) return bind(literal(known));
   const source = `${factsSource}.${name}`;
