@@ -1,3 +1,4 @@
+import { toExpr } from "../expression/expr.ts";
 import { accountTranslators } from "./accounts.ts";
 import { checkSettings } from "./check-settings.ts";
 import { commandTranslators } from "./commands.ts";
@@ -18,7 +19,11 @@ import { systemTranslators } from "./system.ts";
 const withCheckedSettings = (translator: ModuleTranslator): ModuleTranslator => ({
   ...translator,
   translate(task) {
-    const drafts = translator.translate(task);
+    const drafts = translator.translate(task).map((draft) => {
+      const settings = { ...draft.settings };
+      for (const name of ["path", "cwd"]) settings[name] &&= task.expandHome(toExpr(settings[name]));
+      return { ...draft, settings };
+    });
     for (const draft of drafts) checkSettings(task, draft);
     return drafts;
   },

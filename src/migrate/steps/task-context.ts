@@ -1,12 +1,13 @@
 /** @module Implements the view of a task that module translators receive. */
 import type { Plain } from "../../values/plain-data.ts";
-import { type Expr, hcl, literal, literalValue } from "../expression/expr.ts";
+import { type Expr, hcl, list, literal, literalValue, reference, template } from "../expression/expr.ts";
 import { and, conjuncts, implies } from "../expression/logic.ts";
 import { asBool, asList, asString } from "../expression/parameter-types.ts";
 import { dependsOnChange, dependsOnItem, replaceItem } from "../expression/placeholders.ts";
 import type { Frame, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { ModuleTask, Settings } from "../modules/module-translator.ts";
+import { matchParts } from "../modules/parameters/strings.ts";
 import type { Task } from "../project/task.ts";
 import { getScalar, type YamlNode } from "../project/yaml-node.ts";
 import type { DifferenceName } from "../report/differences.ts";
@@ -14,8 +15,10 @@ import { parseFirstFound, selectSource } from "../tasks/select-file.ts";
 import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import { requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
+import { createMember } from "./add-member.ts";
 import { findEffectiveUser } from "./login.ts";
 import { listUsedResults } from "./results.ts";
+import { buildDelegation } from "./step-keywords.ts";
 import { findFile, findTemplate } from "./task-files.ts";
 
 /** The parameters whose values are names or paths. */
@@ -71,6 +74,30 @@ export class TaskContext implements ModuleTask {
     const user = findEffectiveUser(this.frame);
     if (user === undefined) this.differ("assumed-root");
     return user ?? literal("root");
+  }
+
+  expandHome(path: Expr): Expr {
+    const { frame } = this;
+    const [rest] = matchParts(path, /^~(\/.*)$/s) ?? [];
+    const key = rest && frame.section === "step" && !buildDelegation(frame) && findEffectiveUser(frame);
+    if (!rest || !key || dependsOnItem(key)) return path;
+    const { members } = frame.body.unit;
+    // The tasks after the last change of an account share one read.
+    let read = members.findLast(
+      ({ kind, name }) => kind === "user" || (kind === "getent" && name.startsWith("home_directory")),
+    );
+    if (read?.settings.get("key")?.source !== key.source) {
+      read = createMember(
+        frame,
+        this.task.node,
+        "getent",
+        { database: literal("passwd"), key },
+        "home_directory",
+      );
+      read.options.set("tags", list(["always"]));
+      members.push(read);
+    }
+    return template(hcl("string")`values(${reference(`step.${read.name}.entries`)})[0][4]`, rest);
   }
 
   /** The conditions that select the items of the loop, as far as they are known while planning. */
