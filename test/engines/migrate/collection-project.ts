@@ -54,6 +54,7 @@ with \\"little\\" indentation"
     dest: "{{ root }}/secrets"
     content: "{{ lookup('password', 'secrets/db length=9') }} {{ lookup('env', 'SHOP_TOKEN') }} {{ lookup('env', 'UNSET') | default('no', true) }}"
     mode: "0600"
+- assert: { that: ["'ti' ~ 'er' in vars", "'unset' not in vars"] }
 - include_role: { name: acme.shop.common }
 `,
   [`${roles}/common/tasks/main.yml`]: `

@@ -91,6 +91,9 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["sysctl: { name: vm.k, value: yes }", 'value = "1" path = "/etc/sysctl.conf"'],
   ["modprobe: { name: l, persistent: present }", "/etc/modules-load.d/l.conf"],
   ["apache2_module: name=ssl", "test -e /etc/apache2/mods-enabled/ssl.load"],
+  ["firewalld: { port: 81/tcp, zone: dmz, state: disabled }", "firewall-cmd --remove-port=81/tcp --zone=dmz"],
+  ["postgresql_ext: { name: cube, db: n, login_password: p }", 'secret_environment = { PGPASSWORD = "p" }'],
+  ["{ file: { path: ~/s, state: directory }, become: true, become_user: s }", ".entries)[0][4]}/s"],
   ["ufw: state=enabled", "grep -qx 'Status: active'"],
   [
     "postgresql_user: { name: m, role_attr_flags: 'NOLOGIN,CREATEDB' }",
