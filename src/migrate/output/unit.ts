@@ -130,7 +130,10 @@ export class Unit {
       claimName(this.#localNames, wanted.replace(/^(?=\d|conn3x_)/, "_").replace(/\W/g, "_"));
     this.#localsBySource.set(key, name);
     if (!this.locals.has(name))
-      this.locals.set(name, { value: conditional(this.testManualValues(value), value, null), comments });
+      this.locals.set(name, {
+        value: conditional(this.testManualValues(value), value, value.type === "bool" ? false : null),
+        comments,
+      });
     return { ...description, source: `local.${name}` };
   }
 

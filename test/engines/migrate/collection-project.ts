@@ -12,6 +12,10 @@ export const collectionProject: Readonly<Record<string, string>> = {
   roles: [front]
   tasks:
     - { name: ping, acme.shop.answer: {}, register: answer }
+    - when: answer.text.split() | length == 2
+      block:
+        - copy: { dest: "{{ root }}/later-1", content: x, mode: "0644" }
+        - copy: { dest: "{{ root }}/later-2", content: x, mode: "0644" }
     - set_fact: { words: "{{ answer.text.split() }}" }
     - copy: { dest: "{{ root }}/later-{{ item }}", content: x, mode: "0644" }
       loop: "{{ words }}"
