@@ -4,7 +4,7 @@ import { type Expr, hcl, list, literal, literalValue, reference, template } from
 import { and, conjuncts, implies } from "../expression/logic.ts";
 import { asBool, asList, asString } from "../expression/parameter-types.ts";
 import { dependsOnChange, dependsOnItem, replaceItem } from "../expression/placeholders.ts";
-import type { Frame, Scope } from "../frame.ts";
+import { type Frame, findKeyword, type Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { ModuleTask, Settings } from "../modules/module-translator.ts";
 import { matchParts } from "../modules/parameters/strings.ts";
@@ -18,7 +18,6 @@ import { createScope } from "../variables/variable-scope.ts";
 import { createMember } from "./add-member.ts";
 import { findEffectiveUser } from "./login.ts";
 import { listUsedResults } from "./results.ts";
-import { buildDelegation } from "./step-keywords.ts";
 import { findFile, findTemplate } from "./task-files.ts";
 
 /** The parameters whose values are names or paths. */
@@ -78,8 +77,9 @@ export class TaskContext implements ModuleTask {
 
   expandHome(path: Expr): Expr {
     const { frame } = this;
+    const isDelegated = findKeyword(frame, "delegate_to") ?? findKeyword(frame, "connection");
     const [rest] = matchParts(path, /^~(\/.*)$/s) ?? [];
-    const key = rest && frame.section === "step" && !buildDelegation(frame) && findEffectiveUser(frame);
+    const key = rest && frame.section === "step" && !isDelegated && findEffectiveUser(frame);
     if (!rest || !key || dependsOnItem(key)) return path;
     const { members } = frame.body.unit;
     // The tasks after the last change of an account share one read.
