@@ -131,8 +131,8 @@ export interface PlayState {
   readonly completed: Map<string, readonly { readonly body: Body; readonly guard: Expr }[]>;
   /** The condition of each include of a role. It is undefined if other tasks cannot test it. */
   readonly includes: Map<string, readonly (Expr | undefined)[]>;
-  /** The modules that have been called since handlers last ran, by their `module` block. */
-  readonly called: Map<Member, RoleModule>;
+  /** The modules that have been called since handlers last ran, by their block, with the number of assignments until then. */
+  readonly called: Map<Member, RoleModule & { readonly assignments: number }>;
   /** The frames of the roles that are part of the play's own circuit, for their handlers. */
   readonly roleFrames: Map<Role, Frame>;
   readonly isProcedure: boolean;

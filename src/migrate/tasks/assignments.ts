@@ -72,6 +72,8 @@ export function translateSetFact(frame: Frame, task: Task): void {
     return void assignDefaults(frame, task);
   const text = getOriginalText(task.node).join("\n");
   const loop = expandLoop(frame, task);
+  if (loop && entries.some(([name]) => frame.parameters.some((layer) => layer.has(name))))
+    abandon("The loop sets a fact that is also a parameter of the role or include. Rename the fact.");
   if (loop && !loop.unrolled) accumulate(frame, task, entries, loop.general && loop.items, text);
   const { source, previousLine, endLine } = task.node;
   const comments = getComments(source, previousLine + 1, endLine);

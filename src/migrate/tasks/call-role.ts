@@ -224,6 +224,9 @@ function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskLis
     ...(tags ? [["tags", tags] as const] : []),
   ]);
   const name = claimName(body.unit.memberNames, unit.name);
+  body.facts.unshift(exportVariables(frame, role, module.body.facts));
+  body.included.unshift(exportVariables(frame, role, module.body.included));
+  const assignments = body.facts.length + body.included.length;
   if (unit.members.length > 0) {
     const member = {
       type: "module" as const,
@@ -238,10 +241,8 @@ function callModule(frame: Frame, role: Role, call: RoleCall, translate: TaskLis
       notify: new Set<string>(),
       dependsOn: [],
     };
-    frame.play.called.set(addMember(frame, member, getOwner(frame)), module);
+    frame.play.called.set(addMember(frame, member, getOwner(frame)), { ...module, assignments });
   }
-  body.facts.unshift(exportVariables(frame, role, module.body.facts));
-  body.included.unshift(exportVariables(frame, role, module.body.included));
   // Ansible evaluates the condition again for each task, so it is one of the uses of the role's assignments.
   computeRunCondition(frame);
 }

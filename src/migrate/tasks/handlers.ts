@@ -64,9 +64,11 @@ export function addRoleHandlers({ run, play }: Frame, role: Role): void {
 export function flushHandlers(frame: Frame, translate: TaskListTranslator): void {
   const { body, play, run } = frame;
   const lastStep = body.unit.members.findLast(({ type }) => type !== "handler");
-  for (const [call, { body: called }] of body.role ? [] : play.called) {
+  for (const [call, { body: called, assignments }] of body.role ? [] : play.called) {
     const early =
-      call === lastStep && body.notified.size === 0
+      call === lastStep &&
+      body.notified.size === 0 &&
+      assignments === body.facts.length + body.included.length
         ? []
         : called.unit.members.filter(
             ({ type, task }) => type === "handler" && play.handlers.some(({ node }) => node === task),
