@@ -145,6 +145,14 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
     translateTasks(frame, listItems(keywords.get(section)));
     flushHandlers(frame, translateTasks);
   }
+  const roleNames = roles.map((entry) => parseRoleEntry(entry).name);
+  for (const { node: handler, role } of state.handlers)
+    if (roleNames.filter((name) => name === role?.name).length > 1)
+      run.outcomes.differ(
+        handler,
+        "handler-selection",
+        "The play lists its role twice, and Ansible uses only the last entry.",
+      );
   markUnusedHandlers(frame);
   assertAssumptions(frame);
   if (isProcedure)
