@@ -164,9 +164,10 @@ class VariableScope implements Scope {
     if (++nested.count > maximumNestedLookups)
       abandon(`The variable ${this.#active[0]} expands to too many other variables.`);
     const scope = new VariableScope(frame, this.isGuarded, [...this.#active, name], nested);
-    const entries = listUpperLayers(frame).flatMap((layer) => layer.get(name) ?? []);
-    if (entries.length > 0 && frame.run.inventory?.mentioned.has(name))
-      frame.run.decisions.deferred.add(name);
+    const layers = listUpperLayers(frame);
+    const entries = layers.flatMap((layer) => layer.get(name) ?? []);
+    for (const one of frame.run.inventory?.mentioned ?? [])
+      if (layers.some((layer) => layer.has(one))) frame.run.decisions.deferred.add(one);
     if (frame.vars.some((layer) => layer.has(name))) frame.body.taskVariables.add(name);
     const resolve = (position: number): Binding => {
       const entry: Definition | Assignment | undefined = entries[position];
