@@ -58,7 +58,9 @@ const isSingleton = ({ attributes }: ResourceSchema): boolean =>
  */
 export const nameListSettings = ({ attributes }: ResourceSchema): readonly string[] =>
   (attributes.id?.reveals ?? []).filter(
-    (name) => attributes[name]?.type.kind !== "string" && !attributes[name]?.identity,
+    (name) =>
+      !["string", "number", "bool"].includes(attributes[name]?.type.kind ?? "string") &&
+      !attributes[name]?.identity,
   );
 
 /**
