@@ -23,6 +23,7 @@ export const getSourcePath = (settings: Planned<PackageSettings>): string | unde
 export const queryPackageFile = (
   path: string,
 ): Script => script`if [ -f ${path} ] && ${requirePrivate("object", [path])} 2>/dev/null; then
+  # shellcheck disable=SC2016 # dpkg-deb expands the fields.
   printf '\nfile\t%s\t%s\n' ${path} "$(case $c3x_manager in
     (apt) dpkg-deb -W --showformat '\${Package}\t\${Version}' ${path} ;;
     (dnf | yum | zypper) rpm -qp --nomanifest --qf '%{NAME}\t%{EPOCHNUM}:%{VERSION}-%{RELEASE}' ${path} ;;
