@@ -113,7 +113,9 @@ describeLab("a sharded run", () => {
       expect(output).toMatch(/Skipped\s+1\s+failed\s+host:\s+web1/);
       expect(await inspect("cat /srv/patch")).toEqual(["one", "two", ""]);
 
-      await asUser("echo {} >a.json; mv .ssh keys; ln -s keys .ssh");
+      await asUser("echo {} >a.json");
+      await forBoth(({ hosts }) => hosts.web1.must("cp -r /home/mallory/.ssh /srv/keys"));
+      await asUser("rm -r .ssh; ln -s /srv/keys .ssh");
       write(render("three", "absent"));
       for (const [twin, commandLine] of [
         [single, "plan -keep-going -out=saved"],
