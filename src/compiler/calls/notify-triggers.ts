@@ -128,7 +128,7 @@ function buildStepChanges(
       ? build.call("try", value(instances), absent)
       : build.forTuple({
           valueName: "instance",
-          collection: instances,
+          collection: withoutKeys(instances),
           value: value(build.path("instance")),
         });
   return {
@@ -149,3 +149,9 @@ function buildStepChanges(
     ),
   };
 }
+
+/** Writes a step's instances as a list instead of a map, which is shorter and has the same order. */
+const withoutKeys = (instances: Expression): Expression =>
+  instances.kind === "meant" && instances.written.kind === "for"
+    ? { ...instances, written: { ...instances.written, key: undefined } }
+    : instances;

@@ -45,8 +45,8 @@ const hostsWithLogins = `{ for name, host in ${givenHosts} : name => {
 type ValidationRule = readonly [condition: string, message: string];
 
 /** The variables have no object types, because a conversion would silently drop a misspelt setting. */
-function rejectOtherKeys(keys: string): ValidationRule {
-  const others = `setsubtract(${keys}, local.${sshSettingsLocal})`;
+function rejectOtherKeys(keys: string, allowed = `local.${sshSettingsLocal}`): ValidationRule {
+  const others = `setsubtract(${keys}, ${allowed})`;
   return [
     `length(${others}) == 0`,
     `Unsupported SSH setting: \${join(", ", ${others})}. Use the names in the provider's ssh block.`,
@@ -59,15 +59,12 @@ const hostsRules: readonly ValidationRule[] = [
     'The hosts argument is required. Set it to a map such as { web1 = \\"10.0.1.5\\" }.',
   ],
   [
-    `can([for name in keys(${givenHosts}) : regex("${hostNamePattern}", name)])`,
-    "The hosts must be a map whose keys contain only letters, digits, dots, underscores and dashes.",
-  ],
-  [
-    `can([for host in try(${givenHosts}, {}) : regex(".", try(host.address, host))])`,
-    "Each host must be an address, or an object with an address.",
+    `can([for name in keys(${givenHosts}) : regex("${hostNamePattern}", name)]) && can([for host in ${givenHosts} : regex(".", try(host.address, host))])`,
+    "The hosts must map names (letters, digits, dots, underscores and dashes) to addresses, or to objects with an address.",
   ],
   rejectOtherKeys(
-    'setsubtract(flatten([for name in try(keys(var.hosts), []) : try(keys(var.hosts[name]), [])]), ["address", "vars", "groups", "zone"])',
+    "flatten([for name in try(keys(var.hosts), []) : try(keys(var.hosts[name]), [])])",
+    `concat(["address", "vars", "groups", "zone"], local.${sshSettingsLocal})`,
   ),
 ];
 
@@ -146,7 +143,7 @@ function buildRevisionsOutput(circuit: CircuitDeclaration): OutputBlock {
       collection: parseGeneratedExpression(givenHosts, range),
       key: host,
       // Sorting keeps the value when steps are reordered.
-      value: build.call("sha256", build.call("join", build.string(","), build.call("sort", revisions))),
+      value: build.call("sha256", build.call("jsonencode", build.call("sort", revisions))),
     }),
     range,
   };
