@@ -58,7 +58,7 @@ removed {
 }
 `);
     expect(removed.map(({ from, destroy }) => [from.resource?.name, destroy])).toEqual([
-      ["a", true],
+      ["a", false],
       ["b", false],
     ]);
   });

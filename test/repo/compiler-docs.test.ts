@@ -14,7 +14,7 @@ const readPage = (page: string): string => readFileSync(join(import.meta.dirname
 
 const hosts = `hosts = { web1 = "10.0.1.5" }\n`;
 /** The local value that the example of a compiled resource refers to. */
-const locals = `locals {\n  conn3x_web_hosts = {}\n}\n`;
+const locals = `locals {\n  conn3x_web_hosts = {}\n  conn3x_web_ssh = {}\n}\n`;
 /** The step that the example of an override file changes. */
 const overriddenStep = 'step "config" {\nfile {\npath = "/etc/web.conf"\ncontent = ""\n}\n}\n';
 

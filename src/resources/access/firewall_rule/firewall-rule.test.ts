@@ -96,7 +96,7 @@ test("firewalld: reports an error if the permanent rules cannot be listed", () =
 });
 
 test.each([
-  [{ port: "22" }, "allow 22/tcp"],
+  [{ port: "22" }, "allow 22/tcp from anywhere"],
   [{ action: "deny" }, "deny all"],
   [{ port: "53", protocol: "udp", zone: "dmz", state: "absent" }, "53/udp in dmz"],
 ])("displays %j as %j", (values, title) => {
