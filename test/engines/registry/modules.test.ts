@@ -144,8 +144,8 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
 
     for (const [main, error] of [
       [call("{}").replace("hosts  = {}", ""), "hosts argument is required"],
-      [call('{ "a/b" = "a" }'), "keys contain only"],
-      [call("{ a = { port = 22 } }"), "must be an address"],
+      [call('{ "a/b" = "a" }'), "must map names"],
+      [call("{ a = { port = 22 } }"), "objects with an address"],
       [
         call('{ a = { address = "a", prot = 22 } }', '{ usr = "deploy" }'),
         /setting: prot\..*setting: usr\./s,
