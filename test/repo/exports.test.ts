@@ -37,6 +37,7 @@ const forTests = [
   "renderCodeBlock",
   "lookUpChecksum",
   "attributeToHost",
+  "methodTables",
 ];
 
 const files = ["src", "provider", "test/bench", "test/support/lab", "scripts"].flatMap((folder) =>

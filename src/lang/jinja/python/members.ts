@@ -24,7 +24,7 @@ import {
 } from "./value.ts";
 
 /** The supported methods of each type. */
-const methodTables: Readonly<Record<string, BuiltinTable>> = {
+export const methodTables: Readonly<Record<string, BuiltinTable>> = {
   str: {
     ...stringMethods,
     format: ([text, ...args], keywords) => formatBraces(asString(text!), args, keywords, getItem),
