@@ -66,7 +66,7 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["timezone: name=Europe/Berlin", 'timezone { name = "Europe/Berlin" }'],
   ["file: { path: /srv/a, state: directory, mode: 'u=rwx,go=' }", 'path = "/srv/a" mode = "0700"'],
   [
-    String.raw`copy: { dest: /srv/v, content: v, validate: "{% if 1 %}\n  {{ checker }} %s\n{% endif %}" }`,
+    String.raw`copy: { dest: /srv/v, content: v, validate: "{% if 1 %}\n  {{ inventory_hostname }} %s\n{% endif %}" }`,
     "validate = trimspace(",
   ],
   [
