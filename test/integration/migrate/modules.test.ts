@@ -67,7 +67,7 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["file: { path: /srv/a, state: directory, mode: 'u=rwx,go=' }", 'path = "/srv/a" mode = "0700"'],
   [
     String.raw`copy: { dest: /srv/v, content: v, validate: "{% if 1 %}\n  {{ inventory_hostname }} %s\n{% endif %}" }`,
-    "validate = trimspace(",
+    'trimspace(provider::conn3x::jinja_value( "{% if 1 %}',
   ],
   [
     "{ name: optional, file: { path: /srv/w, mode: a-s }, failed_when: false }",
