@@ -91,6 +91,10 @@ export function list(operands: readonly Operand[]): Expr {
   };
 }
 
+/** Prints any string as the key of an object. */
+export const printKey = (key: string) =>
+  /^(?!(for|null|true|false)$)[a-z_]\w*$/i.test(key) ? key : quote(key);
+
 /** Builds an object. Entries whose value is undefined are left out. */
 export function object(
   given: Readonly<Record<string, Operand | undefined>> | ReadonlyMap<string, Operand>,
@@ -99,7 +103,6 @@ export function object(
   const entries = new Map(
     pairs.flatMap(([key, value]) => (value === undefined ? [] : [[key, toExpr(value)]])),
   );
-  const printKey = (key: string) => (/^(?!(for|null|true|false)$)[a-z_]\w*$/i.test(key) ? key : quote(key));
   return {
     source: `{${[...entries].map(([key, value]) => `${printKey(key)} = ${value.source}`).join(", ")}}`,
     type: "map",

@@ -3,7 +3,7 @@ import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { formatPrinted } from "../../lang/hcl/print/print.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { type Expr, literalValue } from "../expression/expr.ts";
+import { type Expr, literalValue, printKey } from "../expression/expr.ts";
 import { cannotFail } from "../expression/logic.ts";
 import type { YamlNode } from "../project/yaml-node.ts";
 import { keyOrderVariable, printExpr } from "./print-expr.ts";
@@ -139,8 +139,10 @@ function printUnit(unit: Unit, hasHostKeyOrder: boolean, isForCheck: boolean): s
       name === "vars" &&
       shape?.kind === "object" &&
       [...shape.entries.values()].some((one) => inlined.has(one.source))
-    )
-      return `vars = {\n${printSettings([...shape.entries].filter(([key]) => keepsOrder || key !== keyOrderVariable))}}\n`;
+    ) {
+      const entries = [...shape.entries].filter(([key]) => keepsOrder || key !== keyOrderVariable);
+      return `vars = {\n${printSettings(entries.map(([key, value]) => [printKey(key), value]))}}\n`;
+    }
     const local = inlined.has(source) ? unit.locals.get(source.slice("local.".length)) : undefined;
     return `${printComments(local?.comments)}${name} = ${printExpr(local?.value.source ?? source, keepsOrder)}\n`;
   };

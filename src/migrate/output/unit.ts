@@ -115,6 +115,11 @@ export class Unit {
     this.inputs = inputs;
   }
 
+  /** Returns an unused identifier. The name of an Ansible variable can be any string. */
+  #claimLocalName(wanted: string): string {
+    return claimName(this.#localNames, wanted.replace(/^(?=\d|conn3x_)/, "_").replace(/\W/g, "_"));
+  }
+
   hasLocal(name: string, value: Expr): boolean {
     return this.#localsBySource.has(`${name} ${value.source}`);
   }
@@ -125,9 +130,7 @@ export class Unit {
     const isTrivial = shape === undefined ? cannotFail(value) : ["true", "false", "null"].includes(source);
     if (isTrivial || dependsOnItem(value) || dependsOnChange(value)) return value;
     const key = `${wanted} ${source}`;
-    const name =
-      this.#localsBySource.get(key) ??
-      claimName(this.#localNames, wanted.replace(/^(?=\d|conn3x_)/, "_").replace(/\W/g, "_"));
+    const name = this.#localsBySource.get(key) ?? this.#claimLocalName(wanted);
     this.#localsBySource.set(key, name);
     if (!this.locals.has(name))
       this.locals.set(name, {
@@ -140,7 +143,7 @@ export class Unit {
   /** Returns a local value that is null until the user has written a manual step, whose reason then names it. */
   defineManualValue({ name: step, settings }: Member, variable: string, shape: string): Expr {
     const key = `${variable} ${step}`;
-    const name = this.#localsBySource.get(key) ?? claimName(this.#localNames, `manual_${variable}`);
+    const name = this.#localsBySource.get(key) ?? this.#claimLocalName(`manual_${variable}`);
     if (!this.locals.has(name)) {
       const comments = [
         ` The value of ${variable} after the step ${step}${shape}.`,

@@ -178,6 +178,26 @@ test("reads nothing outside the project, and survives recursive includes", async
   expect(readdirSync(join(cwd, "conn3x")).sort()).toEqual(["MIGRATION.md", "main.circuit.hcl"]);
 });
 
+test("writes no name of a variable as code", async () => {
+  const [plain, manual] = ["a", "b"].map((name) => JSON.stringify(`${name} = upper("planted")\n${name}2`));
+  const { run, read } = createProject({
+    "plain.j2": `{{ lookup('vars', ${plain}) }}`,
+    "manual.j2": `{{ lookup('vars', ${manual}) }}`,
+    "site.yml": `
+- hosts: all
+  vars: { ${plain}: text }
+  tasks:
+    - template: { src: plain.j2, dest: /a }
+    - set_fact: { ${manual}: text }
+    - template: { src: manual.j2, dest: /b }
+`,
+  });
+  await run("migrate", "ansible", "site.yml");
+  const code = read("main.circuit.hcl").replace(/^ *#.*$/gm, "");
+  expect(code).toContain(`${plain} = "text"`);
+  expect(code).not.toContain('upper("planted")');
+});
+
 const copyTask = (source: string) => `- hosts: all\n  tasks: [{ copy: { src: "${source}", dest: /a } }]\n`;
 
 test.each<{ name: string; links: object; files?: object; args: string[]; message?: string }>([
