@@ -3,6 +3,7 @@
  * a bundle of its own. `docs/dev/migrate.md` describes the design.
  */
 import { basename, dirname, join, resolve } from "node:path";
+import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
 import type { Decisions } from "./frame.ts";
 import { ExpansionError, MigrationError } from "./migration-error.ts";
 import { OutputDirectory } from "./output/output-directory.ts";
@@ -23,7 +24,11 @@ export interface OutputError {
 }
 
 export interface MigrationOptions extends ProjectOptions, TranslationOptions {
-  readonly validate: (directory: string) => Promise<readonly OutputError[]>;
+  /** Validates a directory. It calls `checkRead` before each read, which throws to refuse the path. */
+  readonly validate: (
+    directory: string,
+    checkRead: (path: string) => void,
+  ) => Promise<readonly OutputError[]>;
   /** The width of the terminal in columns. */
   readonly width: number;
 }
@@ -89,7 +94,10 @@ async function translateUntilValid(project: Project, options: MigrationOptions, 
     const translation = translateProject(project, options, decisions);
     const texts = printCircuits(translation, true);
     output.stage(texts, translation.copies);
-    const errors = (await options.validate(output.staging)).map((error) => ({
+    const checkRead = (path: string) => {
+      if (!isInside(resolvePath(path).target, output.staging)) project.files.checkGeneratedRead(path);
+    };
+    const errors = (await options.validate(output.staging, checkRead)).map((error) => ({
       ...error,
       message: toOneLine(error.message, output),
     }));

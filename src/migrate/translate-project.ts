@@ -89,7 +89,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
     inventory,
     systems: options.systems.map(parseOperatingSystem),
     inputs: inventory ? options.inputs : ["all"],
-    evaluate,
+    evaluate: (source, define) => evaluate(source, define, (path) => project.files.checkGeneratedRead(path)),
     decisions,
     outcomes: new Outcomes(),
     plays: [],

@@ -4,14 +4,19 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { buildStaticPlan } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import type { OutputError } from "../../migrate/index.ts";
+import { setReadFilter } from "../../platform/files/file-access-boundary.ts";
 import { kinds } from "../../resources/index.ts";
 import { compileProcedures } from "../configuration/procedures.ts";
 
-/** Returns the errors that `conn3x validate` reports in a directory. */
-export async function validateOutput(directory: string): Promise<readonly OutputError[]> {
+/** Returns the errors that `conn3x validate` reports in a directory. `checkRead` throws to refuse a read. */
+export async function validateOutput(
+  directory: string,
+  checkRead: (path: string) => void,
+): Promise<readonly OutputError[]> {
   const previous = process.cwd();
   // Relative paths in a configuration start from the working directory.
   process.chdir(directory);
+  setReadFilter(checkRead);
   try {
     const root = { configuration: await loadConfiguration(".", { kinds }), variables: [] };
     const all = [
@@ -32,6 +37,7 @@ export async function validateOutput(directory: string): Promise<readonly Output
         message: `${summary}: ${detail}`,
       }));
   } finally {
+    setReadFilter(undefined);
     process.chdir(previous);
   }
 }

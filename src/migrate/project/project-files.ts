@@ -1,11 +1,11 @@
 /** @module Reads the files of an Ansible project, and refuses paths that lead out of the project and its role paths. */
 
 import { readdirSync, realpathSync, statSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { decryptInventoryData } from "../../host/inventory/ansible/vault.ts";
 import { isProtected, leavesCheckout } from "../../platform/files/checkout-directories.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
+import { isInside, resolvePath, systemError } from "../../platform/files/resolve-path.ts";
 import { abandon } from "../migration-error.ts";
 import { parseYaml, type YamlNode } from "./yaml-node.ts";
 
@@ -40,6 +40,7 @@ export class ProjectFiles {
   readonly root: string;
   readonly #allowed: readonly string[];
   readonly #vaultPassword: string | undefined;
+  readonly #indirect = new Set<string>();
   readonly #parsed = new Map<string, YamlNode>();
 
   /** @param others further directories that the user has named, such as role paths */
@@ -89,12 +90,25 @@ export class ProjectFiles {
 
   /** Checks a path that another module has read for the project. It may be outside the project. */
   checkIndirectRead(path: string): void {
-    if (findRealPath(path) === undefined) return;
+    const real = findRealPath(path);
+    this.#indirect.add(real ?? resolve(path));
+    if (real === undefined) return;
     if (!this.isAllowed(path) && leavesCheckout(resolvePath(path), this.root))
       abandon(
         `${describeLink(path)} If that is intended, pass the directory of the link's target with -roles-path.`,
       );
     this.#refusePasswordFile(path);
+  }
+
+  /**
+   * Checks a path that generated code is about to read. The project's author controls such paths.
+   *
+   * @throws a system error unless the path is in the project, or {@link checkIndirectRead} has accepted it
+   */
+  checkGeneratedRead(path: string): void {
+    const { target } = resolvePath(path);
+    if (!this.#indirect.has(target) && !this.isAllowed(target))
+      throw systemError("ERR_CHECKOUT_PROJECT", "the path is outside the project and its role paths");
   }
 
   #refusePasswordFile(path: string): void {

@@ -260,6 +260,20 @@ test.each<{ name: string; links: object; files?: object; args: string[]; message
   expect((stdout + stderr).replace(/\s+/g, " ")).toContain(message ?? "leads out of the project");
 });
 
+test("renders no template outside the project while it validates the output", async () => {
+  const { cwd: outside } = createProject({ "private.j2": "{{ planted }}", hosts: "web1" });
+  const { run, read, listResults } = createProject({
+    "site.yml": `
+- hosts: all
+  tasks: [{ name: outside, template: { src: "{{ item }}", dest: /a }, loop: [${outside}/private.j2] }]
+`,
+  });
+  await run("migrate", "ansible", `-inventory=${outside}/hosts`, "site.yml");
+  expect(listResults()).toEqual({ outside: "manual" });
+  expect(read("MIGRATION.md")).toContain("the path is outside the project");
+  expect(read("MIGRATION.md")).not.toMatch(/planted|validate reports an error/);
+});
+
 test("follows the links of an inventory inside the project and its role paths", async () => {
   const { cwd: shared } = createProject({ "web1.yml": "second: 2" });
   const { cwd, run } = createProject({
