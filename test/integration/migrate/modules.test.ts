@@ -73,6 +73,12 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
     "{ name: optional, file: { path: /srv/w, mode: a-s }, failed_when: false }",
     "when = step.optional_existing.exists",
   ],
+  ["copy: { src: site.yml, dest: /etc/cron.allow }", 'path = "/etc/cron.allow" source'],
+  ["copy: { src: site.yml, dest: /etc/cron.daily }", 'path = "/etc/cron.daily/site.yml"'],
+  [
+    "{ copy: { src: site.yml, dest: '{{ item }}' }, loop: [/usr/local/bin, /srv/copy.yml] }",
+    'each.value == "/usr/local/bin" ?',
+  ],
   ["copy: { dest: /srv/b, content: b, mode: 644 }", 'mode = "01204"'],
   ["ini_file: { path: /srv/c, section: s, option: o, value: v, no_extra_spaces: yes }", 'separator = "="'],
   [

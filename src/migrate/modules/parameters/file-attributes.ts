@@ -1,7 +1,7 @@
 /** @module Takes the paths, modes and owners that Ansible's file modules have in common. */
 
 import { call, type Expr, hcl, literal, literalValue, template } from "../../expression/expr.ts";
-import { conditional, mapValue, or } from "../../expression/logic.ts";
+import { conditional, equals, mapValue, or } from "../../expression/logic.ts";
 import type { ModuleTask, Settings, StepDraft } from "../module-translator.ts";
 import { branch, hasSample, isSet, listSamples, takeRequired } from "./choices.ts";
 import { escapeCommandLine } from "./shell-words.ts";
@@ -42,16 +42,20 @@ export function takePath(task: ModuleTask, ...names: readonly [string, ...string
 
 /** Matches paths that are directories on every host, such as `/usr/local/bin` and `/etc/sudoers.d`. */
 export const standardDirectory =
-  /^(?:\/(?:etc(?:\/default|\/cron\.\w+|\/systemd\/system|\/(?:profile|sudoers|logrotate|sysctl|init|pam)\.d|\/apt)?|home|mnt|opt|root|run|srv|tmp|usr(?:\/local)?(?:\/(?:s?bin|lib|share|src))?|var(?:\/(?:backups|cache|lib|log|run|spool|tmp))?))?\/?$/;
+  /^(?:\/(?:etc(?:\/default|\/cron\.(?:d|hourly|daily|weekly|monthly|yearly)|\/systemd\/system|\/(?:profile|sudoers|logrotate|sysctl|init|pam)\.d|\/apt)?|home|mnt|opt|root|run|srv|tmp|usr(?:\/local)?(?:\/(?:s?bin|lib|share|src))?|var(?:\/(?:backups|cache|lib|log|run|spool|tmp))?))?\/?$/;
+
+const isDirectoryPath = (path: string): boolean =>
+  path !== "" && (/(?:\/|\.d)$/.test(path) || standardDirectory.test(path));
 
 /** Returns the path of the file that a module writes, given that `dest` can also be the directory for it. */
 export function resolveDestination(task: ModuleTask, dest: Expr, source: Expr): Expr {
   const inside = (directory: Expr) => template(directory, "/", baseName(source));
-  const text = outline(dest);
-  if (text.endsWith("/") || standardDirectory.test(text) || /\.d$/.test(text))
-    return inside(editOutline(dest, (path) => path.replace(/\/+$/, "")));
-  if (!hasSample(task, dest, /\/$/) && !hasSample(task, dest, standardDirectory)) return dest;
-  const isDirectory = hasSample(task, dest, /\/$/) ? matches(dest, /\/$/) : literal(true);
+  if (isDirectoryPath(outline(dest))) return inside(editOutline(dest, (path) => path.replace(/\/+$/, "")));
+  // A computed path can be a directory for one host or item, and a file for another.
+  const directories = listSamples(task, dest).map(String).filter(isDirectoryPath);
+  const isDirectory = or(
+    ...directories.map((path) => (path.endsWith("/") ? matches(dest, /\/$/) : equals(dest, path))),
+  );
   return conditional(isDirectory, inside(call("string", "trimsuffix", dest, "/")), dest);
 }
 
