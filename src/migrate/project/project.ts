@@ -38,6 +38,15 @@ const maximumImports = 5000;
 /** The entries that distinguish the root of a project from a directory into which one was downloaded. */
 const rootMarkers = ["ansible.cfg", "roles", "group_vars", "host_vars", "inventory", "inventories", ".git"];
 
+/** Parses `ansible.cfg`. As in Python's `configparser`, indented lines continue a value, also after comments and empty lines. */
+function parseSettings(text: string): ReadonlyMap<string, string> {
+  const settings = text
+    .replace(/^[ \t]*[#;].*\r?\n?|[ \t];.*|\r/gm, "")
+    .matchAll(/^(\w+)[ \t]*[=:](.*(?:\n+[ \t].*)*)/gm);
+  const trimLines = (value: string) => value.split("\n").map((line) => line.trim());
+  return new Map([...settings].map(([, name, value]) => [name!, trimLines(value!).join("\n").trim()]));
+}
+
 export class Project {
   readonly files: ProjectFiles;
   /** The directory of the playbook, or of the role if there is no playbook. */
@@ -74,10 +83,7 @@ export class Project {
       .map((one) => join(one, "ansible.cfg"))
       .find((one) => this.files.typeOf(one) === "file");
     this.settingsDirectory = settingsFile ? dirname(settingsFile) : this.directory;
-    const lines = settingsFile
-      ? this.files.readText(settingsFile).matchAll(/^(\w+)[ \t]*[=:][ \t]*(.*)$/gm)
-      : [];
-    this.settings = new Map([...lines].map(([, name, value]) => [name!, value!.replace(/\s;.*/, "").trim()]));
+    this.settings = parseSettings(settingsFile ? this.files.readText(settingsFile) : "");
     const configured = this.settings.get("roles_path")?.split(":") ?? [];
     this.#rolesPaths = [...named, ...configured.map((one) => resolve(this.settingsDirectory, one))];
     this.plays = this.isBareRole ? [this.#createExamplePlay(path)] : this.#readPlaybook(path, []);

@@ -23,7 +23,7 @@ export function expandManagedText({ run, template: source }: Frame): Expr {
     return time[["%Y", "%m", "%d", "%H", "%M", "%S"].indexOf(placeholder)] ?? reject(placeholder);
   };
   const text =
-    run.project.settings.get("ansible_managed")?.replace(/^(["'])(.*)\1$/, "$2") ?? "Ansible managed";
+    run.project.settings.get("ansible_managed")?.replace(/^(["'])(.*)\1$/s, "$2") ?? "Ansible managed";
   const parts = text
     .replace("%F", "%Y-%m-%d")
     .replace("%T", "%H:%M:%S")

@@ -354,6 +354,16 @@ test("copies the templates that a name may select on each operating system", asy
   for (const name of ["one", "two"]) expect(read(`modules/app/templates/${name}.conf.j2`)).toBe(name);
 });
 
+test("reads the continuation lines of a setting in ansible.cfg", async () => {
+  const { run, read } = createProject({
+    "ansible.cfg": "[defaults]\nansible_managed = One ; note\n# comment\n  Two # kept\n\nforks = 5\n",
+    "site.yml": "- hosts: all\n  tasks:\n    - template: { src: a.j2, dest: /a }\n",
+    "templates/a.j2": "{{ ansible_managed | comment }}",
+  });
+  await run("migrate", "ansible", "site.yml");
+  expect(read("main.circuit.hcl")).toContain(String.raw`"One\nTwo # kept"`);
+});
+
 test("keeps encrypted values in secret settings, or reports that the state stores them", async () => {
   const { run, read, listResults } = createProject({
     hosts: "web\n",
