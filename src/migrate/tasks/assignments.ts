@@ -65,6 +65,15 @@ function convertFact(scope: Scope, name: string, node: YamlNode, hasLoop: boolea
   return isRandom && !hasLoop ? requireFromUser(scope, `lookup_${name}`, text) : requireValue(scope, node);
 }
 
+/** Checks whether an expression reads the host, an input of a role's module, or the result of a step that every host runs. */
+function mayDifferBetweenHosts({ body: { unit, role } }: Frame, expr: Expr): boolean {
+  const steps = unit.members
+    .filter(({ type, options }) => type === "step" && options.get("run_once") === undefined)
+    .map(({ name }) => String.raw`step\.${name}\b`);
+  const sources = [String.raw`host\.`, ...(role ? [String.raw`var\.`] : []), ...steps];
+  return unit.mentions(expr, new RegExp(String.raw`\b(${sources.join("|")})`));
+}
+
 export function translateSetFact(frame: Frame, task: Task): void {
   const entries = [...task.parameters].filter(([name]) => name !== "cacheable");
   if (frame.notifiers) abandon("A handler cannot set a variable. Use a local value.");
@@ -91,9 +100,11 @@ export function translateSetFact(frame: Frame, task: Task): void {
         },
       ]),
     );
+    const inputs = [...values.values()].map(({ value }) => value);
+    if (task.keywords.has("when")) inputs.push(guard);
     const isShared =
       literalValue(convertFlag(frame, "run_once")) !== false &&
-      [...values.values()].some(({ value }) => frame.body.unit.mentions(value, /\bhost\./));
+      inputs.some((input) => mayDifferBetweenHosts(frame, input));
     if (isShared)
       abandon(
         "With run_once, the value of the first host applies to all hosts. Read it from circuit.NAME.hosts.",

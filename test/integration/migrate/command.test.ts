@@ -364,6 +364,30 @@ test("reads the continuation lines of a setting in ansible.cfg", async () => {
   expect(read("main.circuit.hcl")).toContain(String.raw`"One\nTwo # kept"`);
 });
 
+test("makes set_fact with run_once manual if another host could compute another value", async () => {
+  const { run, listResults } = createProject({
+    hosts: "a color=red\nb color=blue\n",
+    "site.yml": `
+- hosts: all
+  roles: [app]
+  tasks:
+    - { command: date, register: each, changed_when: false }
+    - { command: hostname, register: one, changed_when: false, run_once: true }
+    - { name: result, set_fact: { a: "{{ each.stdout }}" }, run_once: true }
+    - { name: condition, set_fact: { b: 1 }, run_once: true, when: inventory_hostname == 'a' }
+    - { name: shared, set_fact: { c: "{{ one.stdout }}" }, run_once: true }
+`,
+    "roles/app/tasks/main.yml": '- { name: input, set_fact: { d: "{{ color }}" }, run_once: true }',
+  });
+  await run("migrate", "ansible", "site.yml", "-inventory=hosts");
+  expect(listResults()).toMatchObject({
+    input: "manual",
+    result: "manual",
+    condition: "manual",
+    shared: "translated",
+  });
+});
+
 test("keeps encrypted values in secret settings, or reports that the state stores them", async () => {
   const { run, read, listResults } = createProject({
     hosts: "web\n",
