@@ -1,6 +1,7 @@
 /** @module Translates the modules that run commands and scripts. */
 import { call, type Expr, hcl, list, literalValue, template } from "../expression/expr.ts";
 import { conditional, mapValue, orElse } from "../expression/logic.ts";
+import { asString } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, Settings, StepDraft } from "./module-translator.ts";
 import { hasSample, takeDefaults, takeRequired } from "./parameters/choices.ts";
 import { exposeHome } from "./parameters/file-attributes.ts";
@@ -46,7 +47,12 @@ const takeLine = (task: ModuleTask): Expr =>
 /** Takes the program and its arguments, which Ansible runs without a shell. */
 function takeArguments(task: ModuleTask): Settings {
   const expands = orElse(task.takeBool("expand_argument_vars"), true);
-  const items = task.takeList("argv");
+  const listed = task.takeList("argv");
+  // Python prints a boolean as True, and HCL as true.
+  const items =
+    listed?.shape?.kind === "list"
+      ? list(listed.shape.items.map((one) => (one.type === "bool" ? asString(one) : one)))
+      : listed;
   const mayOmit = items?.shape?.kind === "list" && items.shape.items.some((one) => one.nullable);
   const argv = mayOmit ? hcl("list")`[for word in ${items} : word if word != null]` : items;
   const given = argv ?? takeLine(task);

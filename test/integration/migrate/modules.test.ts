@@ -113,6 +113,7 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["docker_container: { name: qq, image: q, state: stopped }", "running = false"],
   ['authorized_key: { user: r, key: "{{ r_key }}", path: /srv/r/.ssh/keys }', 'owner = "r" mode = "0700"'],
   ['command: { argv: [ls, "{{ flag | default(omit) }}"] }', "word if word != null]"],
+  ["command: { argv: [git, config, a.b, true] }", 'argv = ["git", "config", "a.b", "True"]'],
   ["command: ls a > b", 'argv = ["ls", "a", ">", "b"] }'],
   ["command: ls '' a#b ~/c", 'argv = ["ls", "", "a#b", "~/c"] expand_argv = true'],
   ["command: ssh-keygen -N '' -f {{ ansible_hostname }}", `split_arguments("ssh-keygen -N '' -f \${`],
