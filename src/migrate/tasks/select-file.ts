@@ -8,7 +8,14 @@ import type { Frame } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { isYamlName } from "../project/role.ts";
 import type { Task } from "../project/task.ts";
-import { getEntries, getScalar, listItems, scalarAt, type YamlNode } from "../project/yaml-node.ts";
+import {
+  getEntries,
+  getScalar,
+  isConstant,
+  listItems,
+  scalarAt,
+  type YamlNode,
+} from "../project/yaml-node.ts";
 import { evaluateConstant, sampleValues } from "../variables/constant-values.ts";
 import {
   type Folder,
@@ -127,7 +134,11 @@ function hasExpectedContent({ run: { project } }: Frame, folder: Folder, path: s
   if (folder !== "vars" && folder !== "tasks") return true;
   if (!isYamlName(path)) return false;
   const root = attempt(() => project.files.readYaml(path));
-  return root instanceof MigrationError || root.kind !== (folder === "vars" ? "list" : "map");
+  if (root instanceof MigrationError) return true;
+  if (folder === "vars") return root.kind !== "list";
+  const isPlay = (node: YamlNode) =>
+    node.kind === "map" && [...node.entries.keys()].some((key) => /^hosts$|\bimport_playbook$/.test(key));
+  return root.kind !== "map" && !listItems(root).some(isPlay);
 }
 
 /** @param terms the name of a file, or the terms of `first_found` */
@@ -142,6 +153,9 @@ export function selectFile(frame: Frame, folder: Folder, terms: YamlNode): FileS
     const paths = listItems(options.get("paths")).map(
       (node) => evaluateConstant(frame, convert(node)) ?? abandon("The paths of first_found are computed."),
     );
+    const files = listItems(options.get("files")).map((node) => (isConstant(node) ? getScalar(node) : ""));
+    if (term.kind === "map" && (/[,;:]/.test(paths.join("")) || /[,;]/.test(files.join(""))))
+      abandon("One string holds several files or paths of first_found. Write them as a list.");
     const directories = listSearchDirectories(frame, folder).map((one) =>
       resolve(one, paths.length === 1 ? String(paths[0]) : "."),
     );

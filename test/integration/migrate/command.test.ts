@@ -354,6 +354,18 @@ test("copies the templates that a name may select on each operating system", asy
   for (const name of ["one", "two"]) expect(read(`modules/app/templates/${name}.conf.j2`)).toBe(name);
 });
 
+test("does not take a playbook for a file of tasks that a computed include may select", async () => {
+  const { run, listResults } = createProject({
+    "site.yml": "- hosts: all\n  vars: { method: source }\n  roles: [app]\n",
+    "all.yml": "- import_playbook: site.yml\n",
+    "roles/app/tasks/main.yml": '- { name: select, include_tasks: "{{ method }}.yml" }',
+    "roles/app/tasks/source.yml": "- { name: build, copy: { dest: /a, content: a } }",
+  });
+  const { stdout } = await run("migrate", "ansible", "site.yml");
+  expect(stdout).not.toContain("Manual tasks:");
+  expect(listResults()).toHaveProperty("build");
+});
+
 test("reads the continuation lines of a setting in ansible.cfg", async () => {
   const { run, read } = createProject({
     "ansible.cfg": "[defaults]\nansible_managed = One ; note\n# comment\n  Two # kept\n\nforks = 5\n",

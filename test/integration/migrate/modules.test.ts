@@ -164,6 +164,10 @@ const manual: readonly (readonly [task: string, reason: string])[] = [
   ["apt: name=a state=build-dep", "supports state only"],
   ["apt: name=a fail_on_autoremove=yes", "fail_on_autoremove"],
   ["copy: { src: '/var/cache/{{ ansible_architecture }}/a', dest: /a }", "outside the project"],
+  [
+    "{ copy: { src: '{{ item }}', dest: /a }, with_first_found: [{ files: [a], paths: 'b:c', skip: true }] }",
+    "Write them as a list",
+  ],
   ["file: path=relative state=directory", "The setting path of a directory step"],
   ["lineinfile: { path: /a, regexp: '^(?!#)a', line: a }", "RE2"],
   ['lineinfile: { path: /a, line: "a\\nb" }', "line break"],
