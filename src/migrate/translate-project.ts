@@ -13,8 +13,8 @@ import { translatePlay } from "./plays/translate-play.ts";
 import { summarizeInventory } from "./project/inventory-summary.ts";
 import type { Project } from "./project/project.ts";
 import { isYamlName } from "./project/role.ts";
-import { isBlock } from "./project/task.ts";
-import { getEntries, listItems, type YamlNode } from "./project/yaml-node.ts";
+import { flattenBlocks } from "./project/task.ts";
+import { listItems } from "./project/yaml-node.ts";
 import { findReorderedVariables } from "./report/find-reordered-variables.ts";
 import { markKeyOrderConflicts } from "./report/mark-key-order-conflicts.ts";
 import { Outcomes } from "./report/outcomes.ts";
@@ -141,21 +141,15 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
 
 /** Lists the tasks in the files of roles that no include has reached. */
 function markUnreachedTasks({ project, outcomes }: Run): void {
-  const mark = (nodes: readonly YamlNode[], owner: string): void => {
-    for (const node of nodes)
-      if (isBlock(node))
-        mark(
-          ["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))),
-          owner,
-        );
-      else if (node.kind === "map")
-        outcomes.record(node, owner, "left out", "No task includes its file on these hosts.");
-  };
   for (const role of project.roles)
     for (const path of ["tasks", "handlers"]
       .flatMap((folder) => project.files.list(join(role.directory, folder)))
       .filter(isYamlName))
-      attempt(() => mark(listItems(project.files.readYaml(path)), role.name));
+      attempt(() => {
+        for (const node of flattenBlocks(listItems(project.files.readYaml(path))))
+          if (node.kind === "map")
+            outcomes.record(node, role.name, "left out", "No task includes its file on these hosts.");
+      });
 }
 
 const listUnits = ({ plays, modules }: Run) => [...plays, ...modules.map(({ body }) => body.unit)];

@@ -1,19 +1,12 @@
 import { attempt, MigrationError } from "../migration-error.ts";
 import type { Play } from "../project/project.ts";
-import { isBlock, parseTask, type Task } from "../project/task.ts";
+import { flattenBlocks, isBlock, parseTask, type Task } from "../project/task.ts";
 import { getEntries, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 
-const listNodes = (nodes: readonly YamlNode[]): readonly YamlNode[] =>
-  nodes.flatMap((node) =>
-    isBlock(node)
-      ? [
-          node,
-          ...listNodes(
-            ["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))),
-          ),
-        ]
-      : [node],
-  );
+const handlesErrors = (node: YamlNode): boolean =>
+  isBlock(node) &&
+  (["rescue", "always"].some((name) => getEntries(node).has(name)) ||
+    listItems(getEntries(node).get("block")).some(handlesErrors));
 
 const neutralModule =
   /^(debug|assert|fail|set_fact|include_vars|meta|setup|stat|find|getent|slurp|wait_for(_connection)?|ping|\w+_facts)$/;
@@ -23,11 +16,8 @@ const neutralModule =
  * if it has `rescue` or `always`, reboots, stops a service that it also starts, or consists only of actions.
  */
 export function isProcedure({ keywords }: Play): boolean {
-  const nodes = listNodes(
-    ["pre_tasks", "tasks", "post_tasks"].flatMap((name) => listItems(keywords.get(name))),
-  );
-  const tasks = nodes
-    .filter((node) => !isBlock(node))
+  const nodes = ["pre_tasks", "tasks", "post_tasks"].flatMap((name) => listItems(keywords.get(name)));
+  const tasks = flattenBlocks(nodes)
     .map((node) => attempt(() => parseTask(node)))
     .filter((task): task is Task => !(task instanceof MigrationError));
   if (
@@ -54,9 +44,7 @@ export function isProcedure({ keywords }: Play): boolean {
     read(task, "name") === "*";
   const changing = tasks.filter(({ module }) => !neutralModule.test(module));
   return (
-    nodes.some(
-      (node) => isBlock(node) && (getEntries(node).has("rescue") || getEntries(node).has("always")),
-    ) ||
+    nodes.some(handlesErrors) ||
     tasks.some(({ module }) => module === "reboot") ||
     listServices("stopped").some((name) => listServices("started").includes(name)) ||
     (changing.length > 0 && changing.every(isAction))

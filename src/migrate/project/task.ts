@@ -1,7 +1,7 @@
 /** @module Separates a task into its module, its parameters and its keywords. */
 import { abandon } from "../migration-error.ts";
 import { parseKeyValueArguments } from "./key-value-arguments.ts";
-import { getEntries, getScalar, scalarAt, type YamlEntries, type YamlNode } from "./yaml-node.ts";
+import { getEntries, getScalar, listItems, scalarAt, type YamlEntries, type YamlNode } from "./yaml-node.ts";
 
 export interface Task {
   readonly node: YamlNode;
@@ -27,6 +27,14 @@ const freeFormModules = new Set(["command", "shell", "raw", "script"]);
 const isKeyword = (name: string): boolean => taskKeywords.has(name) || name.startsWith("with_");
 
 export const isBlock = (node: YamlNode): boolean => node.kind === "map" && node.entries.has("block");
+
+/** Replaces each block with its tasks, including those in `rescue` and `always`. */
+export const flattenBlocks = (nodes: readonly YamlNode[]): readonly YamlNode[] =>
+  nodes.flatMap((node) =>
+    isBlock(node)
+      ? flattenBlocks(["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))))
+      : [node],
+  );
 
 /** Returns the name of a task, or that of its module if it has none. */
 export function describeTask(node: YamlNode): string {

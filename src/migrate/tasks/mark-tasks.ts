@@ -1,8 +1,8 @@
 import { dirname } from "node:path";
 import { type Frame, getOwner } from "../frame.ts";
 import { attempt, MigrationError } from "../migration-error.ts";
-import { isBlock, parseTask, type Task } from "../project/task.ts";
-import { getEntries, getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
+import { flattenBlocks, parseTask, type Task } from "../project/task.ts";
+import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { findPath } from "../variables/controller-files.ts";
 
 export const taskIncludes: ReadonlySet<string> = new Set(["include", "include_tasks", "import_tasks"]);
@@ -16,19 +16,7 @@ export function markTasks(
   seen = new Set<string>(),
 ): readonly Task[] {
   const tasks: Task[] = [];
-  for (const node of nodes) {
-    if (isBlock(node)) {
-      tasks.push(
-        ...markTasks(
-          frame,
-          ["block", "rescue", "always"].flatMap((name) => listItems(getEntries(node).get(name))),
-          status,
-          reason,
-          seen,
-        ),
-      );
-      continue;
-    }
+  for (const node of flattenBlocks(nodes)) {
     frame.run.outcomes.record(node, getOwner(frame), status, reason);
     const task = attempt(() => parseTask(node));
     if (task instanceof MigrationError) continue;
