@@ -210,31 +210,31 @@ function copyIncludedFiles(frame: Frame, { files, isComplete }: JinjaNeeds): rea
   return [...new Set(paths)].map((source) => reference(source, "string"));
 }
 
-/**
- * Builds a call of `jinja_value` for a string that has no equivalent in HCL.
- *
- * @param type the type of the result, if it is known
- * @param host the host whose variables the string also uses
- */
-export function callJinja(scope: Scope, text: string, type: StaticType = "any", host?: Expr): Binding {
-  const { frame } = scope;
-  const scan = scanJinja(frame, (options) => scanString(text, options));
-  if (!scan.isComplete)
-    abandon("An expression computes the name of a variable or a file, so its inputs are not known.");
-  const { variables, optional, hosts, searchPath } = collectJinjaInputs(scope, scan, text, false);
+/** Builds a call of `jinja_value`. The string can also use the variables of `host`. */
+export function buildJinjaCall(type: StaticType, text: string, inputs: JinjaInputs, host?: Expr): Expr {
+  const { variables, optional, hosts, searchPath } = inputs;
   const options = object({
     host,
     hosts,
     optional: optional.length > 0 ? list(optional) : undefined,
     search_path: searchPath.length > 0 ? list(searchPath) : undefined,
   });
-  const value = call(
-    type,
-    "provider::conn3x::jinja_value",
-    text,
-    object(variables),
-    ...(options.source === "{}" ? [] : [options]),
-  );
+  const rest = options.source === "{}" ? [] : [options];
+  return call(type, "provider::conn3x::jinja_value", text, object(variables), ...rest);
+}
+
+/**
+ * Translates a string that has no equivalent in HCL into a call of `jinja_value`, or into its constant result.
+ *
+ * @param type the type of the result, if it is known
+ */
+export function callJinja(scope: Scope, text: string, type: StaticType = "any"): Binding {
+  const { frame } = scope;
+  const scan = scanJinja(frame, (options) => scanString(text, options));
+  if (!scan.isComplete)
+    abandon("An expression computes the name of a variable or a file, so its inputs are not known.");
+  const inputs = collectJinjaInputs(scope, scan, text, false);
+  const value = buildJinjaCall(type, text, inputs);
   const known = evaluateConstant(frame, value);
   // Other constant calls stay, so that they follow later edits of the local values that they use.
   const isDecided = /\{%-?\s*if\b/.test(text) || !value.source.includes("local.");
@@ -242,7 +242,7 @@ export function callJinja(scope: Scope, text: string, type: StaticType = "any", 
   if (known !== undefined) return bind({ ...value, ...describeValues([known]), nullable: known === null });
   const mayFail =
     type !== "bool" &&
-    (optional.length > 0 ||
+    (inputs.optional.length > 0 ||
       /[\w\])]\[|\w\.[a-z_]\w*\b(?!\()/i.test(
         text.replace(/'[^']*'|"[^"]*"|ansible_facts[.[]|\}\}.*?(\{\{|$)|^.*?\{[{%]/gs, " "),
       ) ||

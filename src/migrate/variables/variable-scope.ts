@@ -1,16 +1,7 @@
 /** @module Looks up variables with Ansible's precedence. Source: "Understanding variable precedence" in Ansible's documentation. */
 import { scanString } from "../../lang/jinja/index.ts";
 import { isPlainObject, type Plain } from "../../values/plain-data.ts";
-import {
-  call,
-  type Expr,
-  hcl,
-  index,
-  literal,
-  object,
-  reference,
-  type StaticType,
-} from "../expression/expr.ts";
+import { call, type Expr, hcl, index, literal, reference, type StaticType } from "../expression/expr.ts";
 import type { Assignment, Binding, Frame, Layer, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { type Input, toInputName } from "../output/unit.ts";
@@ -22,7 +13,7 @@ import { controllerLookup, hasOptionalLookups, mayLookUpSecret } from "./control
 import { convertValue, vaultPasswordVariable } from "./convert-value.ts";
 import { expandManagedText } from "./expand-managed-text.ts";
 import { inferInputType } from "./input-types.ts";
-import { collectJinjaInputs, inventoryVariables, scanJinja } from "./jinja-call.ts";
+import { buildJinjaCall, collectJinjaInputs, inventoryVariables, scanJinja } from "./jinja-call.ts";
 import { listRoleLayers } from "./role-layers.ts";
 import { selectOwnHost } from "./select-host-values.ts";
 import { getSpecialVariable } from "./special-variables.ts";
@@ -248,9 +239,7 @@ function lookupInModule(scope: Scope, name: string): Binding {
   const type = findPassedType(frame, name);
   if (type)
     return bindInput(Object.assign(getInput(frame, name), { type, isRequired: true, isDeclared: false }));
-  const isOverridden =
-    frame.run.inventory?.hosts.size &&
-    [...frame.run.inventory.hosts.values()].some(({ vars }) => name in vars);
+  const isOverridden = [...(frame.run.inventory?.hosts.values() ?? [])].some(({ vars }) => name in vars);
   const fallback = lookupDefault(scope.guarded(), name);
   if (fallback && frame.body.unit.inputs.get(name)?.isRequired) return bindInput(getInput(frame, name));
   if (
@@ -345,17 +334,8 @@ function evaluateInPlay(scope: Scope, name: string, templates: readonly string[]
     templates.join("\n"),
     false,
   );
-  const options = object({
-    host: selectOwnHost(scope.frame, name),
-    hosts: inputs.hosts,
-    optional: inputs.optional.length > 0 ? reference(JSON.stringify(inputs.optional)) : undefined,
-    search_path:
-      inputs.searchPath.length > 0
-        ? reference(`[${inputs.searchPath.map(({ source }) => source).join(", ")}]`)
-        : undefined,
-  });
   return {
-    ...bind(call("any", "provider::conn3x::jinja_value", `{{ ${name} }}`, object(inputs.variables), options)),
+    ...bind(buildJinjaCall("any", `{{ ${name} }}`, inputs, selectOwnHost(scope.frame, name))),
     mayFail: inputs.optional.length > 0,
   };
 }
