@@ -2,10 +2,8 @@
 import { type Expr, hcl, list, literal, literalValue } from "./expr.ts";
 import { conditional, firstValid, mapValue } from "./logic.ts";
 
-const trueWords = ["true", "yes", "on", "1", "y", "t"];
-
-/** Converts a parameter of type `bool`, which accepts words such as `yes`. */
-export const asBool = (value: Expr): Expr =>
+/** Converts a parameter of type `bool`, which accepts words such as `yes`. The filter `bool` accepts fewer words. */
+export const asBool = (value: Expr, trueWords = ["true", "yes", "on", "1", "y", "t"]): Expr =>
   mapValue(value, (one) => {
     if (one.type === "bool") return one;
     const known = literalValue(one);

@@ -1,6 +1,7 @@
 /** @module Translates the filters, tests and string methods of Jinja that have an exact equivalent in HCL. */
-import { call, type Expr, hcl, list, literal, literalValue, type StaticType } from "../expression/expr.ts";
-import { and, conditional, equals, mapValue, not, or } from "../expression/logic.ts";
+import { call, type Expr, hcl, literal, literalValue, type StaticType } from "../expression/expr.ts";
+import { and, conditional, equals, not, or } from "../expression/logic.ts";
+import { asBool } from "../expression/parameter-types.ts";
 import { dependsOnItem } from "../expression/placeholders.ts";
 import type { Binding, Frame } from "../frame.ts";
 import { evaluateConstant } from "./constant-values.ts";
@@ -71,16 +72,10 @@ const length: Translation = ({ value }) =>
     ? undefined
     : call("number", "length", value);
 
-const trueWords = ["true", "yes", "on", "1"];
-
-const toBool: Translation = ({ value }) => {
-  if (value.nullable || value.type === "list" || value.type === "map") return undefined;
-  return mapValue(value, (one) => {
-    const known = literalValue(one);
-    if (known !== undefined) return literal(trueWords.includes(String(known).toLowerCase()));
-    return one.type === "bool" ? one : hcl("bool")`contains(${list(trueWords)}, lower(${one}))`;
-  });
-};
+const toBool: Translation = ({ value }) =>
+  value.nullable || value.type === "list" || value.type === "map"
+    ? undefined
+    : asBool(value, ["true", "yes", "on", "1"]);
 
 export const filters: ReadonlyMap<string, Translation> = new Map<string, Translation>([
   ["bool", toBool],
