@@ -68,7 +68,7 @@ export function equals(leftOperand: Operand, rightOperand: Operand): Expr {
 export function cannotFail({ source, shape }: Expr): boolean {
   if (shape?.kind === "list") return shape.items.every(cannotFail);
   if (shape?.kind === "object") return [...shape.entries.values()].every(cannotFail);
-  return shape?.kind === "literal" || source === "{}" || /^(var|local)\.[\w-]+$/.test(source);
+  return shape?.kind === "literal" || /^(var|local)\.[\w-]+$/.test(source);
 }
 
 /** Describes the result of an expression that returns one of several values. */
@@ -84,7 +84,8 @@ export function describeChoice(options: readonly Expr[]): Omit<Expr, "source"> {
 
 /**
  * Builds a choice between two values. HCL converts both results of `? :` to a common type, so values that may have
- * different types are selected from a list. A value that could fail is evaluated only if it is selected.
+ * different types are selected from a list. For example, `true ? { a = 1 } : { b = "x" }` is `{ a = "1" }`, and
+ * `true ? [1] : "x"` is an error. A value that could fail is evaluated only if it is selected.
  */
 export function conditional(condition: Expr, yesOperand: Operand, noOperand: Operand): Expr {
   const [yes, no] = [toExpr(yesOperand), toExpr(noOperand)];

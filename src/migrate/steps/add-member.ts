@@ -1,7 +1,7 @@
 /** @module Adds steps and handlers to the circuit, and records which handlers they notify. */
 
-import { type Expr, hcl, literal, literalValue } from "../expression/expr.ts";
-import { and, not, or } from "../expression/logic.ts";
+import { type Expr, literal, literalValue, object } from "../expression/expr.ts";
+import { and, conditional, not, or } from "../expression/logic.ts";
 import { type Frame, getOwner, type HandlerDefinition } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import { listMemberValues } from "../output/print-directory.ts";
@@ -20,13 +20,7 @@ import { buildTags, listTaskTags } from "../tasks/tags.ts";
 /** Adds a condition to a member, including the parts that `when` does not guard. */
 function skipUnless(condition: Expr, member: Member): Member {
   const items = member.options.get("for_each");
-  if (items)
-    member.options.set(
-      "for_each",
-      items.source.startsWith("toset(")
-        ? hcl("any")`${condition} ? ${items} : []`
-        : hcl("map")`merge(${condition} ? ${items} : null, {})`,
-    );
+  if (items) member.options.set("for_each", conditional(condition, items, object({})));
   const guard = (check: NestedBlock) => ({
     ...check,
     settings: new Map(check.settings).set("condition", or(not(condition), check.settings.get("condition"))),

@@ -1,6 +1,16 @@
 /** @module Translates Jinja expressions to HCL. A function returns undefined if HCL has no exact equivalent. */
 import type { JinjaExpression } from "../../lang/jinja/index.ts";
-import { call, type Expr, hcl, index, list, literal, literalValue, template } from "../expression/expr.ts";
+import {
+  call,
+  type Expr,
+  hcl,
+  index,
+  list,
+  literal,
+  literalValue,
+  object,
+  template,
+} from "../expression/expr.ts";
 import { and, not, or } from "../expression/logic.ts";
 import type { Binding, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
@@ -51,7 +61,7 @@ export function convertExpression(scope: Scope, node: JinjaExpression): Binding 
         : items && derive(list(items.map(({ value }) => value)), ...items);
     }
     case "dict":
-      return node.entries.length === 0 ? bind({ source: "{}", type: "map" }) : undefined;
+      return node.entries.length === 0 ? bind(object({})) : undefined;
     case "attribute":
     case "index": {
       const base = convertExpression(scope, node.object);
