@@ -111,7 +111,9 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
   markUnreachedTasks(run);
   markKeyOrderConflicts(run, listUnits(run));
   addProjectNotes(run);
-  for (const unit of listUnits(run)) nameRepeatedConditions(unit);
+  // A local value is also evaluated on the hosts that skip its module, where a condition may fail.
+  const unconditional = run.modules.filter(({ role }) => !decisions.conditional.has(role));
+  for (const unit of listUnits({ ...run, modules: unconditional })) nameRepeatedConditions(unit);
   const hasHostKeyOrder = [...(inventory?.hosts.values() ?? [])].some(
     ({ vars }) => "conn3x_key_order" in vars,
   );
