@@ -14,6 +14,8 @@ const toRegExp = (term: string): string =>
     ? `^(?:${term.slice(1)})`
     : `^${escapeRegExp(term).replaceAll("\\*", ".*").replaceAll("\\?", ".")}$`;
 
+export const isLocalhost = (name: string): boolean => name === "localhost" || name === "127.0.0.1";
+
 const isWildcard = (term: string): boolean => /^~|[*?]/.test(term);
 
 /** Combines the terms of a pattern: the union of the plain ones, restricted by those that start with `&` or `!`. */
@@ -55,8 +57,7 @@ export function buildHosts(
   inventory: InventorySummary | undefined,
   convert: (text: string) => Expr,
 ): Expr {
-  if (/^(localhost|127\.0\.0\.1)$/.test(pattern) && !inventory?.hosts.has(pattern))
-    return object({ localhost: localHost });
+  if (isLocalhost(pattern) && !inventory?.hosts.has(pattern)) return object({ localhost: localHost });
   const [name, groups] = [reference("name", "string"), reference("host.groups", "list")];
   const all = reference(inventory ? "local.inventory" : "var.hosts", "map");
   const [, group, position] = /^([\w.-]+)\[(\d+)\]$/.exec(pattern) ?? [];

@@ -6,6 +6,7 @@ import type { Assignment, Binding, Frame, Layer, Scope } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
 import type { Unit } from "../output/unit.ts";
 import { undefinedBinding, withFallback } from "../variables/binding.ts";
+import { isLocalhost } from "./host-pattern.ts";
 
 const inheritedLayers = new WeakSet<Layer>();
 
@@ -23,7 +24,7 @@ export function inheritAssignments(frame: Frame): void {
 
 /** Builds the condition that a host of a play was also part of an earlier play. */
 function testMembership({ play: earlier, body }: Frame, { play, run }: Frame): Expr {
-  if (earlier.pattern === play.pattern || (earlier.pattern === "all" && play.pattern !== "localhost"))
+  if (earlier.pattern === play.pattern || (earlier.pattern === "all" && !isLocalhost(play.pattern)))
     return literal(true);
   const shared = play.hostNames.filter((name) => earlier.hostNames.includes(name));
   if (run.inventory && shared.length === 0) return literal(false);

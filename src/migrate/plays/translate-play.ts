@@ -29,7 +29,7 @@ import { convertString } from "../variables/convert-value.ts";
 import { withDependencies } from "../variables/role-layers.ts";
 import { createScope, getInput } from "../variables/variable-scope.ts";
 import { assertAssumptions } from "./assert-assumptions.ts";
-import { buildHosts, listMatchingHosts } from "./host-pattern.ts";
+import { buildHosts, isLocalhost, listMatchingHosts } from "./host-pattern.ts";
 import { inheritAssignments } from "./inherit-assignments.ts";
 
 /** The keywords that the tasks of a play inherit. */
@@ -83,7 +83,7 @@ export function translatePlay(run: Run, play: Play, inputs: Map<string, Input>, 
   );
   const base: Frame = {
     // The controller may have another operating system than the hosts.
-    run: /^(localhost|127\.0\.0\.1)$/.test(pattern) ? { ...run, systems: [] } : run,
+    run: isLocalhost(pattern) ? { ...run, systems: [] } : run,
     play: state,
     body: createBody(unit, undefined, [inherited]),
     roles: [],
