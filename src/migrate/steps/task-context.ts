@@ -78,9 +78,10 @@ export class TaskContext implements ModuleTask {
   expandHome(path: Expr): Expr {
     const { frame } = this;
     const isDelegated = findKeyword(frame, "delegate_to") ?? findKeyword(frame, "connection");
-    const [rest] = matchParts(path, /^~(\/.*)$/s) ?? [];
-    const key = rest && frame.section === "step" && !isDelegated && findEffectiveUser(frame);
-    if (!rest || !key || dependsOnItem(key)) return path;
+    const [user, rest] = matchParts(path, /^~([^/]*)(\/.*|)$/s) ?? [];
+    if (!user || !rest || frame.section !== "step" || isDelegated) return path;
+    const key = literalValue(user) === "" ? findEffectiveUser(frame) : user;
+    if (!key || dependsOnItem(key)) return path;
     const { members } = frame.body.unit;
     // The tasks after the last change of an account share one read.
     let read = members.findLast(

@@ -100,6 +100,7 @@ const translated: readonly (readonly [task: string, expected: string])[] = [
   ["firewalld: { port: 81/tcp, zone: dmz, state: disabled }", "firewall-cmd --remove-port=81/tcp --zone=dmz"],
   ["postgresql_ext: { name: cube, db: n, login_password: p }", 'secret_environment = { PGPASSWORD = "p" }'],
   ["{ file: { path: ~/s, state: directory }, become: true, become_user: s }", ".entries)[0][4]}/s"],
+  ["lineinfile: { path: ~shop/.profile, line: a }", 'getent { database = "passwd" key = "shop" }'],
   ["ufw: state=enabled", "grep -qx 'Status: active'"],
   [
     "postgresql_user: { name: m, role_attr_flags: 'NOLOGIN,CREATEDB' }",
