@@ -3,7 +3,7 @@
 import { type Expr, literal, literalValue, object } from "../expression/expr.ts";
 import { and, conditional, not, or } from "../expression/logic.ts";
 import { type Frame, getOwner, type HandlerDefinition } from "../frame.ts";
-import { abandon } from "../migration-error.ts";
+import { abandon, attempt } from "../migration-error.ts";
 import { listMemberValues } from "../output/print-directory.ts";
 import { claimName, type Member, type NestedBlock, toIdentifier } from "../output/unit.ts";
 import { describeTask } from "../project/task.ts";
@@ -15,7 +15,7 @@ import {
   locate,
   type YamlNode,
 } from "../project/yaml-node.ts";
-import { buildTags, listTaskTags } from "../tasks/tags.ts";
+import { buildTags, listTags, listTaskTags } from "../tasks/tags.ts";
 
 /** Adds a condition to a member, including the parts that `when` does not guard. */
 function skipUnless(condition: Expr, member: Member): Member {
@@ -94,11 +94,13 @@ export function addAssertion(
 export function addManualTask(frame: Frame, task: YamlNode, reason: string): Member {
   const comments = [` ${locate(task)}`, ...getOriginalText(task).map((line) => ` ${line}`)];
   frame.run.outcomes.record(task, getOwner(frame), "manual", reason);
-  const member = addMember(
-    frame,
-    { ...createMember(frame, task, "manual", { reason: literal(reason) }), comments },
-    getOwner(frame),
-  );
+  const marker = { ...createMember(frame, task, "manual", { reason: literal(reason) }), comments };
+  // The task may be manual because its tags are computed.
+  attempt(() => {
+    const tags = buildTags(listTags([getEntries(task), ...frame.keywords]));
+    if (tags && marker.type === "step") marker.options.set("tags", tags);
+  });
+  const member = addMember(frame, marker, getOwner(frame));
   for (const source of frame.notifiers ?? []) source.notify.add(member.name);
   return member;
 }

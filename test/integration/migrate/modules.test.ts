@@ -183,3 +183,8 @@ test("makes a task manual if a parameter cannot be honoured", async () => {
   expect(manualTasks, report).toBe(manual.length);
   for (const [, reason] of manual) expect.soft(report).toContain(reason);
 });
+
+test("keeps the tags of a manual task", async () => {
+  const { circuit } = await translate(["{ block: [{ apt: name=a state=build-dep, tags: b }], tags: a }"]);
+  expect(circuit).toMatch(/manual \{ reason = ".*" \} tags = \["a", "b"\]/);
+});
