@@ -39,7 +39,7 @@ const keywordDifferences = {
   "end-of-play":
     "The remaining tasks and handlers of this module or play are skipped on the hosts where the condition is true. Other modules may still run.",
   "value-required":
-    "Ansible gets a value from a lookup on the controller, such as `password`, `env` or `pipe`. It became an input variable that you must set.",
+    "Ansible gets a value from a lookup on the controller, such as `password`, `env` or `pipe`. It became an input variable. Set it with `-var` or `TF_VAR_NAME`, because Conn3x does not read the original source.",
   "manual-value":
     "The task uses a variable that a manual task sets. The step is skipped until you set the local value `manual_NAME`, which the `manual` block names.",
   "temporary-path":

@@ -330,8 +330,9 @@ function addPlacedStep(frame: Frame, task: Task, one: PlacedStep): PlacedStep {
   for (const source of one.sources) source.notify.add(member.name);
   resolveConflicts(frame, member);
   relaxLoopQueries(frame, member.options.get("for_each"));
-  if (listMemberValues(member).some((value) => usesVariables(frame, value, run.decisions.supplied)))
-    run.outcomes.differ(task.node, "value-required");
+  for (const name of run.decisions.supplied)
+    if (listMemberValues(member).some((value) => usesVariables(frame, value, new Set([name]))))
+      run.outcomes.differ(task.node, "value-required", `It uses var.${name}.`);
   return { ...one, member };
 }
 

@@ -198,7 +198,7 @@ export function requireFromUser({ frame }: Scope, name: string, text: string): B
     type: "any",
     isRequired: true,
     isSensitive,
-    description: "Ansible looks this value up on the controller.",
+    description: `Ansible gets this value from ${/\b(lookup|query|q)\([^()]*\)/.exec(text)?.[0] ?? "a lookup"} on the controller.`,
   };
   frame.body.unit.inputs.set(name, input);
   frame.run.decisions.supplied.add(name);

@@ -188,3 +188,10 @@ test("keeps the tags of a manual task", async () => {
   const { circuit } = await translate(["{ block: [{ apt: name=a state=build-dep, tags: b }], tags: a }"]);
   expect(circuit).toMatch(/manual \{ reason = ".*" \} tags = \["a", "b"\]/);
 });
+
+test("names the variable that replaces a lookup", async () => {
+  const { report } = await translate([
+    `copy: { dest: /a, content: "{{ lookup('env', 'OWNER') | default('nobody', true) }}" }`,
+  ]);
+  expect(report).toContain("It uses var.lookup_env_OWNER.");
+});
