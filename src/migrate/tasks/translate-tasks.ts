@@ -4,8 +4,9 @@ import { dirname } from "node:path";
 import { literal, literalValue, object, template } from "../expression/expr.ts";
 import { equals, not, or } from "../expression/logic.ts";
 import { changePlaceholder, dependsOnChange, dependsOnItem } from "../expression/placeholders.ts";
-import { enterFrame, type Frame, getOwner, type Layer } from "../frame.ts";
+import { type Assignment, enterFrame, type Frame, getOwner, type Layer } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
+import type { Role } from "../project/role.ts";
 import { isBlock, parseTask, type Task, taskKeywords } from "../project/task.ts";
 import {
   getComments,
@@ -155,6 +156,17 @@ function checkControlKeywords(frame: Frame, { module, keywords }: Task): void {
 const rejectVariables = (names: readonly string[], explain: (name: string) => string): Layer =>
   new Map(names.map((name) => [name, () => abandon(explain(name))]));
 
+/** Returns a layer for a role that only some hosts import. Its variables exist only on those hosts. */
+function rejectOutsideRole(role: Role): Layer {
+  const reject =
+    (name: string): Assignment =>
+    ({ frame }, next) =>
+      frame.roles.includes(role)
+        ? next()
+        : abandon(`It uses ${name}, which the role ${role.name} defines only if a conditional include runs.`);
+  return new Map([...role.vars.keys(), ...role.defaults.keys()].map((name) => [name, reject(name)]));
+}
+
 /**
  * Translates `rescue` and `always` in a procedure. The steps after the block run only if `rescue` has not run, so its
  * assignments and its `meta` tasks must not affect them.
@@ -287,8 +299,12 @@ function includeTasks(frame: Frame, task: Task, outer: Frame): void {
         parameters: [variables, ...inner.parameters],
       };
       const tasks = listItems(frame.run.project.files.readYaml(path));
+      const known = new Set(frame.play.roles);
       if (task.module === "include_tasks") announceImports(file, tasks);
       translateTasks(file, tasks);
+      const imported = frame.play.roles.filter((role) => !known.has(role));
+      if (imported.length > 0 && literalValue(computeRunCondition(file)) !== true)
+        frame.body.included.push(...imported.map(rejectOutsideRole));
     }
   }
 }

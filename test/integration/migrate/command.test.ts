@@ -674,3 +674,20 @@ test("reports that a declarative step whose failure is ignored stays in the plan
   });
   expect(listTasks("ignored-failure")).toEqual(["never fails", "ignores errors"]);
 });
+
+test("makes a task manual if it uses the variable of a role that only some hosts import", async () => {
+  const { listTasks } = await migrateSite({
+    hosts: "a flag=1\nb flag=0\n",
+    "roles/extra/vars/main.yml": "colour: red\n",
+    "roles/extra/tasks/main.yml": "- { name: in role, copy: { dest: /a, content: '{{ colour }}' } }\n",
+    "extra.yml": "- import_role: { name: extra }\n",
+    "site.yml": `
+- hosts: all
+  vars: { colour: blue }
+  tasks:
+    - { include_tasks: extra.yml, when: flag == 1 }
+    - { name: after, copy: { dest: /b, content: "{{ colour }}" } }
+`,
+  });
+  expect(listTasks("manual")).toEqual(["after"]);
+});
