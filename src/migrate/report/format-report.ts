@@ -54,7 +54,10 @@ export function formatTerminalReport(all: Outcomes, width: number): string {
     ...indent(`${name}: ${differences[name]}`, 2),
     ...outcomes
       .filter((one) => one.status === "different" && one.differences.has(name))
-      .flatMap((one) => indent(describe(one), 4)),
+      .flatMap((one) => [
+        ...indent(describe(one), 4),
+        ...[...one.differences.get(name)!].flatMap((detail) => indent(detail, 6)),
+      ]),
   ]);
   const manual = outcomes
     .filter(({ status }) => status === "manual")
