@@ -173,6 +173,8 @@ export function buildStep(
     context.differ("ignored-failure");
   const isConditional =
     literalValue(and(when, filter)) !== true ||
+    // A read that fails or returns fewer items must not delete the objects of the others.
+    (frame.loop !== undefined && frame.body.unit.dependsOnSteps(frame.loop.items)) ||
     (frame.body.role !== undefined && frame.run.decisions.conditional.has(frame.body.role));
   const isRemovable =
     !keptKinds.has(draft.kind) &&

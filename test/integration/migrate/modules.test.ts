@@ -148,6 +148,7 @@ test("ignores the exit status only of a query whose output a loop needs in the p
   ]);
   expect(circuit).toContain('query { run = "list-a" any_exit_code = true }');
   expect(circuit).toContain('query { run = "list-b" }');
+  expect(circuit).toContain('on_remove = "keep"');
   expect(report).toContain("loop-query");
 });
 
