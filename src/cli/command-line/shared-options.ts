@@ -119,7 +119,7 @@ export const askBecomePass = flag(
 export const hostLogOptions = [
   flag(
     "no-exec",
-    "Do not start local programs or write outside the configuration directory. Hosts that use proxy_command or a transport other than ssh2 cause an error",
+    "Do not start local programs or write outside the configuration directory. Hosts that use proxy_command, exec_command or a transport other than ssh2 cause an error",
   ),
   flag("v", "Log the requests and responses of each host to standard error, with secrets masked"),
   {

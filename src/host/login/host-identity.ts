@@ -26,7 +26,7 @@ const identifyLogin = memoize((login: Session["login"]): string =>
   formatRoute(
     [login, ...(login.bastions ?? [])].map(({ address, port = 22 }) => `${address}:${port}`),
     login.proxyJump,
-    login.proxyCommand,
+    login.execCommand?.join(" ") ?? login.proxyCommand,
   ),
 );
 
@@ -34,7 +34,9 @@ const identifyBlock = memoize((ssh: Value): string | undefined => {
   const read = (name: string) => getPath(ssh, at(name))?.data ?? null;
   const [endpoint, bastions] = [getEndpoint(ssh), read("bastion")];
   const jumpHosts = isElements(bastions) ? bastions.flatMap((bastion) => getEndpoint(bastion) ?? []) : [];
-  return endpoint && formatRoute([endpoint, ...jumpHosts], read("proxy_jump"), read("proxy_command"));
+  const words = read("exec_command");
+  const command = isElements(words) ? words.map(({ data }) => data).join(" ") : read("proxy_command");
+  return endpoint && formatRoute([endpoint, ...jumpHosts], read("proxy_jump"), command);
 });
 
 function formatRoute(endpoints: readonly SshEndpoint[], proxyJump: unknown, proxyCommand: unknown): string {

@@ -64,6 +64,7 @@ export function mergeLoginSettings(
     sshConfigFile: getString(settings, "ssh_config_file"),
     proxyJump: getString(settings, "proxy_jump"),
     proxyCommand: getString(settings, "proxy_command"),
+    execCommand: getStrings(settings, "exec_command"),
     ...(jumpHosts.length > 0 && { bastions: jumpHosts.map(toBastion) }),
     connectTimeout: getNumber(settings, "connect_timeout"),
     retries: getNumber(settings, "retries"),
@@ -144,12 +145,15 @@ const getString = (settings: LoginSettingsByName, name: string): string | undefi
   return typeof value === "string" ? value : undefined;
 };
 
+const getStrings = (settings: LoginSettingsByName, name: string): readonly string[] | undefined => {
+  const value = settings.get(name);
+  return Array.isArray(value) ? value.filter((one) => typeof one === "string") : undefined;
+};
+
 /** Returns a sorted list without duplicates, so that steps which trust the same accounts share a session. */
 const getAccounts = (settings: LoginSettingsByName, name: string): readonly string[] | undefined => {
-  const value = settings.get(name);
-  return Array.isArray(value)
-    ? [...new Set(value.filter((one) => typeof one === "string"))].sort()
-    : undefined;
+  const accounts = getStrings(settings, name);
+  return accounts && [...new Set(accounts)].sort();
 };
 
 const getNumber = (settings: LoginSettingsByName, name: string): number | undefined => {

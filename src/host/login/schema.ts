@@ -231,6 +231,13 @@ export const sshBlock: BlockSchema = {
       description:
         "A command to run on the controller, whose standard input and output carry the SSH connection, like `ProxyCommand` in `ssh_config`. Set it to `none` to connect directly.",
     }),
+    exec_command: stringList({
+      optional: true,
+      hostEffect: false,
+      description:
+        'A program on the controller and its arguments that run a command on the host, such as `["podman", "exec", "-i", "%h"]` or `["chroot", "%h"]`. Conn3x appends `/bin/sh -c` and a script, and does not use SSH. `%h` stands for the address and `%r` for the user. The program must pass on standard input, standard output, standard error and the exit status.',
+      check: ([program]) => (program === "" ? "must start with the name of a program" : undefined),
+    }),
     connect_timeout: number({
       optional: true,
       hostEffect: false,

@@ -113,10 +113,18 @@ export function createSessionPool(
     bastions = [],
     proxyJump,
     proxyCommand,
+    execCommand,
     sshConfigFile,
   }: SshLoginSettings): SharedSshdState => {
     const jumpHosts = bastions.map((jumpHost) => [jumpHost.address, jumpHost.port]);
-    const key = JSON.stringify([address, port, jumpHosts, proxyJump, proxyCommand, sshConfigFile]);
+    const key = JSON.stringify([
+      address,
+      port,
+      jumpHosts,
+      proxyJump,
+      proxyCommand ?? execCommand,
+      sshConfigFile,
+    ]);
     if (!servers.has(key))
       servers.set(key, {
         ...createServerState(),
@@ -245,7 +253,7 @@ const separator = /%.|[\s"'`$\\|&;<>()[\]=,:@]/;
  * well.
  */
 function sensitiveStrings(login: SshLoginSettings): readonly string[] {
-  const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop));
+  const settings = [login, ...(login.bastions ?? [])].flatMap((hop) => Object.values(hop).flat());
   const parsed = [login.proxyCommand, login.proxyJump];
   const words = findRegisteredSecrets(parsed.filter(isString)).flatMap((secret) => secret.split(separator));
   return [

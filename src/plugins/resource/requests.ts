@@ -14,10 +14,11 @@ import type { Found as WireFound } from "./resource.generated.ts";
 const loginBlock = "ssh";
 
 /**
- * Checks whether an SSH connection setting is secret. `proxy_command` counts as secret because its arguments may
- * contain a password.
+ * Checks whether an SSH connection setting is secret. Commands count as secret because their arguments may contain a
+ * password.
  */
-const isLoginSecret = (name: string): boolean => secretSettings.includes(name) || name === "proxy_command";
+const isLoginSecret = (name: string): boolean =>
+  secretSettings.includes(name) || name === "proxy_command" || name === "exec_command";
 
 /** Returns a copy of an `ssh` block, or of any part of it, without the secret settings. */
 function withoutSecrets(login: Plain): Plain {

@@ -22,6 +22,12 @@ describeTransportContract("local", async () => ({
   close: async () => {},
 }));
 
+describeTransportContract("exec_command", async () => ({
+  transport: createTransport(),
+  login: resolveLogin({ address: "box", execCommand: ["env", "NAME=%h"] }),
+  close: async () => {},
+}));
+
 async function opensshHost(): Promise<ContractHost> {
   const host = await startDemoHost();
   const directory = await mkdtemp(join(tmpdir(), "conn3x-openssh-"));

@@ -76,6 +76,8 @@ export interface SshLoginSettings {
    * The value `none` disables it.
    */
   readonly proxyCommand?: string;
+  /** A local program and its arguments that run a shell on the host, in place of SSH. It takes precedence over `transport`. */
+  readonly execCommand?: readonly string[];
   /** The timeout in seconds for connecting, exchanging keys and authenticating. */
   readonly connectTimeout: number;
   /**

@@ -87,7 +87,7 @@ export function createChannelPool(
       onOpened();
       return {
         ...channel,
-        user: link.connection.authenticated?.user ?? login.user,
+        user: link.connection.authenticated?.user ?? link.connection.user ?? login.user,
         close() {
           channel.close();
           free();

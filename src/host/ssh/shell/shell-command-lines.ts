@@ -43,7 +43,10 @@ export function bootstrapLine(
   dialogue = false,
 ): string {
   const localePrefix = environment === "facts" ? "env LC_ALL=C " : "";
-  return `echo ${nonce}; exec ${dialogue ? "/bin/sh" : `${becomePrefix(login, localePrefix)}/bin/sh`}`;
+  // Containers are entered as root and rarely have sudo. Their first shell is always `sh`, so it can run a test.
+  const skipsBecome = login.execCommand !== undefined && login.become && login.becomeUser === "root";
+  const shortcut = skipsBecome ? "case $(id -u) in 0) exec /bin/sh; esac; " : "";
+  return `echo ${nonce}; ${shortcut}exec ${dialogue ? "/bin/sh" : `${becomePrefix(login, localePrefix)}/bin/sh`}`;
 }
 
 function becomePrefix({ become, becomeUser, becomeMethod }: SshLoginSettings, localePrefix: string): string {

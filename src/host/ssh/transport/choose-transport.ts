@@ -1,11 +1,13 @@
 /**
- * @module Chooses how to connect to each host: with the built-in `ssh2` client, with the system's `ssh`, or locally.
+ * @module Chooses how to connect to each host: with the built-in `ssh2` client, with the system's `ssh`, through
+ * `exec_command`, or locally.
  */
 
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { findCertificateFile } from "../auth/private-key.ts";
 import { HostError, programRefusedError } from "../host-error.ts";
 import type { SshLoginSettings, TransportName } from "../login/login.ts";
+import { createExecTransport } from "./exec-transport.ts";
 import { createLocalTransport } from "./local-transport.ts";
 import { createOpensshTransport } from "./openssh-transport.ts";
 import { createSsh2Transport, type Ssh2TransportOptions } from "./ssh2-transport.ts";
@@ -20,6 +22,10 @@ export function createTransport(options: Ssh2TransportOptions = {}): Transport {
   return {
     async connect(login, signal) {
       checkAddress(login);
+      if (login.execCommand !== undefined) {
+        if (!mayStartPrograms()) throw programRefusedError(login.host, "exec_command");
+        return createExecTransport().connect(login, signal);
+      }
       const name = await selectTransport(login);
       if (name !== "ssh2" && !mayStartPrograms())
         throw programRefusedError(login.host, `The "${name}" transport`);

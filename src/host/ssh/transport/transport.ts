@@ -14,7 +14,7 @@ export interface LoginSettingsWarning {
   readonly text: string;
 }
 
-/** A way to connect to hosts: the `ssh2` package, the system's `ssh`, or local processes. */
+/** A way to connect to hosts: the `ssh2` package, the system's `ssh`, a command, or local processes. */
 export interface Transport {
   /**
    * Connects to a host and authenticates within `connectTimeout`.
@@ -42,8 +42,10 @@ export interface AuthenticatedSshIdentity {
 
 /** An authenticated connection to a host. */
 export interface Connection {
-  /** The user, port and keys that were used to log in. Not set for the local transport. */
+  /** The user, port and keys that were used to log in. Only the SSH transports set it. */
   readonly authenticated?: AuthenticatedSshIdentity;
+  /** The name or UID of the user that commands run as, for a transport without SSH. */
+  readonly user?: string;
   /**
    * Runs `command` with the login shell on a new channel.
    * @param terminal whether to allocate a raw terminal without echo. All output then arrives on `stdout`, and

@@ -1,0 +1,50 @@
+/** @module Boots a root file system or an image with Podman, for tests of hosts that have no SSH server. */
+import { randomBytes } from "node:crypto";
+import { must, run, until } from "./run.ts";
+
+/** Debian's Podman. The one in the test cache belongs to the lab's hosts. */
+export const podman = "/usr/bin/podman";
+
+export interface Container {
+  readonly name: string;
+  /** Runs a script as root, and returns its standard output. It throws a `LabError` if the script fails. */
+  must(script: string): Promise<string>;
+  remove(): Promise<void>;
+}
+
+/**
+ * Starts a container without a network, and waits until its init system has started the services.
+ *
+ * @param source an image, or the absolute path of a root file system. An overlay keeps the latter unchanged.
+ * @param command the first process. The default is the system's init.
+ */
+export async function startContainer(source: string, command = ["/sbin/init"]): Promise<Container> {
+  const name = `conn3x-lab-${randomBytes(4).toString("hex")}`;
+  const exec = (script: string) => [podman, "exec", name, "/bin/sh", "-c", script] as const;
+  await must([
+    podman,
+    // crun does not support hybrid cgroups, and Podman's default limits may exceed those of this machine.
+    "--runtime=runc",
+    "run",
+    "--ulimit=nofile=4096:4096",
+    "--ulimit=nproc=4096:4096",
+    "--detach",
+    "--network=none",
+    `--name=${name}`,
+    ...(source.startsWith("/") ? ["--rootfs", `${source}:O`] : [source]),
+    ...command,
+  ]);
+  const container: Container = {
+    name,
+    must: (script) => must(exec(script)),
+    remove: async () => void (await run([podman, "rm", "--force", "--time=0", name])),
+  };
+  const hasBooted = `[ "$(cat /proc/1/comm)" != systemd ] || systemctl is-system-running --wait | grep -qE 'running|degraded'`;
+  await until(`${name} has booted`, 120, async () => (await run(exec(hasBooted))).status === 0).catch(
+    async (error) => {
+      await container.remove();
+      throw error;
+    },
+  );
+  return container;
+}
