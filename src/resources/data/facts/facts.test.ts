@@ -83,6 +83,8 @@ describe("parseFacts", () => {
     ["os ID=ubuntu\nos ID_LIKE=debian\nos VERSION_ID='22.04'", "debian", "ubuntu", "22.04"],
     ['os ID="opensuse-leap"\nos ID_LIKE="suse opensuse"', "suse", "opensuse-leap", ""],
     ["os ID=alpine", "alpine", "alpine", ""],
+    ["os ID=devuan", "debian", "devuan", ""],
+    ["os ID=openEuler", "rhel", "openEuler", ""],
     ["os ID=nixos", "nixos", "nixos", ""],
     ["", "", "", ""],
   ])("maps the os-release lines %j to the family %j", (lines, family, name, version) => {
@@ -91,6 +93,39 @@ describe("parseFacts", () => {
       name,
       version,
     });
+  });
+
+  // The expected values follow module_utils/facts/system/distribution.py of ansible-core.
+  test.each<[lines: string, facts: object]>([
+    [
+      'os ID=ubuntu\nos VERSION="16.04 (Xenial Xerus)"\nlsb DISTRIB_CODENAME=xenial',
+      { distribution_release: "xenial" },
+    ],
+    [
+      'os ID=amzn\nos VERSION="2023"\nos VERSION_ID="2023"',
+      { distribution: "Amazon", distribution_release: "NA" },
+    ],
+    ["os ID=arch", { distribution_release: "NA" }],
+    ["os ID=arch\nlsb Codename:\tn/a", { distribution_release: "n/a" }],
+    [
+      "os ID=ol\nos VERSION=9.5\nredhat_release Red Hat Enterprise Linux release 9.5 (Plow)",
+      { distribution_release: "Plow" },
+    ],
+    [
+      "os ID=ol\nos VERSION=10.0\nredhat_release Red Hat Enterprise Linux release 10.0 (CentOS Stream)",
+      { distribution_release: "CentOS Stream" },
+    ],
+    [
+      "os ID=sles\nos VERSION_ID=15.6",
+      { distribution: "SLES", distribution_version: "15.6", distribution_release: "6" },
+    ],
+    [
+      "os ID=sles\nos VERSION_ID=15\nsuse_product SLES_SAP.prod",
+      { distribution: "SLES_SAP", distribution_release: "0" },
+    ],
+    ["os ID=pop", { os_family: "Debian" }],
+  ])("reports the distribution as Ansible does: %j", (lines, facts) => {
+    expect(parseFacts(`${lines}\nuname a 6.1 x\nreboot unneeded`).ansible).toMatchObject(facts);
   });
 
   test("returns the remaining facts if common tools are missing from the host", () => {

@@ -54,7 +54,7 @@ const parseOsRelease = (lines: readonly string[]): ReadonlyMap<string, string> =
 
 function describeOs(values: ReadonlyMap<string, string>) {
   const name = nameOrEmpty(values.get("ID"));
-  const distributionIds = [name, ...(values.get("ID_LIKE") ?? "").split(" ")];
+  const distributionIds = [name.toLowerCase(), ...(values.get("ID_LIKE") ?? "").split(" ")];
   return {
     family:
       osFamilies.find(([, members]) => members.some((member) => distributionIds.includes(member)))?.[0] ??
@@ -66,9 +66,10 @@ function describeOs(values: ReadonlyMap<string, string>) {
   };
 }
 
+/** The IDs in each family. A derivative is listed only if its os-release file may lack `ID_LIKE`. */
 const osFamilies: readonly (readonly [string, readonly string[]])[] = [
-  ["debian", ["debian", "ubuntu"]],
-  ["rhel", ["rhel", "fedora", "centos"]],
+  ["debian", ["debian", "ubuntu", "devuan", "deepin"]],
+  ["rhel", ["rhel", "fedora", "centos", "openeuler", "kylin"]],
   ["suse", ["suse", "opensuse", "sles"]],
   ["alpine", ["alpine"]],
   ["arch", ["arch", "archlinux"]],

@@ -3,6 +3,7 @@
   echo "system $(uname -s) $(uname -v)"
   c3x_tag_file debian_version /etc/debian_version
   c3x_tag_file redhat_release /etc/redhat-release
+  [ -L /etc/products.d/baseproduct ] && echo "suse_product $(readlink /etc/products.d/baseproduct)"
   if command -v lsb_release >/dev/null; then lsb_release -a | c3x_tag lsb; else c3x_tag_file lsb /etc/lsb-release; fi
   # Python's getfqdn resolves the hostname to an address, and that address back to its names.
   if command -v getent >/dev/null; then

@@ -17,16 +17,30 @@ const distributions: ReadonlyMap<string, readonly [name: string, family: string]
   ["arch", ["Archlinux", "Archlinux"]],
   ["opensuse-leap", ["openSUSE Leap", "Suse"]],
   ["opensuse-tumbleweed", ["openSUSE Tumbleweed", "Suse"]],
+  ["sles", ["SLES", "Suse"]],
 ]);
 
-/** The families of the distributions whose other facts follow rules that are not implemented. */
-const familyOnly: ReadonlyMap<string, string> = new Map([
-  ["raspbian", "Debian"],
-  ["linuxmint", "Debian"],
-  ["devuan", "Debian"],
-  ["kali", "Debian"],
-  ["sles", "Suse"],
-]);
+/**
+ * The distributions whose other facts follow rules that are not implemented, by family. `ID_LIKE` cannot replace this
+ * list, because Ansible reports a derivative that it does not know as a family of its own.
+ */
+const familyOnly: Readonly<Record<string, readonly string[]>> = {
+  Debian: [
+    "cumulus-linux",
+    "devuan",
+    "kali",
+    "linuxmint",
+    "neon",
+    "osmc",
+    "pardus",
+    "parrot",
+    "pop",
+    "raspbian",
+  ],
+  RedHat: ["eurolinux", "miraclelinux", "openEuler", "scientific", "tencentos", "virtuozzo"],
+  Suse: ["opensuse", "sl-micro"],
+  Gentoo: ["gentoo"],
+};
 
 /** Returns the facts about the distribution. An unknown distribution has none. */
 export function parseDistribution(
@@ -34,31 +48,42 @@ export function parseDistribution(
   osRelease: ReadonlyMap<string, string>,
 ): OptionalFacts {
   const id = osRelease.get("ID") ?? "";
-  const [name, family = familyOnly.get(id)] = distributions.get(id) ?? [];
-  if (name === undefined) return { os_family: family };
+  const [name, family] = distributions.get(id) ?? [];
+  if (name === undefined)
+    return { os_family: Object.keys(familyOnly).find((key) => familyOnly[key]!.includes(id)) };
   const pointRelease = id === "debian" ? /^\d+\.(\d+)$/.exec(getLines("debian_version")[0] ?? "") : null;
   const version = validName(pointRelease?.[0] ?? osRelease.get("VERSION_ID"));
   const [redHatRelease = ""] = getLines("redhat_release");
-  const isStream = redHatRelease.includes("CentOS Stream");
+  const isStream = id === "centos" && redHatRelease.includes("CentOS Stream");
+  const isForSap =
+    id === "sles" && /sap/i.test(osRelease.get("VARIANT_ID") ?? getLines("suse_product").join());
   return {
-    distribution: name,
+    distribution: isForSap ? "SLES_SAP" : name,
     os_family: family,
     // For CentOS Linux, Ansible adds the minor version from another file.
     distribution_version: id === "centos" && !isStream ? /\d+\.\d+/.exec(redHatRelease)?.[0] : version,
     distribution_major_version: version?.split(".")[0],
     distribution_minor_version: pointRelease?.[1],
-    distribution_release: isStream ? "Stream" : findRelease(id, osRelease, redHatRelease),
+    distribution_release: isStream ? "Stream" : findRelease(getLines, osRelease),
   };
 }
 
-function findRelease(
-  id: string,
-  osRelease: ReadonlyMap<string, string>,
-  redHatRelease: string,
-): string | undefined {
-  const codename = osRelease.get("VERSION_CODENAME");
-  if (id === "opensuse-leap") return validName(osRelease.get("VERSION_ID")?.split(".")[1]);
-  if (id === "alpine") return "NA";
+/** Returns the code name from the first source that has one, in the order of Ansible's `get_distribution_codename`. */
+function findRelease(getLines: FactLines, osRelease: ReadonlyMap<string, string>): string | undefined {
+  const id = osRelease.get("ID");
+  if (id === "opensuse-leap" || id === "sles")
+    return validName(osRelease.get("VERSION_ID")?.split(".")[1] ?? "0");
+  const codename = osRelease.get("VERSION_CODENAME") ?? osRelease.get("UBUNTU_CODENAME");
   if (codename !== undefined) return codename === "" ? "" : validName(codename);
-  return validText(/\(([^()]+)\)$/.exec(osRelease.get("VERSION") ?? redHatRelease)?.[1]);
+  const lsbCodename = /^(?:Codename:\s*|DISTRIB_CODENAME=)(.+)$/m.exec(getLines("lsb").join("\n"))?.[1];
+  if (id === "ubuntu") return validName(lsbCodename);
+  // Ansible reads the code names of these distributions from sources that are not collected.
+  if (id === "opensuse-tumbleweed" || (id === "debian" && !osRelease.has("VERSION"))) return undefined;
+  const findInParentheses = (text = "") => /\(([^()]+)\)$/.exec(text)?.[1];
+  return validText(
+    findInParentheses(osRelease.get("VERSION")) ??
+      lsbCodename ??
+      findInParentheses(getLines("redhat_release")[0]) ??
+      "NA",
+  );
 }
