@@ -120,3 +120,4 @@ export { findTerraformCycles } from "./emit/secrets-provider.ts";
 export type { FleetBlock } from "./fleet-model.ts";
 export { isGuardedStep } from "./model.ts";
 export { unknownFeatureType } from "./source/unknown-features.ts";
+export { remoteStateSchema, remoteStateType } from "./declare/opentofu-blocks/remote-state-schema.ts";

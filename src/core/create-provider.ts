@@ -198,10 +198,13 @@ export function createProvider({
       );
     },
     validateDataConfig(type, config) {
-      const source = dataSources.get(type)!;
+      const source = dataSources.get(type);
+      // The engine validates the data sources that it implements when it reads them.
+      if (source === undefined) return [];
       return secrets.hide(validateResource(source, config), secrets.register(source.schema, config));
     },
     async readData(request) {
+      if (request.readInEngine !== undefined) return request.readInEngine();
       const source = dataSources.get(request.type)!;
       const requestSecrets = secrets.register(source.schema, request.config, request.sensitivePaths);
       return maskSecrets(await readData(context, source, request), requestSecrets);

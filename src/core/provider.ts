@@ -47,9 +47,16 @@ export interface DataSourceReadRequest {
   readonly sensitive?: boolean;
   /** The additional sensitive paths of `config`. See {@link PlanRequest.sensitivePaths}. */
   readonly sensitivePaths?: readonly Path[];
+  /**
+   * Reads a data source that the embedded engine implements. The request still passes through the provider, so that
+   * saved plans and sharded runs record its response like any other.
+   */
+  readonly readInEngine?: (() => Promise<DataSourceReadResponse>) | undefined;
 }
 
 export interface DataSourceReadResponse {
+  /** The paths in `state` that are sensitive, beyond those declared in the schema. */
+  readonly sensitivePaths?: readonly Path[] | undefined;
   /** The configuration with its computed attributes filled in, or null if the read failed. */
   readonly state: Value;
   readonly diagnostics: readonly Diagnostic[];

@@ -15,6 +15,7 @@ import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
 import { isHostFailure } from "./plan/failed-hosts.ts";
+import { readHostData } from "./plan/read-host-data.ts";
 import type { ShardPlanning } from "./plan/shard-planning.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { withConfiguredDrift } from "./plan/stored/classify-drift.ts";
@@ -64,7 +65,7 @@ export async function detectDrift(
   const failure = () => ({ plan: undefined, diagnostics: problems.all });
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
-  const loaded = loadForEvaluation(
+  const unread = loadForEvaluation(
     {
       configuration,
       schema: provider.schema,
@@ -76,6 +77,7 @@ export async function detectDrift(
     },
     problems,
   );
+  const loaded = await readHostData(unread, provider, problems);
   await prepareProvider(loaded, options, problems, { listUses: () => [], checksLogins: false });
   const { file, begun, problem } = await peekState(options.statePath);
   const refusal = problem ?? (configuration.fleet === undefined ? checkNotSharded(file) : undefined);

@@ -13,6 +13,7 @@ import { expandResource, hasKey } from "./evaluate/resources/instance-expansion.
 import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
+import { readHostData } from "./plan/read-host-data.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { type ImportTarget, importNotConfiguredError, importObject } from "./plan/stored/imports.ts";
 import { refresh, refreshedToStateInstance } from "./plan/stored/refresh.ts";
@@ -47,10 +48,11 @@ export async function importInstance(options: ImportOptions): Promise<readonly D
   const target = parseImportTarget(options, problems);
   const planTime = new Date();
   const functions = createFunctions(configuration.directory, { planTime });
-  const loaded = loadForEvaluation(
+  const unread = loadForEvaluation(
     { configuration, schema: provider.schema, variables, functions, planTime },
     problems,
   );
+  const loaded = await readHostData(unread, provider, problems);
   await openEphemeralResources(loaded, provider, problems, () => [
     listProviderExpressions(loaded.evalContext),
   ]);

@@ -12,6 +12,7 @@ import { buildPlan } from "./plan/build-plan.ts";
 import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { PlanningOptions } from "./plan/planning-state.ts";
+import { readHostData } from "./plan/read-host-data.ts";
 import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
 import {
   applyCountMoves,
@@ -43,7 +44,7 @@ export async function loadForRun(
 ): Promise<LoadedConfiguration> {
   const { configuration, provider, variables, saved, shard } = options;
   const functions = createFunctions(configuration.directory, { planTime });
-  const loaded = loadForEvaluation(
+  const unread = loadForEvaluation(
     {
       configuration,
       schema: provider.schema,
@@ -55,6 +56,7 @@ export async function loadForRun(
     },
     problems,
   );
+  const loaded = await readHostData(unread, provider, problems);
   // Displaying a saved plan needs no secrets.
   const isDisplayed = saved !== undefined && options.operation === "OperationTypePlan";
   const listUses = () => listEvaluatedExpressions(loaded, options, options.mode);

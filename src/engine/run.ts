@@ -64,13 +64,17 @@ export async function startRun(requested: RunOptions): Promise<RunAwaitingApply>
   const { saved } = requested;
   const problems = new DiagnosticCollector();
   const options = saved === undefined ? requested : withSavedOptions(requested, saved, problems);
-  const loaded = await loadForRun(options, saved?.planTime ?? new Date(), problems);
+  const recorded = options.saves ? createRecordingProvider(options.provider) : undefined;
+  const provider =
+    recorded?.provider ??
+    (saved === undefined ? options.provider : createReplayingProvider(options.provider, saved.answers));
+  const loaded = await loadForRun({ ...options, provider }, saved?.planTime ?? new Date(), problems);
   if (problems.failed) return createFailedRun(problems.all);
   const backend = toBackend(options.statePath);
   const locked = await lockState(backend, options);
   if (locked.lock === undefined) return createFailedRun([...problems.all, locked.problem]);
   try {
-    return await planUnderLock(options, loaded, { ...locked, backend }, problems);
+    return await planUnderLock(options, { loaded, provider, recorded }, { ...locked, backend }, problems);
   } catch (error) {
     await locked.lock.release();
     throw error;
@@ -92,9 +96,16 @@ async function lockState(
   return { lock: { ...lock, release } };
 }
 
+interface PlanningInputs {
+  readonly loaded: LoadedConfiguration;
+  /** The provider to plan with, which records or replays the responses of a saved plan. */
+  readonly provider: RunOptions["provider"];
+  readonly recorded: RecordingProvider | undefined;
+}
+
 async function planUnderLock(
   options: RunOptions,
-  loaded: LoadedConfiguration,
+  { loaded, provider, recorded }: PlanningInputs,
   { lock, backend }: { readonly lock: StateFileLock; readonly backend: StateBackend },
   problems: DiagnosticCollector,
 ): Promise<RunAwaitingApply> {
@@ -113,10 +124,6 @@ async function planUnderLock(
       checkStaleness(saved, store.identity, options.configuration, selectedWorkspace(process.env)),
     );
   if (store === undefined || problems.failed) return createFailedRun(problems.all, lock);
-  const recorded = options.saves ? createRecordingProvider(options.provider) : undefined;
-  const provider =
-    recorded?.provider ??
-    (saved === undefined ? options.provider : createReplayingProvider(options.provider, saved.answers));
   const drainedByProcedures = (await options.procedureMaintenance?.read()) ?? [];
   const decided = await planState({ ...options, provider }, loaded, store, drainedByProcedures, problems);
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);

@@ -99,7 +99,7 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   encryption: ["state", "evaluate"],
   select: ["state", "evaluate"],
   maintenance: [],
-  plan: ["graph", "state", "evaluate", "select", "maintenance"],
+  plan: ["graph", "state", "evaluate", "encryption", "select", "maintenance"],
   apply: ["state", "evaluate", "maintenance", "plan"],
   procedure: ["state", "evaluate", "maintenance", "plan", "apply"],
   saved: ["state", "evaluate", "select", "plan"],

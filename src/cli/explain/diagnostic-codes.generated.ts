@@ -589,6 +589,7 @@ export const diagnosticCodes: readonly string[] = [
   "release-not-deleted",
   "release-path-not-shared",
   "release-source-changed",
+  "remote-state-not-found",
   "removal-weakens-host",
   "removed-host-forgotten",
   "removed-host-unreachable",

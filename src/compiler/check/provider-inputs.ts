@@ -77,7 +77,10 @@ export function callsProviderFunction(expression: Expression): boolean {
 export function readsOnlySecrets({ configuration }: ModuleCall): boolean {
   const all = configuration === undefined ? [] : collectConfigurations(configuration);
   return (
-    all.every(({ resources, providers }) => resources.length + providers.length === 0) &&
+    all.every(
+      ({ resources, providers }) =>
+        providers.length === 0 && !resources.some(({ type }) => type.startsWith("conn3x_")),
+    ) &&
     all.some(
       (one) => one.ephemeralResources !== undefined || collectAllExpressions(one).some(callsProviderFunction),
     )

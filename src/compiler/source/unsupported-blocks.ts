@@ -6,6 +6,7 @@
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { describeLiteral } from "../check/literal-values.ts";
 import { isEmptyAlias, isSecretsReference } from "../check/provider-inputs.ts";
+import { remoteStateType } from "../declare/opentofu-blocks/remote-state-schema.ts";
 import { maskSourceCredentials, parseRemoteSource } from "../packages/remote-source.ts";
 import { findSourceExpression, isLocalSource, isUnprefixedPath, readModuleSource } from "./module-source.ts";
 import { checkRequiredVersion } from "./required-version.ts";
@@ -34,6 +35,9 @@ export const topLevelTypes: readonly string[] = [
 
 const isConn3xType = (label: string | undefined): boolean => label?.startsWith("conn3x_") ?? false;
 
+const isSupportedDataSource = ({ labels: [type] }: Block): boolean =>
+  isConn3xType(type?.value) || type?.value === remoteStateType;
+
 /** Returns the reason why the embedded engine does not support a block, or undefined if the block is supported. */
 export function explainUnsupportedBlock(block: Block): string | undefined {
   switch (block.type) {
@@ -42,7 +46,7 @@ export function explainUnsupportedBlock(block: Block): string | undefined {
         ? explainUnsupportedResource(block)
         : otherProviderReason(block);
     case "data":
-      if (!isConn3xType(block.labels[0]?.value)) return otherProviderReason(block);
+      if (!isSupportedDataSource(block)) return otherProviderReason(block);
       return hasItem(block, "attribute", "provider")
         ? notSupportedReason("Multiple provider configurations")
         : undefined;
@@ -101,7 +105,7 @@ function explainUnsupportedCheck({ body }: Block): string | undefined {
   const data = body.items.find((item): item is Block => item.kind === "block" && item.type === "data");
   return (
     data &&
-    (isConn3xType(data.labels[0]?.value)
+    (isSupportedDataSource(data)
       ? notSupportedReason("Data sources in check blocks")
       : otherProviderReason(data))
   );

@@ -101,7 +101,12 @@ async function readInstance(context: ApplyContext, instance: PlannedInstance): P
   const loaded = instance.loaded!;
   if (skipIfBlocked(context, instance, loaded.allPredecessors)) return;
   const self = resolveCurrentSelf(context, instance);
-  const { object, diagnostics } = await readData({ loaded, self }, context.scopes, context.provider);
+  const { object, diagnostics } = await readData(
+    { loaded, self, subject: instance.subject },
+    context.scopes,
+    context.provider,
+    context.loaded,
+  );
   if (hasErrors(diagnostics)) return failInstance(context, instance, diagnostics);
   reportAll(context, locateDiagnostics(instance, diagnostics));
   if (object !== undefined) context.values.set(instance.resource, instance.key, object);

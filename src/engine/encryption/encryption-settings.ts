@@ -28,7 +28,7 @@ export interface Declaration {
   readonly attributes: ReadonlyMap<string, Attribute>;
 }
 
-/** A `state` or `plan` block. */
+/** A `state` or `plan` block, or a block in `remote_state_data_sources`. */
 export interface Target {
   readonly range: SourceRange;
   readonly isEnforced: boolean;
@@ -42,6 +42,10 @@ export interface EncryptionSettings {
   readonly declarations: ReadonlyMap<string, Declaration>;
   readonly state?: Target | undefined;
   readonly plan?: Target | undefined;
+  /** The `default` block of `remote_state_data_sources`. */
+  readonly remoteDefault?: Target | undefined;
+  /** The `remote_state_data_source` blocks by label. */
+  readonly remoteStates?: ReadonlyMap<string, Target>;
 }
 
 const aliasName = "encrypted_metadata_alias";
@@ -86,7 +90,6 @@ function parseVariable(text: string): HclBody {
 }
 
 function readBody(body: HclBody): EncryptionSettings {
-  // The embedded engine has no terraform_remote_state data source, so the last block type has no effect.
   checkItems(
     body,
     "encryption",
@@ -100,8 +103,35 @@ function readBody(body: HclBody): EncryptionSettings {
       throw invalidSettingsError(block.header, `${declaration.address} is declared twice. Remove one block.`);
     declarations.set(declaration.address, declaration);
   }
-  return { declarations, state: readTarget(body, "state"), plan: readTarget(body, "plan") };
+  return {
+    declarations,
+    state: readSingleTarget(body, "state"),
+    plan: readSingleTarget(body, "plan"),
+    ...readRemoteStateTargets(body),
+  };
 }
+
+function readRemoteStateTargets(parent: HclBody): Pick<EncryptionSettings, "remoteDefault" | "remoteStates"> {
+  const block = findSingleBlock(parent, "remote_state_data_sources");
+  if (block === undefined) return {};
+  checkItems(block.body, block.type, [], ["default", "remote_state_data_source"]);
+  const named = listBlocks(block.body, "remote_state_data_source");
+  return {
+    remoteDefault: readSingleTarget(block.body, "default"),
+    remoteStates: new Map(named.map((one) => [one.labels[0]?.value ?? "", readTarget(one)])),
+  };
+}
+
+/**
+ * Returns the block that applies to an instance of `terraform_remote_state`. As in OpenTofu, the label for
+ * `module.a.data.terraform_remote_state.b[0]` is `a.b[0]`.
+ */
+export const findRemoteStateTarget = (
+  { remoteStates, remoteDefault }: EncryptionSettings,
+  address: string,
+): Target | undefined =>
+  remoteStates?.get(address.replace("data.terraform_remote_state.", "").replace(/^module\./, "")) ??
+  remoteDefault;
 
 const listBlocks = ({ items }: HclBody, type: string): readonly Block[] =>
   items.filter((item): item is Block => item.kind === "block" && item.type === type);
@@ -154,10 +184,12 @@ function readDeclaration({ type: kind, labels, header, body }: Block): Declarati
   return { address, type, range: header, metadataName: alias || address, attributes };
 }
 
-function readTarget(parent: HclBody, type: "state" | "plan"): Target | undefined {
+function readSingleTarget(parent: HclBody, type: string): Target | undefined {
   const block = findSingleBlock(parent, type);
-  if (block === undefined) return undefined;
-  const { body, header: range } = block;
+  return block && readTarget(block);
+}
+
+function readTarget({ type, body, header: range }: Block): Target {
   checkItems(body, type, ["method", "enforced"], ["fallback"]);
   const enforced = findAttribute(body, "enforced")?.expression;
   const flag = enforced?.kind === "keyword" ? String(enforced.value) : enforced && literalString(enforced);
@@ -187,6 +219,8 @@ function mergeSettings(base: EncryptionSettings, override: EncryptionSettings): 
     declarations,
     state: mergeTargets(base.state, override.state),
     plan: mergeTargets(base.plan, override.plan),
+    remoteDefault: mergeTargets(base.remoteDefault, override.remoteDefault),
+    remoteStates: new Map([...(base.remoteStates ?? []), ...(override.remoteStates ?? [])]),
   };
 }
 

@@ -5,7 +5,12 @@ import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.t
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
 import { EncryptionError, errorAt } from "./encryption-error.ts";
 import { createEncryptionMethod } from "./encryption-method.ts";
-import { explainUnsupportedType, listMethods, readEncryptionSettings } from "./encryption-settings.ts";
+import {
+  explainUnsupportedType,
+  findRemoteStateTarget,
+  listMethods,
+  readEncryptionSettings,
+} from "./encryption-settings.ts";
 import { Keyring } from "./keyring.ts";
 import { checkProviderCalls, createStaticScope, type VariableCollector } from "./static-scope.ts";
 
@@ -16,6 +21,9 @@ export interface EncryptionInputs {
   readonly variables: readonly VariableInput[] | VariableCollector;
 }
 
+/** Selects the settings for the own state, for plans, or for the `terraform_remote_state` instance with an address. */
+export type TargetName = "state" | "plan" | { readonly remoteState: string };
+
 /**
  * Returns the keyring, or undefined if the settings have no block for the target. No key provider runs yet.
  *
@@ -24,13 +32,14 @@ export interface EncryptionInputs {
  */
 export function loadKeyring(
   { configuration, variables }: EncryptionInputs,
-  name: "state" | "plan",
+  name: TargetName,
 ): Keyring | undefined {
   const trusted: EncryptionInputs["configuration"] = isCheckoutUntrusted()
     ? { directory: configuration.directory, variables: new Map(), locals: new Map() }
     : configuration;
   const settings = readEncryptionSettings(trusted.encryption ?? [], process.env.TF_ENCRYPTION);
-  const target = settings[name];
+  const target =
+    typeof name === "string" ? settings[name] : findRemoteStateTarget(settings, name.remoteState);
   if (target === undefined) return undefined;
   checkProviderCalls(settings, trusted.locals);
   const collect =

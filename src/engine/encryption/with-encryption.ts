@@ -7,7 +7,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { createFailingBackend } from "../state/backend/failing-backend.ts";
 import { BackendError, type StateBackend } from "../state/state-backend.ts";
 import type { Keyring } from "./keyring.ts";
-import type { EncryptionInputs } from "./load-keyring.ts";
+import type { EncryptionInputs, TargetName } from "./load-keyring.ts";
 
 /** Checks for an `encryption` block or `TF_ENCRYPTION`. As in OpenTofu, a blank variable counts as unset. */
 export const hasEncryptionSettings = ({ encryption }: Pick<Configuration, "encryption">): boolean =>
@@ -17,10 +17,7 @@ export const hasEncryptionSettings = ({ encryption }: Pick<Configuration, "encry
  * Returns the keyring for the state or for plans, or undefined if they are not encrypted.
  * @throws BackendError if the settings are invalid
  */
-export async function openKeyring(
-  inputs: EncryptionInputs,
-  name: "state" | "plan",
-): Promise<Keyring | undefined> {
+export async function openKeyring(inputs: EncryptionInputs, name: TargetName): Promise<Keyring | undefined> {
   if (!hasEncryptionSettings(inputs.configuration)) return undefined;
   return (await import("./load-keyring.ts")).loadKeyring(inputs, name);
 }
@@ -31,9 +28,10 @@ export async function openKeyring(
  */
 export async function prepareStateEncryption(
   inputs: EncryptionInputs,
+  name: TargetName = "state",
 ): Promise<(backend: StateBackend) => StateBackend> {
   try {
-    const keyring = await openKeyring(inputs, "state");
+    const keyring = await openKeyring(inputs, name);
     if (keyring === undefined) return (backend) => backend;
     const { createEncryptedBackend } = await import("./encrypted-backend.ts");
     return (backend) => createEncryptedBackend(backend, keyring);

@@ -11,6 +11,8 @@ import {
   isGuardedStep,
   mayDecryptFiles,
   type Resource,
+  remoteStateSchema,
+  remoteStateType,
 } from "../../compiler/index.ts";
 import type { ProviderSchema } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -92,6 +94,8 @@ export interface ResourceTypeInfo {
 /** A configuration that is ready to be planned or applied. */
 export interface LoadedConfiguration {
   readonly configuration: Configuration;
+  /** The inputs from which the variables were loaded, lowest precedence first. */
+  readonly variables: readonly VariableInput[];
   readonly planTime: Date;
   readonly evalContext: EvaluationContext;
   readonly types: ReadonlyMap<string, ResourceTypeInfo>;
@@ -202,6 +206,7 @@ export function loadForEvaluation(
     );
   return {
     configuration,
+    variables: options.variables,
     planTime: options.planTime,
     types,
     references: index,
@@ -211,7 +216,13 @@ export function loadForEvaluation(
       modules,
       prepareResources(
         configurations,
-        { managed: types, data: loadTypes(schema.dataSources) },
+        {
+          managed: types,
+          data: new Map([
+            ...loadTypes(schema.dataSources),
+            [remoteStateType, loadType(remoteStateType, remoteStateSchema)],
+          ]),
+        },
         { ofText, problems },
       ),
       index,

@@ -10,6 +10,8 @@ import {
   type ModuleCall,
   maskSourceCredentials,
   type Resource,
+  remoteStateSchema,
+  remoteStateType,
   type VariableBlock,
 } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
@@ -96,13 +98,16 @@ function mapJson<T>(named: ReadonlyMap<string, T>, json: (one: T) => string): st
 }
 
 function resourceJson({ address, mode, type, name, body, forEach, count, dependsOn }: Resource): string {
-  const schema = (mode === "data" ? providerSchema.dataSources : providerSchema.resources).get(type);
+  const isBuiltIn = type === remoteStateType;
+  const schema = isBuiltIn
+    ? remoteStateSchema
+    : (mode === "data" ? providerSchema.dataSources : providerSchema.resources).get(type);
   return objectJson({
     address: plainJson(address),
     mode: plainJson(mode ?? "managed"),
     type: plainJson(type),
     name: plainJson(name),
-    provider_config_key: plainJson(providerName),
+    provider_config_key: plainJson(isBuiltIn ? "terraform" : providerName),
     expressions: schema === undefined ? "{}" : bodyJson(body, schema),
     schema_version: String(schema?.version ?? 0),
     ...repetitionFields({ forEach, count }),

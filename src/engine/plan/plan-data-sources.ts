@@ -4,7 +4,7 @@
  * apply. The results are not stored in the state.
  */
 
-import { unknownValue, type Value } from "../../values/value.ts";
+import { isUnknown, unknownValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { listFleetInstances } from "./foreign-instances.ts";
@@ -24,7 +24,7 @@ export async function planData(
   instances: readonly InstanceToPlan[],
   problems: DiagnosticCollector,
 ): Promise<boolean> {
-  const { scopes, provider, values, reads } = planning;
+  const { loaded, scopes, provider, values, reads } = planning;
   const isDeferred =
     instances.length > 0 &&
     after.some((address) =>
@@ -33,7 +33,13 @@ export async function planData(
   const results = await Promise.all(
     instances.map(async (instance) => {
       const { subject, key } = instance;
-      const read = isDeferred ? undefined : await readData(instance, scopes, provider);
+      const known = loaded.evalContext.hostData?.instance(resource.address, key);
+      const read =
+        known !== undefined && !isUnknown(known)
+          ? { object: known, diagnostics: [] }
+          : isDeferred
+            ? undefined
+            : await readData(instance, scopes, provider, loaded);
       if (read?.object !== undefined) values.set(resource.address, key, read.object);
       reads.push({ instance: toPlannedInstance(instance), object: read?.object });
       return createInstanceReporter(

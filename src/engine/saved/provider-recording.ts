@@ -232,9 +232,9 @@ const planKey = (
   ]);
 
 const dataKey = ({ type, config }: DataSourceReadRequest): string => digest([type, serializeValue(config)]);
-const serializeDataResponse = ({ state, diagnostics }: DataSourceReadResponse) => ({
+const serializeDataResponse = ({ state, ...rest }: DataSourceReadResponse) => ({
+  ...rest,
   state: serializeValue(state),
-  diagnostics,
 });
 
 const deserializeDataResponse = (

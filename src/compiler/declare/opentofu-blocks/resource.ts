@@ -22,6 +22,7 @@ import { checkLifecycle } from "../conditions.ts";
 import type { KindRegistry } from "../declaration.ts";
 import { getReferencePath, readReferenceList } from "../reference-list.ts";
 import { readLoginArgument } from "./login-argument.ts";
+import { remoteStateSchema, remoteStateType } from "./remote-state-schema.ts";
 
 const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
@@ -36,8 +37,8 @@ export function declareResource(
   const [type, name] = labels;
   const isData = block.type === "data";
   const [known, category] = isData ? [dataSources, "data source"] : [kinds, "resource"];
-  const kind = known.get(type.value);
-  if (kind === undefined) {
+  const schema = isData && type.value === remoteStateType ? remoteStateSchema : known.get(type.value)?.schema;
+  if (schema === undefined) {
     report(
       errorDiagnostic(
         "unknown-resource-type",
@@ -51,7 +52,7 @@ export function declareResource(
   const { meta, lifecycle, items } = splitResourceBody(block, report);
   const body = checkSettings(
     readLoginArgument({ ...block.body, items }, report),
-    kind.schema,
+    schema,
     { blockName: type.value, block, isResource: true },
     report,
   );

@@ -6,7 +6,7 @@ import type { ReferenceResolution } from "../../../lang/eval/scope.ts";
 import type { PathStep } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
-import type { RecordedResourceReference } from "../resources/resource-values.ts";
+import type { RecordedResourceReference, ResourceValueReader } from "../resources/resource-values.ts";
 import type { RunCache } from "../run-cache.ts";
 import type { VariableTypeConstraint } from "../variables/type-constraint.ts";
 
@@ -30,6 +30,8 @@ export interface EvaluationContext {
   readonly workspace: string;
   /** The values of the ephemeral resources that have been opened, by full address. All others are unknown. */
   readonly ephemeralValues: Map<string, Value>;
+  /** The data sources that have been read before planning, because hosts or logins come from them. */
+  readonly hostData?: ResourceValueReader;
   /**
    * An optional hook that is tried before a reference is resolved normally. It returns undefined to fall back to normal
    * resolution.

@@ -10,7 +10,11 @@ import { isDirectLookupRoot, resolveDirectLookup } from "../hosts/optimize-step-
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import { resolveModule } from "../modules/module-outputs.ts";
 import { resolveData, resolveResource } from "../resources/resolve-resource.ts";
-import type { RecordedResourceReference, ResourceValueReader } from "../resources/resource-values.ts";
+import {
+  type RecordedResourceReference,
+  type ResourceValueReader,
+  unknownResources,
+} from "../resources/resource-values.ts";
 import { resolveVariable } from "../variables/variable-values.ts";
 import {
   circuitOnlyError,
@@ -46,9 +50,11 @@ export interface ScopeFactory {
  */
 export function createScopeFactory(
   evalContext: EvaluationContext,
-  resources: ResourceValueReader,
+  values: ResourceValueReader,
   report: DiagnosticCallback,
 ): ScopeFactory {
+  const resources = values === unknownResources ? (evalContext.hostData ?? values) : values;
+
   function scope(
     self: InstanceBindings,
     accesses?: RecordedResourceReference[],

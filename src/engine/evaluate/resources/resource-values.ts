@@ -36,7 +36,7 @@ export interface ResourceValueReader {
   version(address: string): number;
 }
 
-/** Resource values for use before planning, when every resource is unknown. */
+/** Resource values for use before planning, when every resource is unknown unless it is in `hostData`. */
 export const unknownResources: ResourceValueReader = {
   shape: () => "unknown",
   instance: () => undefined,

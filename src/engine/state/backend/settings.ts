@@ -66,14 +66,7 @@ export function readBodySettings(
     const range = item.kind === "block" ? item.header : item.nameRange;
     const known = findSettingSpec(spec, name);
     if (known === undefined || item.kind === "block") {
-      report(
-        errorDiagnostic(
-          "unsupported-argument",
-          `Unsupported backend setting ${quoted(name)}`,
-          describeUnknownSetting(type, name, spec),
-          { range },
-        ),
-      );
+      report({ ...unsupportedSettingError(type, name, spec), range });
       continue;
     }
     const { value, diagnostics } = evaluate(item.expression, scope);
@@ -93,11 +86,7 @@ export function readBodySettings(
       continue;
     }
     const plain = convertSetting(value, known, (detail) =>
-      report(
-        errorDiagnostic("incorrect-value-type", `Incorrect value type for ${quoted(name)}`, detail, {
-          range: item.expression,
-        }),
-      ),
+      report({ ...incorrectTypeError(name, detail), range: item.expression }),
     );
     if (plain !== undefined && plain !== null) settings[name] = plain;
   }
@@ -125,6 +114,32 @@ export function parseStringSettings(
   }
   return settings;
 }
+
+/** Converts evaluated values to typed settings. Invalid settings are reported and omitted. */
+export function convertSettings(
+  values: Iterable<readonly [name: string, value: Value]>,
+  { type, spec }: Omit<BackendSettingsContext, "scope">,
+  report: DiagnosticCallback,
+): BackendSettingValues {
+  const settings: Record<string, Plain> = {};
+  for (const [name, value] of values) {
+    const known = findSettingSpec(spec, name);
+    if (known === undefined) report(unsupportedSettingError(type, name, spec));
+    const plain = known && convertSetting(value, known, (detail) => report(incorrectTypeError(name, detail)));
+    if (plain !== undefined && plain !== null) settings[name] = plain;
+  }
+  return settings;
+}
+
+const unsupportedSettingError = (type: string, name: string, spec: BackendSettingsSchema) =>
+  errorDiagnostic(
+    "unsupported-argument",
+    `Unsupported backend setting ${quoted(name)}`,
+    describeUnknownSetting(type, name, spec),
+  );
+
+const incorrectTypeError = (name: string, detail: string) =>
+  errorDiagnostic("incorrect-value-type", `Incorrect value type for ${quoted(name)}`, detail);
 
 /** Returns the settings with unset values filled in from environment variables. */
 export function withEnvironment(

@@ -1,0 +1,149 @@
+/**
+ * @module Implements the data source `terraform_remote_state`. It only reads the stored state: it takes no lock, and
+ * ignores the journal of an unfinished run. Source: https://opentofu.org/docs/language/state/remote-state-data/
+ */
+import type { DataSourceReadResponse } from "../../core/index.ts";
+import { type Diagnostic, type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { quoted } from "../../diagnostics/quote-names.ts";
+import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { unmarkDeep, withMarks } from "../../values/marks.ts";
+import { at } from "../../values/path.ts";
+import { defaultWorkspace } from "../../values/urn.ts";
+import { isNull, objectValue, type Value } from "../../values/value.ts";
+import type { EncryptionInputs } from "../encryption/load-keyring.ts";
+import { prepareStateEncryption } from "../encryption/with-encryption.ts";
+import { isSupportedBackend, remoteBackends } from "../state/backend/backends.ts";
+import { createBackend } from "../state/backend/configured-backend.ts";
+import { getLocalStatePath, localSpec } from "../state/backend/local-backend.ts";
+import { convertSettings } from "../state/backend/settings.ts";
+import { isValidWorkspaceName, workspaceNameRule } from "../state/backend/workspace.ts";
+import { fileBackend } from "../state/file-backend.ts";
+import { readState } from "../state/read-state.ts";
+import { diagnosticFromBackendError, requestFailures, type StateBackend } from "../state/state-backend.ts";
+import { outputValues } from "../state/stored-object.ts";
+
+type Arguments = Readonly<Record<"backend" | "config" | "workspace" | "defaults", Value>>;
+
+/**
+ * Reads the outputs of another configuration's state. Problems are returned as diagnostics.
+ *
+ * @param block the wholly known arguments of the data source, with their marks
+ * @param address the address of the instance, which selects its encryption method
+ */
+export async function readRemoteState(
+  block: Value,
+  address: string,
+  encryption: EncryptionInputs,
+): Promise<DataSourceReadResponse> {
+  const attributes = block.data as ReadonlyMap<string, Value>;
+  const args = Object.fromEntries(attributes) as Arguments;
+  const diagnostics: Diagnostic[] = [];
+  const report: DiagnosticCallback = (diagnostic) => diagnostics.push(diagnostic);
+  const defaults = readEntries(args, "defaults", report);
+  const backend = openBackend(args, report);
+  const stored =
+    backend && diagnostics.length === 0
+      ? await readOutputs(
+          (await prepareStateEncryption(encryption, { remoteState: address }))(backend),
+          report,
+        )
+      : [];
+  const outputs = objectValue(new Map([...defaults, ...stored]));
+  const { value, paths } = unmarkDeep(objectValue(new Map([...attributes, ["outputs", outputs]])));
+  return { state: value, sensitivePaths: paths.map(({ path }) => path), diagnostics };
+}
+
+/** Returns the entries of an object argument. Each entry inherits the marks of the whole object. */
+function readEntries(
+  args: Arguments,
+  name: "config" | "defaults",
+  report: DiagnosticCallback,
+): readonly (readonly [string, Value])[] {
+  const { data, marks = [] } = args[name];
+  if (isEntries(data)) return [...data].map(([key, value]) => [key, withMarks(value, marks)]);
+  if (!isNull(args[name]))
+    report(
+      errorDiagnostic(
+        "incorrect-value-type",
+        `Incorrect value type for ${quoted(name)}`,
+        `The value must be an object. Write ${name} = { NAME = VALUE }.`,
+        { attribute: at(name) },
+      ),
+    );
+  return [];
+}
+
+/** Creates the backend without connecting to it. Returns undefined after reporting an error. */
+function openBackend(args: Arguments, report: DiagnosticCallback): StateBackend | undefined {
+  const type = String(args.backend.data);
+  const workspace = (args.workspace.data as string | null) ?? defaultWorkspace;
+  const refusal = checkSource(type, workspace);
+  if (refusal !== undefined) return void report(refusal);
+  const spec = remoteBackends.get(type)?.spec ?? localSpec;
+  let isValid = true;
+  const reportSetting: DiagnosticCallback = (diagnostic) => {
+    isValid = false;
+    report({ ...diagnostic, attribute: at("config") });
+  };
+  const block = convertSettings(readEntries(args, "config", reportSetting), { type, spec }, reportSetting);
+  if (!isValid) return undefined;
+  // The outputs are ordinary input, so the file has the same restrictions as the argument of `file()`.
+  if (type === "local") return fileBackend(getLocalStatePath(block, workspace));
+  return createBackend({ type, block }, {}, process.env, reportSetting, workspace);
+}
+
+function checkSource(type: string, workspace: string): Diagnostic | undefined {
+  if (!isSupportedBackend(type))
+    return errorDiagnostic(
+      "external-engine-required",
+      "External engine required",
+      `The embedded engine reads the backends local, ${[...remoteBackends.keys()].join(", ")}, but not ${quoted(type)}. Use -engine=tofu.`,
+      { attribute: at("backend") },
+    );
+  if (isCheckoutUntrusted() && remoteBackends.has(type))
+    return errorDiagnostic(
+      "untrusted-remote-backend",
+      "Remote backend not allowed with -untrusted",
+      "The untrusted checkout controls the backend address, so it could send the credentials in your environment to any server. Review the checkout, then run the command without the flag.",
+      { attribute: at("backend") },
+    );
+  if (isValidWorkspaceName(workspace)) return undefined;
+  return errorDiagnostic(
+    "invalid-workspace-name",
+    "Invalid workspace name",
+    `A workspace name consists of ${workspaceNameRule}, and cannot be "." or "..".`,
+    { attribute: at("workspace") },
+  );
+}
+
+/** Returns the outputs with their sensitive marks, and closes the backend. The result is empty after an error. */
+async function readOutputs(
+  backend: StateBackend,
+  report: DiagnosticCallback,
+): Promise<ReadonlyMap<string, Value>> {
+  try {
+    const { text = "", problem: emptied } = await backend.read();
+    const { state, problem } = readState(text, backend.name);
+    if (state !== undefined && text.trim() !== "") return outputValues(state.outputs);
+    report(explainProblem(emptied ?? problem, backend));
+  } catch (error) {
+    const { code, summary } = requestFailures.read;
+    report(diagnosticFromBackendError(error, code, summary, backend.name));
+  } finally {
+    await backend.close();
+  }
+  return new Map();
+}
+
+function explainProblem(problem: Diagnostic | undefined, { name }: StateBackend): Diagnostic {
+  if (problem === undefined)
+    return errorDiagnostic(
+      "remote-state-not-found",
+      "Unable to find remote state",
+      `No state is stored in ${name}. Check the config and workspace arguments, or apply the other configuration first.`,
+    );
+  if (problem.code !== "state-encrypted") return problem;
+  const detail = `${name} is encrypted. Name its method in a remote_state_data_sources block of the encryption settings.`;
+  return { ...problem, detail };
+}
