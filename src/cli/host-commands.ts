@@ -1,5 +1,5 @@
 /** @module Declares the commands that connect to hosts. */
-import { adHocOptions, batchOptions } from "./ad-hoc/ad-hoc-options.ts";
+import { adHocOptions, batchOptions, hostListOptions } from "./ad-hoc/ad-hoc-options.ts";
 import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
@@ -128,6 +128,14 @@ export const hostCommands: readonly CommandDefinition[] = [
       autoApprove,
     ],
     load: async () => (await import("./commands/procedure.ts")).runProcedure,
+  }),
+  command({
+    name: "hosts",
+    summary: "List the hosts of the circuits, or test their logins",
+    description:
+      "This command shows the address, groups and circuits of each host. It connects to the hosts only with -check, and then exits with code 1 if a login fails.",
+    options: [...hostListOptions, ...adHocOptions],
+    load: async () => (await import("./commands/hosts.ts")).runHosts,
   }),
   command({
     name: "run",

@@ -18,9 +18,10 @@ import type { SessionPool } from "../host/ssh/index.ts";
 import { inModule } from "../values/address.ts";
 import { isEntries } from "../values/compact-entries.ts";
 import { groupBy } from "../values/group-by.ts";
-import { isNull, type Value } from "../values/value.ts";
+import { isNull, isUnknown, type Value } from "../values/value.ts";
 import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
 import { openLoginSecrets } from "./evaluate/ephemeral/open-login-secrets.ts";
+import { type HostDefinition, listHostDefinitions } from "./evaluate/hosts/host-definitions.ts";
 import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
 import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
 import { createLoginEvaluation, type LoginEvaluation } from "./evaluate/hosts/login-evaluation.ts";
@@ -40,6 +41,7 @@ import { unknownResources } from "./evaluate/resources/resource-values.ts";
 import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import { createHostLimiter } from "./plan/host-limiter.ts";
+import { readHostData } from "./plan/read-host-data.ts";
 import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
 import { createSelection } from "./select/selection.ts";
 import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/selection-options.ts";
@@ -197,6 +199,20 @@ function listCircuitHosts(
   };
 }
 
+interface HostSelection {
+  readonly circuits: readonly string[];
+  readonly limits: readonly string[];
+  /** Whether the caller connects to the hosts. If not, no host has a `login`. Defaults to true. */
+  readonly needsLogins?: boolean;
+}
+
+export interface SelectedHosts {
+  readonly hosts: readonly TargetHost[];
+  /** The definition of each selected host in each selected circuit. */
+  readonly definitions: readonly HostDefinition[];
+  readonly diagnostics: readonly Diagnostic[];
+}
+
 /**
  * Returns the deduplicated hosts that match `-circuit` and `-limit`, without connecting to them. Reports an error if no
  * host matches. Encrypted files and variables without a default are required only if these hosts' logins use them.
@@ -204,15 +220,20 @@ function listCircuitHosts(
  */
 export async function selectHosts(
   options: HostListOptions,
-  { circuits, limits }: { readonly circuits: readonly string[]; readonly limits: readonly string[] },
-): Promise<{ readonly hosts: readonly TargetHost[]; readonly diagnostics: readonly Diagnostic[] }> {
+  { circuits, limits, needsLogins = true }: HostSelection,
+): Promise<SelectedHosts> {
+  const isSelected = createHostFilter(circuits, limits);
   const list = async (decrypts: boolean, toOpen?: readonly Value[]) => {
     const evaluation = createLoginEvaluation(options.configuration, options.variables, decrypts);
-    const source = loadHostSource({ ...options, ...evaluation });
+    const unread = loadHostSource({ ...options, ...evaluation });
+    const source = {
+      ...unread,
+      loaded: await readHostData(unread.loaded, options.provider, unread.problems),
+    };
     if (toOpen !== undefined) await openLoginSecrets(source, toOpen);
     const listed = listCircuitHosts({
       ...source,
-      needsLogin: createHostFilter(circuits, limits),
+      needsLogin: needsLogins ? isSelected : () => false,
     });
     const candidates = filterHosts(
       [...listed.hosts, ...listed.partlyUnknown],
@@ -220,26 +241,33 @@ export async function selectHosts(
       circuits,
       limits,
     );
+    const definitions = listHostDefinitions(source.loaded).filter((one) => isSelected(one, listed.inventory));
     const isComplete =
       !hasErrors(listed.diagnostics) &&
-      candidates.hosts.every((host) => "login" in host) &&
-      (limits.length === 0 || listed.inventory.incomplete.length === 0);
+      (needsLogins
+        ? candidates.hosts.every((host) => "login" in host)
+        : !definitions.some(({ address }) => isUnknown(address))) &&
+      ((needsLogins && limits.length === 0) || listed.inventory.incomplete.length === 0);
     const unavailable = isComplete ? [] : evaluation.listUnavailable();
     const errors = unavailable.length === 0 && listed.withoutSecrets.length > 0 ? source.deferred.all : [];
-    return { ...listed, isComplete, unavailable: [...unavailable, ...errors] };
+    return { ...listed, definitions, isComplete, unavailable: [...unavailable, ...errors] };
   };
   const modules = [...walkConfigurations(options.configuration)];
   let result = await list(false);
   if (!result.isComplete && mayDecryptFiles(options.configuration)) result = await list(true);
   if (!result.isComplete && modules.some(({ configuration }) => configuration.ephemeralResources))
     result = await list(true, result.withoutSecrets);
-  const { hosts, withoutLogin, inventory, diagnostics, unavailable } = result;
-  if (unavailable.length > 0) return { hosts: [], diagnostics: unavailable };
+  const { hosts, definitions, withoutLogin, inventory, diagnostics, unavailable } = result;
+  if (unavailable.length > 0) return { hosts: [], definitions: [], diagnostics: unavailable };
   // After an error the host list may be incomplete, so return early instead of reporting misleading "unknown host"
   // errors.
-  if (hasErrors(diagnostics)) return { hosts: [], diagnostics };
+  if (hasErrors(diagnostics)) return { hosts: [], definitions: [], diagnostics };
   const { hosts: selected, problem } = filterHosts([...hosts, ...withoutLogin], inventory, circuits, limits);
-  return { hosts: selected, diagnostics: problem === undefined ? diagnostics : [...diagnostics, problem] };
+  return {
+    hosts: selected,
+    definitions,
+    diagnostics: problem === undefined ? diagnostics : [...diagnostics, problem],
+  };
 }
 
 type HostFilter = (host: CircuitAndHostName, inventory: Inventory) => boolean;
@@ -343,7 +371,11 @@ async function findSkippedHosts(
   );
   if (!circuits.some(({ skipsUnreachable }) => skipsUnreachable)) return [];
   const window = createHostLimiter();
-  const source = loadHostSource(options, true);
+  const unread = loadHostSource(options, true);
+  // An external engine may be able to read a data source that fails here.
+  const source = unread.problems.failed
+    ? unread
+    : { ...unread, loaded: await readHostData(unread.loaded, options.provider, new DiagnosticCollector()) };
   await openLoginSecrets(source);
   const byName = groupBy(listCircuitHosts(source, names).hosts, ({ host }) => host);
   const skipped = [...byName].map(async ([host, entries]) => {

@@ -51,7 +51,7 @@ export {
   createRootEvaluator,
   listSecretVariableStrings,
 } from "./static-evaluation.ts";
-export { createHostNameLookup, selectHosts, type TargetHost } from "./hosts.ts";
+export { createHostNameLookup, type SelectedHosts, selectHosts, type TargetHost } from "./hosts.ts";
 export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts";
 export { maskConfiguredSecrets, validateHosts } from "./validate.ts";
 

@@ -1,9 +1,10 @@
-/** @module Declares the options of `conn3x run` and `conn3x fetch`, which use the hosts without a plan or a state. */
+/** @module Declares the options of `conn3x run`, `fetch` and `hosts`, which use the hosts without a plan or a state. */
 import { splitPatterns } from "../../engine/index.ts";
 import { parseHostCount } from "../../values/host-batches.ts";
 import type { OptionSpec } from "../command-line/option.ts";
 import {
   askBecomePass,
+  flag,
   hostLogOptions,
   json,
   limit,
@@ -57,5 +58,12 @@ export const batchOptions = [
   },
 ] as const satisfies readonly OptionSpec[];
 
+/** The additional options of `conn3x hosts`. */
+export const hostListOptions = [
+  flag("vars", "Also show the variables of each host. Sensitive values are masked"),
+  flag("check", "Log in to each host, and test privilege escalation if the host uses it"),
+] as const satisfies readonly OptionSpec[];
+
+export type HostListOption = (typeof hostListOptions)[number];
 export type AdHocOption = (typeof adHocOptions)[number];
 export type BatchOption = (typeof batchOptions)[number];

@@ -1,7 +1,7 @@
-/** @module Selects the hosts of `conn3x run` or `conn3x fetch`, and runs a task on them with bounded concurrency. */
+/** @module Selects the hosts of `conn3x run`, `fetch` or `hosts`, and runs a task on them with bounded concurrency. */
 import { createProvider, hostError } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { type Project, selectHosts, type TargetHost } from "../../engine/index.ts";
+import { type Project, type SelectedHosts, selectHosts, type TargetHost } from "../../engine/index.ts";
 import {
   createSessionPool,
   HostError,
@@ -34,6 +34,7 @@ export interface HostRunner {
   readonly attribution: RunAttribution;
   /** The hosts that `-circuit` and `-limit` select, in configuration order. */
   readonly hosts: readonly TargetHost[];
+  readonly definitions: SelectedHosts["definitions"];
   /** Aborted by the first Ctrl-C. No further host is started after that. */
   readonly signal: AbortSignal;
   /** Runs a task on some of the hosts, on at most `-parallelism` hosts at a time. */
@@ -50,10 +51,14 @@ export interface HostRunResult<T> {
   readonly failed: boolean;
 }
 
-/** Loads the configuration, selects the hosts and calls `callback`. The connections are closed afterwards. */
+/**
+ * Loads the configuration, selects the hosts and calls `callback`. The connections are closed afterwards.
+ * @param needsLogins whether `callback` connects to the hosts, so that their login secrets are required
+ */
 export async function withHostRunner<T>(
   context: CommandContext<AdHocOption>,
   callback: (runner: HostRunner) => Promise<T>,
+  needsLogins = true,
 ): Promise<HostRunResult<T>> {
   const { terminal, options } = context;
   const diagnostics: Diagnostic[] = [];
@@ -61,9 +66,9 @@ export async function withHostRunner<T>(
     diagnostics.push(...found);
     if (!options.flag("json")) terminal.report(found);
   };
-  const opened = await openHosts(context, report);
+  const opened = await openHosts(context, report, needsLogins);
   if (opened === undefined) return { value: undefined, diagnostics, failed: true };
-  const { project, hosts, sessions } = opened;
+  const { project, hosts, definitions, sessions } = opened;
   const interrupts = listenForInterrupts(terminal, () => sessions.close());
   interrupts.enter("acting");
   const { signal } = interrupts;
@@ -81,6 +86,7 @@ export async function withHostRunner<T>(
       project,
       attribution: sessions.attribution,
       hosts,
+      definitions,
       signal,
       forEach,
       report,
@@ -92,7 +98,11 @@ export async function withHostRunner<T>(
   }
 }
 
-async function openHosts(context: CommandContext<AdHocOption>, report: HostRunner["report"]) {
+async function openHosts(
+  context: CommandContext<AdHocOption>,
+  report: HostRunner["report"],
+  needsLogins: boolean,
+) {
   const { options } = context;
   const { configuration, variables, diagnostics } = await readConfigurationWithOptionalSecrets(options);
   const opened = await preparePoolOptions(context, { configuration, variables }, report);
@@ -103,15 +113,19 @@ async function openHosts(context: CommandContext<AdHocOption>, report: HostRunne
   const sessions = createSessionPool({ ...createWarningHandler(report), ...opened.pool });
   concealVariables(sessions, configuration, variables);
   const provider = createProvider({ sessions });
-  const selection = { circuits: options.list("circuit"), limits: options.list("limit") };
-  const { hosts, diagnostics: hostProblems } = hasErrors(diagnostics)
-    ? { hosts: [], diagnostics: [] }
+  const selection = { circuits: options.list("circuit"), limits: options.list("limit"), needsLogins };
+  const {
+    hosts,
+    definitions,
+    diagnostics: hostProblems,
+  } = hasErrors(diagnostics)
+    ? { hosts: [], definitions: [], diagnostics: [] }
     : await selectHosts({ configuration, provider, variables }, selection);
   const all = [...diagnostics, ...hostProblems];
   report(all);
   return hasErrors(all)
     ? undefined
-    : { project: { configuration, variables, statePath: undefined }, hosts, sessions };
+    : { project: { configuration, variables, statePath: undefined }, hosts, definitions, sessions };
 }
 
 async function runTask(
