@@ -41,6 +41,13 @@ const statesUncertainty = ({ conn3x }: PlannedChange): boolean =>
   conn3x.effect === "taken_over" &&
   conn3x.besides?.includes("may already be up to date, which only the apply can determine") === true;
 
+/** Returns whether the row of an object that is already absent makes its removal conditional on the earlier steps. */
+const statesCondition = (change: PlannedChange, planText: string): boolean =>
+  change.conn3x.effect === "removed" &&
+  new RegExp(
+    ` ${getKind(change)} ${change.change.after?.name} .* will be removed only if an earlier step makes that necessary`,
+  ).test(planText);
+
 const getObject = ({ type, change }: PlannedChange) => (change.after ?? change.before)?.path ?? type;
 
 /** Returns whether one change removes the contents of a directory, and the other one creates a file there again. */
@@ -91,6 +98,7 @@ export function checkPlanIsComplete(
     (change) =>
       !exemptKinds.includes(getKind(change)) &&
       !statesUncertainty(change) &&
+      !statesCondition(change, planText) &&
       !mayBeCreatedByOther(change, changes) &&
       !revertsDrift(change, rewritten) &&
       // The files that a removal keeps may be all that is left of its object.
