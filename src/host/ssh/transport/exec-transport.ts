@@ -114,7 +114,8 @@ function watchMonitor(child: ChildProcessWithoutNullStreams) {
     const text = printableExcerpt(output.stderr || output.stdout);
     const response = { failure: text === "" ? what : `${what}: ${text}` };
     ended.resolve(response);
-    (pending ??= deferred()).resolve(response);
+    pending ??= deferred();
+    pending.resolve(response);
   };
   for (const stream of [child.stdin, child.stdout, child.stderr]) stream.on("error", () => {});
   for (const name of ["stdout", "stderr"] as const)
