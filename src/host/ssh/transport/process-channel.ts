@@ -72,6 +72,8 @@ export function createProcessChannel(
     child.stdin.destroy();
     child.stdout.destroy();
     child.stderr.destroy();
+    // The command may go on running, or its host may be frozen. Neither must keep Conn3x from exiting.
+    child.unref();
   };
   return {
     write(data) {
