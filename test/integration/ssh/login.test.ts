@@ -62,6 +62,27 @@ async function failure(changes: Parameters<typeof attempt>[0]): Promise<HostErro
   );
 }
 
+it.each([
+  ["without any credentials", { privateKey: undefined, password: undefined, identitiesOnly: true }],
+  ["after its key was refused", {}],
+])('logs in with the method "none" %s', async (_, changes) => {
+  const methods: string[] = [];
+  const server = new ssh2.Server({ hostKeys: [other.private] }, (client) => {
+    client.on("error", () => {});
+    client.on("authentication", (attempt) => {
+      methods.push(attempt.method);
+      if (attempt.method === "none") attempt.accept();
+      else attempt.reject(["publickey"]);
+    });
+  });
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const { port } = server.address() as AddressInfo;
+  // The server has no sessions, so this error shows that the login succeeded.
+  expect(await failure({ ...changes, port, hostKey: other.public })).toMatchObject({ code: "no_shell" });
+  expect(methods.at(-1)).toBe("none");
+  server.close();
+});
+
 describe("host keys", () => {
   const knownHosts = async (text: string): Promise<{ knownHostsFile: string; hostKey: undefined }> => {
     const knownHostsFile = join(directory, `known_hosts-${Math.random()}`);

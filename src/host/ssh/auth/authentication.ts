@@ -50,7 +50,8 @@ export interface AuthenticationState {
  * 2. the agent's other keys;
  * 3. the default identity files;
  * 4. the same keys with other signature algorithms;
- * 5. the password.
+ * 5. the password;
+ * 6. the method `none`, which servers such as Tailscale SSH accept. OpenSSH tries it first, at the cost of a round trip.
  * @throws HostError with code `login_settings` if the configured key cannot be used
  */
 export async function createAuthentication(login: EffectiveLoginSettings): Promise<AuthenticationState> {
@@ -64,6 +65,7 @@ export async function createAuthentication(login: EffectiveLoginSettings): Promi
   let waiting = [...stages];
   let found: SshAuthAttempt[] = [];
   let last: SshAuthAttempt | undefined;
+  let hasTriedNone = false;
 
   const isWanted = ({ method, label }: Pick<SshAuthAttempt, "method" | "label">): boolean => {
     // Sending a wrong password through both `password` and `keyboard-interactive` would count twice towards an account
@@ -103,9 +105,11 @@ export async function createAuthentication(login: EffectiveLoginSettings): Promi
         return offer.authMethod;
       }
       last = undefined;
-      return undefined;
+      if (hasTriedNone || accepted.length > 0) return undefined;
+      hasTriedNone = true;
+      return { type: "none", username: login.user };
     },
-    lastOfferLabel: () => last?.label ?? "nothing",
+    lastOfferLabel: () => last?.label ?? 'the method "none"',
     lastOfferedKey: () => last?.publicKey,
     refusalError: (reason) =>
       loginRefusedError(login, { tried, accepted, notes, methods: hostAccepts ?? [], certificates, reason }),
