@@ -67,3 +67,4 @@ export {
 export { getHostIdentity } from "./host-identity.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
 export { allCircuitsKey, createForgottenHostCheck, type ForgottenHostCheck } from "./forgotten-hosts.ts";
+export { unavailableTransport } from "./unavailable-transport.ts";

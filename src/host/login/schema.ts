@@ -13,6 +13,7 @@ import {
 } from "../../values/schema/schema.ts";
 import { listOf, mapOf, stringType } from "../../values/type.ts";
 import { validateHostName, validateUserName } from "../shell/validate-host-and-user.ts";
+import { withUnavailableTransport } from "./unavailable-transport.ts";
 
 /** Validates a duration in seconds, which must not be negative. */
 const checkSeconds = (value: number) => (value >= 0 ? undefined : "must be a non-negative number of seconds");
@@ -303,12 +304,14 @@ export const sshBlock: BlockSchema = {
       description: "The names or IDs of the host's groups whose members are trusted like `trusted_users`.",
       check: checkAccounts,
     }),
-    transport: oneOf(["ssh2", "openssh", "local"], {
-      optional: true,
-      hostEffect: false,
-      description:
-        "The connection method. `ssh2` (the default) uses the built-in SSH client. `openssh` runs the system's `ssh` program, which supports certificates, hardware keys and GSSAPI. `local` manages the controller itself, without SSH.",
-    }),
+    transport: withUnavailableTransport(
+      oneOf(["ssh2", "openssh", "local"], {
+        optional: true,
+        hostEffect: false,
+        description:
+          "The connection method. `ssh2` (the default) uses the built-in SSH client. `openssh` runs the system's `ssh` program, which supports certificates, hardware keys and GSSAPI. `local` manages the controller itself, without SSH.",
+      }),
+    ),
     login: string({
       optional: true,
       hostEffect: false,

@@ -86,10 +86,8 @@ export const connectionVariables = indexByName([
   ["ansible_host_key_checking ansible_ssh_host_key_checking", hostKeyChecking],
   ["ansible_timeout ansible_ssh_timeout", integerSetting("connect_timeout")],
   ["ansible_ssh_retries", integerSetting("retries")],
-  [
-    "ansible_connection",
-    pluginSetting({ ssh: {}, smart: {}, paramiko: {}, paramiko_ssh: {}, local: { transport: "local" } }),
-  ],
+  // The plug-in decides which other variables apply, so `convertLoginSettings` reads it first.
+  ["ansible_connection", ignoreOption],
   ["conn3x_zone", stringSetting("zone")],
   ["ansible_become", booleanSetting("become")],
   ["ansible_become_user ansible_sudo_user", stringSetting("become_user")],

@@ -70,6 +70,10 @@ test.each([
   ],
   ["conn3x_zone=dmz", { zone: "dmz" }],
   ["ansible_connection=local", { transport: "local" }],
+  [
+    "ansible_connection=winrm ansible_host=w ansible_become_method=runas ansible_password=x",
+    { address: "w", transport: expect.stringMatching(/^unavailable: .*"winrm"/) },
+  ],
   ["ansible_connection=ssh ansible_user=None", {}],
   [
     "ansible_ssh_private_key_file=~/.ssh/k ansible_host_key_checking=False",
@@ -105,15 +109,17 @@ test.each<[Record<string, string>, string]>([
   [{ hosts: "a[1:999][1:999]" }, "more than 100000 hosts"],
   [{ hosts: "../../etc/passwd" }, "hosts:1: host and group names"],
   [{ hosts: "a ansible_become_pass=hunter2" }, "hosts:1: ansible_become_pass is a secret"],
-  [{ hosts: "a ansible_connection=winrm" }, "ansible_connection must be one of"],
   [{ hosts: "a ansible_port=hunter2" }, "ansible_port must be a whole number"],
   [{ hosts: "a ansible_ssh_extra_args='-o SetEnv=hunter2'" }, "contains the unsupported option SetEnv"],
   [{ hosts: "a", "host_vars/a": "x=hunter2" }, "host_vars/a: expected a mapping"],
   [{ hosts: "a", "host_vars/a": "x: 1\ny: hunter2: z" }, "host_vars/a:2: invalid YAML"],
   [{ hosts: "a", "host_vars/a": "x: &x [*x]" }, "aliases are recursive"],
   [{ hosts: "a", "host_vars/a": "x: *hunter2" }, "refers to an undefined anchor"],
-  [{ "aws.yml": "---\nplugin: amazon.aws.aws_ec2" }, "aws.yml:2: inventory plug-ins are not supported"],
-  [{ "cloud.py": "#!/usr/bin/python3" }, "cloud.py:1: inventory scripts are not supported"],
+  [
+    { "aws.yml": "---\nplugin: amazon.aws.aws_ec2" },
+    "aws.yml:2: this function does not run inventory plug-ins",
+  ],
+  [{ "cloud.py": "#!/usr/bin/python3" }, "cloud.py:1: this function does not run inventory scripts"],
   [{ "h.yml": "web:\n  host:\n    a:" }, 'h.yml:2: unsupported key "host"'],
   [{ "h.yml": "web:\n  hosts: [a]" }, "h.yml:2: expected a mapping"],
 ])("rejects %j with an error that does not reveal variable values", (files, message) => {
@@ -147,3 +153,46 @@ describe.each(["vault/group_vars/all/vault.yml", "vaulted-value.yml"])(
       expect(read(files, { skipVaulted: true }).a).toHaveProperty("vars", {}));
   },
 );
+
+test("reads the JSON of an inventory script without evaluating its values", () => {
+  const json = {
+    _meta: {
+      hostvars: { a: { ansible_host: { __ansible_unsafe: "10.0.0.1" }, tag: "{{ 6 * 7 }}" }, unlisted: {} },
+    },
+    site: {
+      children: ["web"],
+      vars: { tag: "overridden", sizes: [1, 1.5, { __ansible_unsafe: "{{ x }}" }] },
+    },
+    web: ["a"],
+  };
+  expect(read({ "hosts.json": JSON.stringify(json), "group_vars/web.yml": 'label: "<{{ tag }}>"' })).toEqual({
+    a: {
+      address: "10.0.0.1",
+      groups: ["site", "web"],
+      vars: { tag: "{{ 6 * 7 }}", sizes: [1, 1.5, "{{ x }}"], label: "<{{ 6 * 7 }}>" },
+    },
+  });
+});
+
+test.each([
+  ["containers.podman.podman ansible_user=app", "podman exec -i --user=app %h"],
+  ["docker ansible_docker_extra_args='-H tcp://d' ansible_docker_host=50%", "docker -H tcp://d exec -i 50%%"],
+  ["buildah", "buildah run -- %h"],
+  ["community.general.incus ansible_incus_project=p", "incus --project=p exec -T local:%h --"],
+  ["lxd ansible_lxd_remote=r ansible_ssh_common_args='-J gate'", "lxc exec -T r:%h --"],
+  [
+    "kubernetes.core.kubectl ansible_kubectl_namespace=n ansible_kubectl_pod=p ansible_kubectl_container=c",
+    "kubectl --namespace=n exec -i p --container=c --",
+  ],
+  ["chroot ansible_host=/srv/root", "chroot %h"],
+])("converts ansible_connection=%s to exec_command", (variables, command) => {
+  const { a } = read({ hosts: `a ansible_connection=${variables}` });
+  expect(a).toHaveProperty("exec_command", command.split(" "));
+  expect(a).not.toHaveProperty("proxy_jump");
+});
+
+test("does not connect to a container if it cannot convert all variables of the plug-in", () => {
+  expect(
+    read({ hosts: "a ansible_connection=kubectl ansible_kubectl_server=https://other" }).a,
+  ).toHaveProperty("transport", expect.stringMatching(/^unavailable: .*ansible_kubectl_server/));
+});

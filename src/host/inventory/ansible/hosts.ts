@@ -1,21 +1,21 @@
 /** @module Converts an Ansible inventory to the map of hosts that a `circuit` block accepts in its `hosts` argument. */
 
-import { type Plain, toPlain } from "../../../values/plain-data.ts";
 import { Unknown, type Value } from "../../../values/value.ts";
-import { isHostName, secretSettings } from "../../login/index.ts";
+import { isHostName } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
 import { getFactName, isAnsibleFact } from "../ansible-context/variable-names.ts";
 import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
 import { connectionVariables } from "./connection-variables.ts";
 import { toMarkedValue } from "./host-value.ts";
-import { type InventoryFileOptions, InventoryFiles } from "./inventory-files.ts";
+import { type InventoryFileOptions, InventoryFiles, type InventorySource } from "./inventory-files.ts";
 import { InventoryHost } from "./inventory-host.ts";
-import { containsEncrypted, containsSecret, Secret } from "./inventory-value.ts";
+import { containsEncrypted } from "./inventory-value.ts";
 import { createJinjaHints } from "./jinja-hints.ts";
-import { type EvaluatedValue, UnevaluatedTemplate, VariableEvaluator } from "./variable-evaluator.ts";
+import { convertLoginSettings, type LoginConversionOptions } from "./login-conversion.ts";
+import { type EvaluatedValue, VariableEvaluator } from "./variable-evaluator.ts";
 import { vaultedProblem } from "./vault.ts";
 
-export interface InventoryConversionOptions extends InventoryFileOptions {
+export interface InventoryConversionOptions extends InventoryFileOptions, LoginConversionOptions {
   /** The wildcard patterns for the names of variables to skip. Templates can still read these variables. */
   readonly ignore?: readonly string[];
   /** The wildcard patterns for the names of variables that a play overrides. Templates that read them stay unevaluated. */
@@ -49,7 +49,16 @@ export function readAnsibleHosts(
   directory: string,
   options: InventoryConversionOptions = {},
 ): Value {
-  const files = new InventoryFiles(path, directory, options);
+  return convertInventory(new InventoryFiles(path, directory, options), path, directory, options);
+}
+
+/** Converts an inventory that has been loaded, like {@link readAnsibleHosts}. `path` names it in errors. */
+export function convertInventory(
+  files: InventorySource,
+  path: string,
+  directory: string,
+  options: InventoryConversionOptions,
+): Value {
   const { inventory, playbookDirectory } = files;
   const { isPreview = false, skipVaulted, defer = [] } = options;
   // An encrypted file may override anything, unless the user has chosen to skip such files.
@@ -103,54 +112,10 @@ function evaluateVariables(
   return values;
 }
 
-/**
- * Converts the connection variables. If one of them is unknown or unevaluated, it replaces the address. The host then
- * cannot be used with a default in place of that setting, and does not affect circuits with other hosts.
- */
-function convertLoginSettings(
-  host: InventoryHost,
-  values: Values,
-  { vaultPassword, isPreview }: InventoryConversionOptions,
-  problems: VariableConversionErrors,
-): Values {
-  const settings: Values = new Map([["address", host.name]]);
-  let unusable: UnevaluatedTemplate | Unknown | undefined;
-  for (const [name, translate] of connectionVariables) {
-    const marked = values.get(name) ?? null;
-    const value = withoutSecret(marked);
-    if (value === null) continue;
-    if (value instanceof UnevaluatedTemplate || value instanceof Unknown) {
-      unusable ??= value;
-      continue;
-    }
-    const { location } = host.variables.get(name)!;
-    const translated = translate(toPlain(toMarkedValue(value)), location);
-    if (typeof translated === "string") problems.add(`${location}: ${name} ${translated}`);
-    else
-      for (const [setting, plain] of Object.entries(translated)) {
-        const isLoginSecret = secretSettings.includes(setting);
-        if (isLoginSecret && vaultPassword === undefined && !isPreview)
-          problems.add(`${location}: ${name} ${loginSecretProblem(setting)}`);
-        const scalar = plain as Exclude<Plain, object>;
-        settings.set(setting, isLoginSecret || containsSecret(marked) ? new Secret(scalar) : scalar);
-      }
-  }
-  if (unusable === undefined) return settings;
-  const isVaulted = unusable instanceof UnevaluatedTemplate && unusable.template.origin.isVaulted;
-  return settings.set("address", isVaulted ? new Secret(unusable) : unusable);
-}
-
-const withoutSecret = (value: EvaluatedValue): EvaluatedValue =>
-  value instanceof Secret ? withoutSecret(value.value) : value;
-
-/** Only a call with `vault_password` is compiled so that a part of its result can be sensitive. */
-const loginSecretProblem = (setting: string): string =>
-  `is a secret, which is read only if the vault_password option is set. If nothing is encrypted, set that option to "". Alternatively, set ${setting} in the circuit's ssh block`;
-
 function unconvertibleVariablesError(problems: VariableConversionErrors): InventoryError {
   const lines = [...problems].slice(0, maxListedProblems);
   if (problems.size > maxListedProblems) lines.push(`and ${problems.size - maxListedProblems} more`);
   return new InventoryError(
-    `some inventory variables cannot be converted:\n${lines.map((line) => `  ${line}\n`).join("")}To skip variables, list them in the second argument: { ignore = ["NAME", "PREFIX_*"] }`,
+    `some inventory variables cannot be converted:\n${lines.map((line) => `  ${line}\n`).join("")}To skip variables, list them in the ignore option: ignore = ["NAME", "PREFIX_*"]`,
   );
 }

@@ -8,6 +8,7 @@ import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
 import { isVaulted as isVaultText } from "../../../secrets/index.ts";
+import { tryParseJson } from "../../../values/json/json-text.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 import { addIniInventory } from "./ini.ts";
 import {
@@ -16,6 +17,7 @@ import {
   type InventoryVariable,
   type InventoryVariablesByName,
 } from "./inventory.ts";
+import { addJsonInventory, isJsonInventory } from "./json.ts";
 import { decryptInventoryData, type VaultOptions, vaultedProblem } from "./vault.ts";
 import { addYamlInventory, exportAdvice } from "./yaml.ts";
 import { YamlFile } from "./yaml-file.ts";
@@ -34,6 +36,9 @@ export interface InventoryFileOptions extends VaultOptions {
   /** The directory of the playbooks, which may have its own `group_vars` and `host_vars`. Defaults to `.`. */
   readonly playbookDirectory?: string | undefined;
 }
+
+/** The hosts and groups of an inventory, with the variables that are stored next to it. */
+export type InventorySource = Pick<InventoryFiles, keyof InventoryFiles>;
 
 /**
  * Loads the files of an Ansible inventory. Error messages show paths as the user wrote them. All methods throw
@@ -101,9 +106,17 @@ export class InventoryFiles {
     }
     const extension = extname(file);
     if (text.startsWith("#!"))
-      throw inventoryErrorAt(`${file}:1`, `inventory scripts are not supported. ${exportAdvice}`);
+      throw inventoryErrorAt(`${file}:1`, `this function does not run inventory scripts. ${exportAdvice}`);
     if (extension === ".toml")
       throw inventoryErrorAt(file, `TOML inventories are not supported. ${exportAdvice}`);
+    const json = tryParseJson(text);
+    if (isJsonInventory(json)) {
+      addJsonInventory(this.inventory, json, `${file}:1`, {
+        vaultPassword: this.#vault.vaultPassword,
+        isVaulted,
+      });
+      return;
+    }
     const yaml = yamlExtensions.includes(extension)
       ? new YamlFile(text, file, this.#vault.vaultPassword, isVaulted)
       : undefined;

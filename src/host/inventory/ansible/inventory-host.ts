@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { dirname, resolve } from "node:path";
 import type { HostOrGroup, InventoryVariablesByName } from "./inventory.ts";
-import type { InventoryFiles } from "./inventory-files.ts";
+import type { InventorySource } from "./inventory-files.ts";
 import { type InventoryValue, splitLocation } from "./inventory-value.ts";
 
 /** The variables of one host. */
@@ -20,7 +20,7 @@ export class InventoryHost {
    * @param groups the value of the variable `groups`
    * @param directory the base directory for relative paths
    */
-  constructor(host: HostOrGroup, files: InventoryFiles, groups: InventoryValue, directory: string) {
+  constructor(host: HostOrGroup, files: InventorySource, groups: InventoryValue, directory: string) {
     const own = files.inventory.listGroups(host);
     const source = resolve(directory, splitLocation(host.location).file);
     this.name = host.name;
@@ -67,7 +67,7 @@ const mayBeEncrypted = Symbol("may be encrypted");
  * inventory host and `host_vars`. Values are replaced, not deep-merged.
  */
 function mergeVariables(
-  files: InventoryFiles,
+  files: InventorySource,
   host: HostOrGroup,
   groups: readonly HostOrGroup[],
 ): InventoryVariablesByName {

@@ -48,17 +48,22 @@ export class Inventory {
     parent.children.add(child);
   }
 
+  /** Adds the host with this name to a group, creating the host if necessary. */
+  addHost(name: string, group: HostOrGroup, location: string): HostOrGroup {
+    const host = this.hosts.get(name) ?? declare(this.hosts, name, location);
+    if (group !== this.#ungrouped) host.parents.add(group);
+    group.hosts.add(host);
+    return host;
+  }
+
   /** Adds hosts to a group. `pattern` is a host name with optional ranges and a port, such as `web[01:20]:2222`. */
   addHosts(pattern: string, group: HostOrGroup, variables: InventoryVariablesByName, location: string): void {
     const { names, port } = expandHostPattern(pattern, location);
     for (const name of names) {
-      const known = this.hosts.get(name);
-      const host = known ?? declare(this.hosts, name, location);
       // As in Ansible, a port in `host:port` is ignored unless this is the first time that the host is listed.
-      if (known === undefined && port !== undefined)
-        host.variables.set("ansible_port", { value: BigInt(port), location });
-      if (group !== this.#ungrouped) host.parents.add(group);
-      group.hosts.add(host);
+      const takesPort = port !== undefined && !this.hosts.has(name);
+      const host = this.addHost(name, group, location);
+      if (takesPort) host.variables.set("ansible_port", { value: BigInt(port), location });
       for (const [key, variable] of variables) host.variables.set(key, variable);
     }
   }

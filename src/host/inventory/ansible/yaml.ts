@@ -4,7 +4,7 @@ import type { HostOrGroup, Inventory } from "./inventory.ts";
 import type { UnconvertedYamlNode, YamlFile } from "./yaml-file.ts";
 
 export const exportAdvice =
-  'Export the hosts to a file with "ansible-inventory --list --yaml" and use that file instead';
+  'Use a conn3x_inventory data source with command = ["ansible-inventory", "-i", "FILE", "--list"] instead';
 
 /**
  * Adds the hosts and groups of a YAML inventory file to `inventory`.
@@ -15,7 +15,7 @@ export function addYamlInventory(inventory: Inventory, file: YamlFile): void {
   const groups = file.entries(file.root);
   const plugin = groups.get("plugin");
   if (plugin !== undefined)
-    throw inventoryErrorAt(plugin.location, `inventory plug-ins are not supported. ${exportAdvice}`);
+    throw inventoryErrorAt(plugin.location, `this function does not run inventory plug-ins. ${exportAdvice}`);
   for (const [name, entry] of groups) addGroup(inventory, file, name, entry);
 }
 

@@ -1,0 +1,94 @@
+/**
+ * @module Parses the JSON that `ansible-inventory --list` and inventory scripts print. Its values often come from a remote
+ * service, such as the tags of a cloud instance, so no string in it is ever a Jinja template.
+ * Source: "Developing dynamic inventory" in Ansible's documentation.
+ */
+import { BigFloat } from "../../../values/big-float.ts";
+import {
+  isJsonArray,
+  isJsonObject,
+  isStringArray,
+  type Json,
+  type JsonObject,
+} from "../../../values/json/json-tree.ts";
+import { unevaluatedKey } from "../../../values/unevaluated-value.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
+import type { HostOrGroup, Inventory } from "./inventory.ts";
+import { encrypted, type InventoryValue, Secret } from "./inventory-value.ts";
+import { decryptInventoryData } from "./vault.ts";
+
+/** Distinguishes this format from a YAML inventory in JSON syntax, which has mappings where this format has lists. */
+export const isJsonInventory = (json: Json | undefined): json is JsonObject =>
+  isJsonObject(json) &&
+  Object.entries(json).some(
+    ([name, group]) =>
+      name === "_meta" ||
+      isJsonArray(group) ||
+      (isJsonObject(group) && (isJsonArray(group.hosts) || isJsonArray(group.children))),
+  );
+
+/**
+ * Adds the hosts and groups of a JSON document to `inventory`.
+ *
+ * @param location the source of the document, as `FILE:LINE`
+ * @param isVaulted whether the document is the decrypted content of a file
+ * @throws InventoryError if the document has the wrong structure
+ */
+export function addJsonInventory(
+  inventory: Inventory,
+  { _meta: meta = {}, ...groups }: JsonObject,
+  location: string,
+  {
+    vaultPassword,
+    isVaulted,
+  }: { readonly vaultPassword?: string | undefined; readonly isVaulted?: boolean } = {},
+): void {
+  const readObject = (json: Json | undefined, subject: string): JsonObject => {
+    if (json === undefined || json === null) return {};
+    if (isJsonObject(json)) return json;
+    throw inventoryErrorAt(location, `${subject} must be an object`);
+  };
+  const readNames = (json: Json | undefined, subject: string): readonly string[] => {
+    const names = isJsonArray(json) ? json.map(unwrap) : (json ?? []);
+    if (isStringArray(names)) return names;
+    throw inventoryErrorAt(location, `${subject} must be a list of names`);
+  };
+  const convert = (wrapped: Json): InventoryValue => {
+    const json = unwrap(wrapped);
+    if (json instanceof BigFloat) return json.isInteger ? json.toBigInt() : json.toNumber();
+    if (isJsonArray(json)) return json.map(convert);
+    if (!isJsonObject(json)) return json;
+    if (typeof json.__ansible_vault !== "string") return convertEntries(json);
+    return vaultPassword === undefined
+      ? encrypted
+      : new Secret(decryptInventoryData(json.__ansible_vault, vaultPassword, location));
+  };
+  // Templates refuse an imitation of an unevaluated value, so a single tag with that name would stop every one of them.
+  const convertEntries = (json: JsonObject): Map<string, InventoryValue> =>
+    new Map(
+      Object.entries(json)
+        .filter(([key]) => key !== unevaluatedKey)
+        .map(([key, value]) => [key, convert(value)]),
+    );
+  const addVariables = ({ name, variables }: HostOrGroup, json: Json | undefined): void => {
+    for (const [key, value] of convertEntries(readObject(json, `the variables of "${name}"`)))
+      variables.set(key, { value: isVaulted ? new Secret(value) : value, location });
+  };
+  const hostVariables = readObject(readObject(meta, '"_meta"').hostvars, '"_meta.hostvars"');
+  const hosts = new Set<HostOrGroup>();
+  for (const [name, json] of Object.entries(groups)) {
+    const group = inventory.group(name, location);
+    const sections = isJsonArray(json) ? { hosts: json } : readObject(json, `the group "${name}"`);
+    addVariables(group, sections.vars);
+    for (const host of readNames(sections.hosts, `"hosts" in the group "${name}"`))
+      hosts.add(inventory.addHost(host, group, location));
+    for (const child of readNames(sections.children, `"children" in the group "${name}"`))
+      inventory.addChild(group, inventory.group(child, location), location);
+  }
+  for (const host of hosts)
+    if (Object.hasOwn(hostVariables, host.name)) addVariables(host, hostVariables[host.name]);
+}
+
+/** Removes the wrapper with which Ansible marks a string that is not a template. */
+const unwrap = (json: Json): Json =>
+  isJsonObject(json) && typeof json.__ansible_unsafe === "string" ? json.__ansible_unsafe : json;
