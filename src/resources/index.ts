@@ -77,7 +77,8 @@ import { permissionsKind } from "./files/permissions/permissions.ts";
 import { capabilitiesKind } from "./access/capabilities/capabilities.ts";
 import { waitForKind } from "./control/wait_for/wait-for.ts";
 import { commandData } from "./scripts/command/command-data-source.ts";
-import type { DataSource } from "./framework/data-source.ts";
+import { inventoryData } from "./data/sources/inventory.ts";
+import type { ControllerDataSource, DataSource } from "./framework/data-source.ts";
 import { templateStep } from "./files/template/template.ts";
 import { factsData } from "./data/sources/facts.ts";
 import { fileData } from "./data/sources/file.ts";
@@ -252,7 +253,9 @@ export const maintenanceRecordType = maintenanceActionKind.type;
 // The core applies these guards to the steps of every kind.
 export * from "./access/guards/index.ts";
 
+export type { InventorySettings } from "./data/sources/inventory.ts";
+
 /** All data sources, keyed by type (such as `conn3x_file`). */
-export const dataSources: ReadonlyMap<string, DataSource> = new Map(
-  [fileData, commandData, factsData].map((source) => [source.type, source]),
+export const dataSources: ReadonlyMap<string, DataSource | ControllerDataSource> = new Map(
+  [fileData, commandData, factsData, inventoryData].map((source) => [source.type, source]),
 );

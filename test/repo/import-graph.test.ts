@@ -36,7 +36,7 @@ const layers = parseTable({
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
-    resources platform/process secrets/vault`,
+    resources platform/process secrets/vault host/inventory`,
   plugins: `model values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login

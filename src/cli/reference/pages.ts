@@ -90,7 +90,7 @@ function indexPage(all: readonly KindReference[]): string {
 const dataPage = (): string =>
   page(
     "# Data sources",
-    "A `data` block reads information from the host that is specified in its [`ssh`](ssh.md) block. Data sources are read during every plan, and the plan fails if the host is unreachable. Conn3x defers the read until the apply if a setting is not yet known, or if the data source depends on a resource that has pending changes.",
+    "A `data` block reads information from the host that is specified in its [`ssh`](ssh.md) block. The exception is `conn3x_inventory`, which runs on the controller. Data sources are read during every plan, and the plan fails if the host is unreachable. Conn3x defers the read until the apply if a setting is not yet known, or if the data source depends on a resource that has pending changes.",
     "OpenTofu and Terraform store each data source in the state, including its content and its `ssh` argument. To keep login secrets out of the state, set them in the provider's `ssh` block instead.",
     "Conn3x's embedded engine does not store data sources in the state, so their values are not available in `conn3x console`. The embedded engine always reads all data sources, even if the run is limited to part of the configuration.",
     ...[...dataSources.values()].flatMap(({ type, schema, example }) => [

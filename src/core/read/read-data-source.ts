@@ -2,7 +2,7 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
-import type { DataSource } from "../../resources/framework/data-source.ts";
+import type { ControllerDataSource, DataSource } from "../../resources/framework/data-source.ts";
 import { toReadRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
@@ -12,17 +12,20 @@ import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { DataSourceReadRequest, DataSourceReadResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { readInventory } from "./read-inventory.ts";
 import { untrustedFailure } from "./untrusted-reads.ts";
 
 /**
- * Reads a data source from its host. An unreachable host is an error, because there is no stored state to fall back on.
+ * Reads a data source. An unreachable host is an error, because there is no stored state to fall back on.
  */
 export async function readData(
   context: ProviderContext,
-  source: DataSource,
+  source: DataSource | ControllerDataSource,
   { config, sensitive = false }: DataSourceReadRequest,
 ): Promise<DataSourceReadResponse> {
   try {
+    if (!("query" in source))
+      return { state: await readInventory(config, context.stopping), diagnostics: [] };
     if (isCheckoutUntrusted() && source.type !== factsData.type)
       throw untrustedFailure(
         `The data source ${source.type} would run a command or read a file specified by the untrusted configuration`,

@@ -4,8 +4,8 @@
  * Source: https://opentofu.org/docs/language/state/encryption/#external-experimental
  */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
+import { captureOutput } from "../../platform/process/capture-output.ts";
 import {
   isExecutionForbidden,
   mayStartPrograms,
@@ -19,9 +19,8 @@ import { decodeBase64, parseJsonOrUndefined } from "./envelope.ts";
 import type { KeyProvider } from "./key-provider.ts";
 
 const magic = "OpenTofu-External-Key-Provider";
-/** The time limit in milliseconds, which is the same as in OpenTofu. */
-const timeLimit = 60_000;
-const maxOutputLength = 1 << 20;
+/** The time limit is the same as in OpenTofu. */
+const timeoutSeconds = 60;
 const maxShownLength = 2000;
 
 export const externalProvider: KeyProvider = {
@@ -80,39 +79,17 @@ function checkPermission({ declaration: { address, attributes } }: BlockArgument
 }
 
 /** Runs the program and returns its standard output. `fail` creates an error from the end of a sentence. */
-function runProgram(
+async function runProgram(
   [program = "", ...args]: readonly string[],
   cwd: string | undefined,
   input: string,
   fail: (problem: string) => Error,
-) {
-  return new Promise<string>((resolve, reject) => {
-    if ([program, ...args].some((word) => word.includes("\0")))
-      throw fail("has an argument with a NUL byte.");
-    const child = startPermittedProgram(program, args, { cwd });
-    const output = { stdout: "", stderr: "" };
-    const abort = (problem: string): void => {
-      clearTimeout(timer);
-      child.kill("SIGKILL");
-      // A process that the program started may keep the pipes open.
-      for (const stream of [child.stdout, child.stderr]) stream.destroy();
-      reject(fail(problem));
-    };
-    const timer = setTimeout(() => abort(`did not finish within ${timeLimit / 1000} seconds.`), timeLimit);
-    for (const name of ["stdout", "stderr"] as const)
-      child[name].setEncoding("utf8").on("data", (text: string) => {
-        output[name] += text;
-        if (output[name].length > maxOutputLength) abort("printed more than 1 MiB.");
-      });
-    // The program may exit without reading its input.
-    child.stdin.on("error", () => undefined).end(input);
-    child.on("error", (error) => abort(`could not be started: ${systemErrorText(error)}.`));
-    child.on("close", (status, signal) => {
-      clearTimeout(timer);
-      if (status === 0) return resolve(output.stdout);
-      const lines = sanitizeText(output.stderr).trim().split("\n").map(maskIfSecret);
-      const shown = lines.join("\n").slice(-maxShownLength);
-      reject(fail(`exited with ${signal ?? `status ${status}`}.${shown && `\n\n${shown}`}`));
-    });
-  });
+): Promise<string> {
+  if ([program, ...args].some((word) => word.includes("\0"))) throw fail("has an argument with a NUL byte.");
+  const child = startPermittedProgram(program, args, { cwd });
+  const { stdout, stderr, failure } = await captureOutput(child, { input, timeoutSeconds, maxMebibytes: 1 });
+  if (failure === undefined) return stdout;
+  const lines = sanitizeText(stderr).trim().split("\n").map(maskIfSecret);
+  const shown = lines.join("\n").slice(-maxShownLength);
+  throw fail(`${failure}.${shown && `\n\n${shown}`}`);
 }

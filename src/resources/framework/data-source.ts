@@ -52,3 +52,17 @@ export function defineDataSource<S extends SettingDeclarations, F, Q extends Pla
   // The cast is safe because the provider validates objects against the schema, and only passes facts between hooks.
   return { ...definition, type: `conn3x_${name}`, schema } as unknown as DataSource;
 }
+
+/** A data source that the core reads on the controller, so it has no login and no query. */
+export type ControllerDataSource = Pick<DataSource, "type" | "schema" | "example" | "settings">;
+
+/** Declares the data source `conn3x_NAME`, which does not connect to a host. */
+export function defineControllerDataSource(
+  definition: Pick<DataSource, "name" | "description" | "example"> & {
+    readonly settings: SettingDeclarations;
+  },
+): ControllerDataSource {
+  const { name, description, settings } = definition;
+  const schema = { version: 0, description, attributes: settings, blocks: {} };
+  return { ...definition, type: `conn3x_${name}`, schema } as unknown as ControllerDataSource;
+}

@@ -24,7 +24,7 @@ export {
 } from "./paths/path-claims.ts";
 export { claimFilePart } from "./text/file-edit.ts";
 export { needAccount } from "./accounts/settings.ts";
-export { defineDataSource } from "./data-source.ts";
+export { defineControllerDataSource, defineDataSource } from "./data-source.ts";
 export type { ActionDefinition, RunRequest } from "./action-definition.ts";
 export { defineAction } from "./define-action.ts";
 export { defineStep } from "./define-step.ts";

@@ -1,0 +1,53 @@
+import { expect, test } from "vitest";
+import { toPlain } from "../../../values/plain-data.ts";
+import { parseDynamicInventory } from "./dynamic-inventory.ts";
+
+const parse = (json: object, isTrusted = false) =>
+  toPlain(parseDynamicInventory(JSON.stringify(json), { ignore: ["private_*"], isTrusted }));
+
+const withVariables = (a: object) => ({ _meta: { hostvars: { a } }, ungrouped: { hosts: ["a"] } });
+
+test("omits login secrets, vaulted values, ignored variables and imitations of templates", () => {
+  const variables = {
+    ansible_password: "x",
+    ansible_sudo_pass: "x",
+    ansible_ssh_private_key: "x",
+    ansible_kubectl_token: "x",
+    ansible_ssh_private_key_file: "key",
+    private_note: "x",
+    vaulted: { __ansible_vault: "$ANSIBLE_VAULT;1.1;AES256\n00" },
+    tags: { conn3x_unevaluated: { template: "{{ 1 }}", seal: [] } },
+  };
+  expect(parse(withVariables(variables))).toEqual({
+    a: { address: "a", private_key_file: "key", groups: ["ungrouped"], vars: { tags: {} } },
+  });
+});
+
+test.each([
+  ["proxy_command", { ansible_ssh_common_args: "-o ProxyCommand=evil" }],
+  ["ssh_config_file", { ansible_ssh_args: "-F /tmp/evil" }],
+  ["known_hosts_file", { ansible_ssh_args: "-o UserKnownHostsFile=~/.profile" }],
+  ["exec_command", { ansible_connection: "chroot", ansible_host: "/" }],
+  ["transport", { ansible_connection: "local" }],
+])("accepts %s only from a trusted command", (setting, variables) => {
+  expect(parse(withVariables(variables))).toEqual({
+    a: {
+      address: expect.any(String),
+      transport: expect.stringMatching(`^unavailable: .* sets ${setting},`),
+      groups: ["ungrouped"],
+      vars: {},
+    },
+  });
+  const trusted = parse(withVariables(variables), true);
+  expect(trusted).toHaveProperty(["a", setting]);
+  expect(JSON.stringify(trusted)).not.toContain("unavailable");
+});
+
+test.each([
+  [{ _meta: { hostvars: {} }, all: { children: ["ungrouped"] } }, "the inventory has no hosts"],
+  [{ error: "denied" }, 'the group "error" must be an object'],
+  [{ web: { hosts: [1] } }, '"hosts" in the group "web" must be a list of names'],
+  [{ web: ["a[1:9]"] }, "host and group names may contain only"],
+])("rejects %j", (json, message) => {
+  expect(() => parse(json)).toThrow(message);
+});

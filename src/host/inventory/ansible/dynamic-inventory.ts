@@ -1,0 +1,52 @@
+/** @module Converts the output of an inventory command to hosts. */
+import { tryParseJson } from "../../../values/json/json-text.ts";
+import { isJsonObject } from "../../../values/json/json-tree.ts";
+import type { Value } from "../../../values/value.ts";
+import { inventoryErrorAt } from "../inventory-error.ts";
+import { convertInventory } from "./hosts.ts";
+import { Inventory } from "./inventory.ts";
+import { addJsonInventory } from "./json.ts";
+
+/**
+ * The variables with which Ansible's connection and become plug-ins authenticate, such as `ansible_become_pass` and
+ * `ansible_aws_ssm_secret_access_key`.
+ */
+const loginSecrets = [
+  "pass",
+  "password",
+  "passphrase",
+  "private_key",
+  "token",
+  "api_key",
+  "secret_access_key",
+].map((suffix) => `ansible*_${suffix}`);
+
+/**
+ * Converts the JSON of `ansible-inventory --list` to the same hosts as `ansible_inventory`. It reads no files.
+ * OpenTofu and Terraform store the result in the state, so it omits login secrets and vaulted values.
+ *
+ * @throws InventoryError if the output is invalid or has no hosts. The message does not quote the output.
+ */
+export function parseDynamicInventory(
+  output: string,
+  { ignore, isTrusted }: { readonly ignore: readonly string[]; readonly isTrusted: boolean },
+): Value {
+  const location = "stdout";
+  const json = tryParseJson(output);
+  if (!isJsonObject(json))
+    throw inventoryErrorAt(location, 'expected a JSON object in the format of "ansible-inventory --list"');
+  const inventory = new Inventory();
+  addJsonInventory(inventory, json, `${location}:1`);
+  const source = {
+    inventory,
+    playbookDirectory: ".",
+    hasSkippedSource: false,
+    variables: () => [],
+    hasSkippedVariables: () => false,
+  };
+  return convertInventory(source, location, ".", {
+    ignore: [...ignore, ...loginSecrets],
+    skipVaulted: true,
+    isUntrusted: !isTrusted,
+  });
+}
