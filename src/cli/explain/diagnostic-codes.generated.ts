@@ -823,6 +823,7 @@ export const diagnosticCodes: readonly string[] = [
   "unsupported-feature",
   "unsupported-fleet-backend",
   "unsupported-in-fleet",
+  "unsupported-in-image",
   "unsupported-in-procedure",
   "unsupported-jinja-feature",
   "unsupported-module-argument",

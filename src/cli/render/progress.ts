@@ -183,9 +183,9 @@ export function describeResult(
   const hadObject =
     effect === "updated" || effect === "replaced" || (effect === "removed" && action !== "create");
   if (event.skipped && !hadObject) return skippedLabel;
+  if (event.skipReason !== undefined) return `Skipped (${event.skipReason})`;
   if (!isAction(subject)) return getEffectLabels(event, effects)?.done ?? completionLabels[action];
   if (isHandlerRun(event)) return "Ran";
-  if (event.skipReason !== undefined) return `Skipped (${event.skipReason})`;
   return action === "create" ? "Recorded in state (not run)" : "Updated in state (not run)";
 }
 

@@ -14,6 +14,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
+import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { applyLiveRead } from "../live-reads/apply-live-read.ts";
 import { isDeclaredGone } from "../login/forget-gone-host.ts";
@@ -164,6 +165,7 @@ async function runAction(
   { settings: desired, login }: { readonly settings: PlainObject; readonly login: Value | undefined },
   warnings: Diagnostic[],
 ): Promise<void> {
+  if (isSkippedInImage(kind, desired)) return;
   const { restarts: renewals, stopping } = context;
   const { onWatching } = request;
   const instance = getCommandOwner(context, request);

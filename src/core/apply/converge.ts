@@ -23,6 +23,7 @@ import { isNull } from "../../values/value.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
+import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { assertAdoptable, plansAdoption } from "../objects/verify-adopted-object.ts";
 import { getUpdateOwnership, leavesPriorObject } from "../ownership/get-ownership.ts";
 import { getHostRecord, listClaimsOnHost } from "../ownership/step-scope.ts";
@@ -104,7 +105,8 @@ export const getStoredSettings = (kind: StepKind, request: ApplyRequest): PlainO
  * @throws InstanceFailure if an operation or the verification fails
  */
 export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
-  if (work.request.decision?.onboarding?.outcome === "recorded") return recordedResult(work, before);
+  if (work.request.decision?.onboarding?.outcome === "recorded" || isSkippedInImage(work.kind, work.desired))
+    return recordedResult(work, before);
   const first = await decideOperations(work, before, work.pathCheck.paths);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
   const { found, desired, operations } = hasWaited
@@ -130,7 +132,7 @@ export const outdatedOnboardingError = (kind: StepKind, desired: PlainObject): D
     `The ${kind.name} ${formatId(kind, desired)} is no longer up to date. Conn3x did not change it, because the plan relied on it to record commands without running them. Create a new plan, then apply it.`,
   );
 
-/** Returns the result for a command or reboot that `-adopt` records as done (rule C18). */
+/** Returns the result for a command or reboot that `-adopt` records as done (rule C18), or that an image skips. */
 const recordedResult = ({ kind }: StepApplyContext, found: ReadResult<unknown>): ConvergeResult => ({
   facts: found.state === "present" ? found.facts : undefined,
   observed: {},

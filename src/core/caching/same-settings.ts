@@ -2,9 +2,11 @@
  * @module Recognises the instances of a step that differ only in their host.
  *
  * The hooks of a built-in kind are pure functions of its settings. Their types give them no access to the `ssh` block
- * or to the stored `revision`, so two objects that are equal in everything else have the same results.
+ * or to the stored `revision`, so two objects that are equal in everything else have the same results. Only `ssh.image`
+ * matters, because it changes the settings that hooks receive.
  */
 
+import { isImageLogin } from "../../host/login/index.ts";
 import { getIdHooks } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isFromPlugin } from "../../resources/index.ts";
@@ -37,7 +39,7 @@ export function haveSameSettings(a: Value, b: Value): boolean {
 }
 
 function isSameSetting(name: string, a: Value, b: Value): boolean {
-  if (name === "ssh") return true;
+  if (name === "ssh") return a === b || isImageLogin(a) === isImageLogin(b);
   if (typeof a.data === "string") return name === "revision" ? typeof b.data === "string" : a.data === b.data;
   // Unknown values can have different refinements, which `valuesEqual` ignores.
   return valuesEqual(a, b) && (a.data === b.data || isWhollyKnown(a));

@@ -26,6 +26,7 @@ import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
 import { listClaims } from "../claims/list-claims.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
+import { checkImageSupport, isSkippedInImage } from "../hosts/image-hosts.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { isSkippedByRunCondition } from "../onboarding/is-skipped-by-run-condition.ts";
 import { addPathProblems } from "../path-rule/add-path-problems.ts";
@@ -60,7 +61,9 @@ export async function checkPlan(
   const { changes } = context.plannedChanges.on(getHostIdentity(session));
   const instance = `${kind.type} ${JSON.stringify(object.id)}`;
   changes.announce(instance);
-  if (wasSkipped(getFields(planned))) return emptyCheckResult;
+  if (wasSkipped(getFields(planned)) || isSkippedInImage(kind, object)) return emptyCheckResult;
+  const unsupported = object.when instanceof Unknown ? undefined : checkImageSupport(kind, object);
+  if (unsupported !== undefined) return { diagnostics: [unsupported] };
   if (context.machines.hasFailed(session)) return { diagnostics: [], unseen: true };
   const withPaths = async (checking: Promise<PlanCheckResult>, isNew: boolean) => {
     const [result, paths] = await Promise.all([

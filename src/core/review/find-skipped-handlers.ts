@@ -26,11 +26,12 @@ import {
   toApply,
   toRemoval,
 } from "../forecast/instance-transition.ts";
+import { imageSkip, isSkippedInImage } from "../hosts/image-hosts.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { Change } from "./change.ts";
 
 /**
- * Returns the reason for skipping each such handler.
+ * Returns the reason for skipping each such handler, and each handler or step that an image skips (rule D7).
  *
  * @param changes the instances that change, with shared objects already marked as kept
  * @param all every instance of the plan
@@ -40,8 +41,9 @@ export function findSkippedHandlers<C extends Change>(
   all: readonly Change[],
 ): ReadonlyMap<C, HandlerSkip> {
   const skipped = new Map<C, HandlerSkip>();
+  for (const change of changes) if (isImageEvent(change)) skipped.set(change, imageSkip);
   const handlers = groupBy(
-    changes.filter((change) => listNeeds(change).length > 0),
+    changes.filter((change) => !skipped.has(change) && listNeeds(change).length > 0),
     ({ type, after }) => findHost(type, after),
   );
   if (handlers.size === 0) return skipped;
@@ -66,16 +68,25 @@ export function findSkippedHandlers<C extends Change>(
   return skipped;
 }
 
+const isRunning = (change: Change): boolean =>
+  change.decision.runs || (change.decision.action !== "update" && appliesObject(change));
+
+function isImageEvent(change: Change): boolean {
+  const kind = kinds.get(change.type);
+  if (kind?.inImage === undefined || isNull(change.after)) return false;
+  const runs = kind.role === "action" ? isRunning(change) : appliesObject(change);
+  return runs && isSkippedInImage(kind, plainObject(change.after));
+}
+
 /** Returns the needs of a handler that is about to run. A run that `-replace` or a maintenance requires is never skipped. */
 function listNeeds(change: Change): readonly HandlerNeed[] {
   const { type, decision, after, mayContradict } = change;
   const kind = kinds.get(type);
   if (kind?.role !== "action" || kind.needs === undefined || mayContradict || isNull(after)) return [];
-  const isRunning = decision.runs || (decision.action !== "update" && appliesObject(change));
   const isRequired =
     !isNull(getFields(after)!.get("maintenance")!) ||
     decision.reasons.some(({ kind }) => kind === "requested");
-  return isRunning && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
+  return isRunning(change) && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
 }
 
 /** Returns the steps that are in effect on a host, and the claims of those that are disabled or removed. */

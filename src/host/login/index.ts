@@ -68,3 +68,4 @@ export { getHostIdentity } from "./host-identity.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
 export { allCircuitsKey, createForgottenHostCheck, type ForgottenHostCheck } from "./forgotten-hosts.ts";
 export { unavailableTransport } from "./unavailable-transport.ts";
+export { isImageLogin } from "./is-image-login.ts";

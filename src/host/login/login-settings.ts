@@ -76,6 +76,7 @@ export function mergeLoginSettings(
     becomePassword: getString(settings, "become_password"),
     trustedUsers: getAccounts(settings, "trusted_users"),
     trustedGroups: getAccounts(settings, "trusted_groups"),
+    isImage: getBoolean(settings, "image"),
     transport: getString(settings, "transport") as SshLoginSettings["transport"] | undefined,
   };
 }

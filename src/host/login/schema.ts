@@ -304,6 +304,12 @@ export const sshBlock: BlockSchema = {
       description: "The names or IDs of the host's groups whose members are trusted like `trusted_users`.",
       check: checkAccounts,
     }),
+    image: bool({
+      optional: true,
+      hostEffect: false,
+      description:
+        "Whether the host is an image that is being built, and not a running system. Units are then enabled but not started, kernel settings are only written, and restarts, reboots and waits are skipped. The provider's `ssh` block does not have this setting. Defaults to false.",
+    }),
     transport: withUnavailableTransport(
       oneOf(["ssh2", "openssh", "local"], {
         optional: true,
@@ -321,6 +327,9 @@ export const sshBlock: BlockSchema = {
   },
   blocks: { bastion: bastionBlock },
 };
+
+/** The settings that the provider can supply. Each instance stores `image` itself, because it affects how the instance is read. */
+const { image: _, ...defaultSettings } = sshBlock.attributes;
 
 /** The schema of the `provider "conn3x"` block. */
 export const providerBlock: BlockSchema = {
@@ -375,5 +384,5 @@ export const providerBlock: BlockSchema = {
         "The login secrets for the hosts of circuits, keyed by `CIRCUIT/HOST`. Conn3x generates this map when it compiles circuits, so that the secrets are not stored in the state. The `login` setting of an `ssh` block selects an entry.",
     }),
   },
-  blocks: { ssh: sshBlock },
+  blocks: { ssh: { ...sshBlock, attributes: defaultSettings } },
 };

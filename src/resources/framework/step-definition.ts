@@ -55,6 +55,11 @@ export interface CommonDefinition<S> {
   /** The settings and computed attributes. Conn3x adds the common ones, such as `when`, `revision` and `ssh`. */
   readonly settings: S & NoInfer<WithValidReferences<S>>;
   /**
+   * Set it if the kind only works on a running system (rule D7). In an image, `skip` records an instance without running
+   * it, which suits events such as a restart. `refuse` fails the plan, which suits objects such as a database.
+   */
+  readonly inImage?: "skip" | "refuse";
+  /**
    * Validates rules that involve several settings, without access to a host. To validate a single setting, use its
    * `check` option.
    */

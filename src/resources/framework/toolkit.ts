@@ -4,6 +4,7 @@
  */
 
 // Helpers for paths and directories, including checks against tampering by other users.
+export { liveSetting, usesSystemd } from "./image.ts";
 export {
   exitOnRefusal,
   enterParent,

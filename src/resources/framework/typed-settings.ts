@@ -18,6 +18,7 @@ import { isPlainObject, type MaybeUnknown, type Plain, type PlainObject } from "
 import { listSecretForms } from "../../values/schema/attribute-flags.ts";
 import type { Attribute, AttributeSchema, References } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
+import { isInImage } from "./image.ts";
 import { hasUnknown, knownStrings, type WithoutUnknowns } from "./known-setting-values.ts";
 
 /** The schemas of a resource type's settings and computed attributes, keyed by name. */
@@ -119,13 +120,16 @@ export function definiteValue<T extends Plain | Ignored | undefined>(value: T): 
 export class SettingsConverter {
   readonly #attributes: Readonly<Record<string, AttributeSchema>>;
   readonly #defaults = new Map<string, Plain>();
+  /** The values that replace the settings of the running system in an image. */
+  readonly #imageValues = new Map<string, Plain>();
   readonly #flagged: Record<string, readonly string[]> = {};
   #latest: { readonly object: PlainObject; readonly filled: PlainObject } | undefined;
 
   constructor(attributes: Readonly<Record<string, AttributeSchema>>) {
     this.#attributes = attributes;
     for (const name in attributes) {
-      const { default: value, computed } = attributes[name]!;
+      const { default: value, computed, inImage } = attributes[name]!;
+      if (inImage !== undefined) this.#imageValues.set(name, inImage);
       if (value !== undefined && !computed) this.#defaults.set(name, value);
     }
   }
@@ -169,18 +173,19 @@ export class SettingsConverter {
 
   /**
    * Merges the values returned by a hook into a resource's attributes. An unset setting stays null if the returned
-   * value equals its default.
+   * value equals its default. In an image, a setting of the running system keeps its value.
    */
   merge(object: PlainObject, values: PartialValues<SettingDeclarations>): PlainObject {
     const merged: Record<string, Plain> = { ...object };
     for (const [name, value] of Object.entries(values)) {
       const isDefault = object[name] === null && isSameValue(value, this.#defaults.get(name));
-      if (value !== undefined && !isDefault) merged[name] = value;
+      const isUnobserved = this.#imageValues.has(name) && object[name] !== null && isInImage(object);
+      if (value !== undefined && !isDefault && !isUnobserved) merged[name] = value;
     }
     return merged;
   }
 
-  /** Fills in the defaults, and passes the value of each secret form as that of its regular setting. */
+  /** Fills in the defaults and the values for an image, and passes the value of each secret form as that of its regular setting. */
   withDefaults(object: PlainObject): PlainObject {
     // Several hooks in a row receive the same object.
     if (this.#latest?.object !== object) this.#latest = { object, filled: this.#fillDefaults(object) };
@@ -200,6 +205,7 @@ export class SettingsConverter {
       filled ??= { ...object };
       filled[name] = value;
     });
+    if (isInImage(object)) return { ...(filled ?? object), ...Object.fromEntries(this.#imageValues) };
     return filled ?? object;
   }
 

@@ -73,6 +73,11 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly recorded?: boolean;
   /** Whether this boolean setting is false while a service is down. A rollout drains such hosts before the others. */
   readonly showsAvailability?: boolean;
+  /**
+   * Marks a setting that describes the running system. In an image, hooks receive this value instead of the configured
+   * one, and the setting never drifts (rule D7). Use null for a state, and false for a switch.
+   */
+  readonly inImage?: false | null;
   /** Whether Conn3x maintains the value for its own use, so that plans do not show it. */
   readonly internal?: boolean;
   /**

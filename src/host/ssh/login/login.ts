@@ -103,6 +103,8 @@ export interface SshLoginSettings {
   readonly trustedUsers?: readonly string[];
   /** The names or GIDs of the groups whose members are trusted like {@link trustedUsers}. */
   readonly trustedGroups?: readonly string[];
+  /** Whether the host is an image that is being built, so that its kernel and its init system must not be changed. */
+  readonly isImage?: boolean;
   /** The transport to use. The default is `ssh2`, or `openssh` if the key has a certificate. */
   readonly transport?: TransportName;
   /**

@@ -70,8 +70,10 @@ export function prologue(token: string, environment: ShellEnvironmentSetup, logi
   const slow = `${slowReadFunction}() { echo ${token}${slowLabel}; }`;
   const facts = `${unsetInterferingVariables}; LC_ALL=C; export LC_ALL; umask 022; cd /; ${slow}`;
   const settings = environment === "facts" ? `${path}; ${facts}` : path;
+  // With SYSTEMD_OFFLINE, systemctl edits unit links itself and ignores all other commands (systemd's ENVIRONMENT.md).
+  const image = login.isImage ? "export c3x_image=1 SYSTEMD_OFFLINE=1" : "c3x_image=";
   // A user's command needs the accounts too, because its wrapper checks paths such as the working directory.
-  return `${shellOptions}; ${settings}; ${exportTrustedAccounts(login)}; echo ${token}-s; echo ${token}-s >&2\n`;
+  return `${shellOptions}; ${settings}; ${image}; ${exportTrustedAccounts(login)}; echo ${token}-s; echo ${token}-s >&2\n`;
 }
 
 /** The source of a script's standard input. */

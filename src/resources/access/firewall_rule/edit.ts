@@ -72,6 +72,7 @@ export function buildEditOperations(
   const { add, remove } = edit;
   if (add === undefined && remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);
+  if (apply === undefined) return store;
   const purpose = add
     ? `set the firewall rule "${formatRule(add)}"`
     : `remove the firewall rule "${formatRule(remove[0]!)}"`;

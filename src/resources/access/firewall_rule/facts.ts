@@ -59,7 +59,11 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallQueryKey, Planned<F
   },
   buildScript: (subjects, isApplying) =>
     buildSectionsScript(
-      script`if ! [ -O /proc/1 ]; then c3x_section denied; else`,
+      // The other firewalls have no commands that leave the kernel alone.
+      script`if [ -n "$c3x_image" ]; then
+c3x_section image
+${nftables.buildQuery([], false)}
+elif ! [ -O /proc/1 ]; then c3x_section denied; else`,
       buildUnconfirmedChangeScript(isApplying),
       ...[...new Set(subjects.flatMap(listCandidateBackends))].map(({ buildQuery }) =>
         buildQuery([...new Set(subjects.map(([, zone]) => zone))], isApplying === true),
@@ -78,6 +82,8 @@ function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResu
       state: "unreadable",
       why: "cannot be read, because only root can read the firewall. Set become = true",
     };
+  if (sections.has("image") && !listCandidateBackends(subject).includes(nftables))
+    return { state: "unreadable", why: 'cannot be managed in an image, except with backend = "nftables"' };
   const installed: FirewallFacts[] = [];
   for (const backend of listCandidateBackends(subject)) {
     const firewall = backend.parse(sections, subject[1]);

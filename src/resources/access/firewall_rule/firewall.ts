@@ -73,8 +73,8 @@ export interface FirewallChange {
    * that use automatic rollback.
    */
   readonly save?: Script;
-  /** The script that changes the live rules. It runs under `set -e`. */
-  readonly apply: Script;
+  /** The script that changes the live rules. It runs under `set -e`. An image has none, because it only stores rules. */
+  readonly apply: Script | undefined;
   readonly undo: Script;
   /**
    * The operations that save the new firewall rules for the next boot. They run only after SSH access has been

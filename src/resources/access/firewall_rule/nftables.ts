@@ -2,7 +2,7 @@
  * @module The nftables backend (nft(8)). It keeps all rules in the dedicated table `inet conn3x`, and replaces that
  * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
-import { type Operation, putContent, type Script, script } from "../../framework/index.ts";
+import { type Operation, putContent, type Script, script, usesSystemd } from "../../framework/index.ts";
 import type { FirewallBackend, FirewallChange } from "./firewall.ts";
 import {
   actionByVerdict,
@@ -57,22 +57,25 @@ export const nftables: FirewallBackend = {
   name: "nftables",
   buildQuery: (_, isApplying) => script`if c3x_has nft; then
   c3x_section nft-installed
-  if [ -d /run/systemd/system ]; then c3x_section nft-systemd; fi
+  if ${usesSystemd}; then c3x_section nft-systemd; fi
   if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
   c3x_show_as nft-stored ${rulesFile}
-  if [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
+  if [ -n "$c3x_image" ]; then c3x_section nft-offline
+  elif [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
 fi`,
   parse(sections) {
     if (!sections.has("nft-installed")) return undefined;
     const hasSystemd = sections.has("nft-systemd");
     const needsUnit = hasSystemd && !sections.has("nft-enabled");
-    const [saved, live] = [sections.lines("nft-stored"), sections.lines("nft-running")];
+    const isOffline = sections.has("nft-offline");
+    const saved = sections.lines("nft-stored");
+    const live = isOffline ? saved : sections.lines("nft-running");
     const stored = saved.flatMap(parseRule);
     const current = saved.length > 0 ? saved : live;
     const load = (rules: readonly FirewallRule[]): FirewallChange => {
       const text = renderTableReplacement(rules.length === 0 ? [] : renderTable(rules));
       return {
-        apply: buildLoadScript(text),
+        apply: isOffline ? undefined : buildLoadScript(text),
         undo: buildLoadScript(renderTableReplacement(live)),
         store: rules.length === 0 ? [removeFiles] : storeTable(text, needsUnit),
       };
@@ -209,7 +212,7 @@ function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
     putContent(Buffer.from(content), { path, follow: true, parents: true });
   const enable: Operation = {
     do: "script",
-    script: script`systemctl enable --quiet --now ${unit}`,
+    script: script`systemctl enable --quiet ${unit} && systemctl start ${unit}`,
     purpose: "enable loading the firewall rules at boot",
     dedicatedChannel: true,
   };
@@ -218,14 +221,14 @@ function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
 
 const removeFiles: Operation = {
   do: "script",
-  script: script`[ ! -e ${unitFile} ] || systemctl disable --quiet --now ${unit} || exit
+  script: script`[ ! -e ${unitFile} ] || { systemctl disable --quiet ${unit} && systemctl stop ${unit}; } || exit
 rm -f ${unitFile} ${rulesFile}`,
   purpose: "remove the firewall configuration files",
   dedicatedChannel: true,
 };
 
 /** A script fragment that lists all nftables chains on the host. */
-export const listChainsScript: Script = script`c3x_section chains; nft list chains 2>/dev/null`;
+export const listChainsScript: Script = script`c3x_section chains; [ -n "$c3x_image" ] || nft list chains 2>/dev/null`;
 
 /**
  * Returns the first nftables table whose input chain has a `drop` policy, if any. Such a table can block traffic that

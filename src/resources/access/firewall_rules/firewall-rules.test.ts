@@ -39,7 +39,7 @@ test.for([
     ["delete: 9", "allow: 9"],
   ],
 ] as const)("ufw changes the list 1, 2, 3 to %j with the commands %j", ([ports, expected]) => {
-  const commands = ufwFirewall.list.replace(allowPorts(...ports)).apply.text.replaceAll("'", "");
+  const commands = ufwFirewall.list.replace(allowPorts(...ports)).apply!.text.replaceAll("'", "");
   const found = [...commands.matchAll(/ufw (insert \d+|\w+).* port (\d+)/g)];
   expect(found.map(([, verb, port]) => `${verb}: ${port}`)).toEqual(expected);
 });

@@ -162,6 +162,7 @@ const hasList = (list: OrderedRuleList, rules: readonly FirewallRule[]): boolean
 function replaceList(list: OrderedRuleList, rules: readonly FirewallRule[]): readonly Operation[] {
   if (hasList(list, rules)) return [];
   const { save = script``, apply, undo, store } = list.replace(rules);
+  if (apply === undefined) return store;
   const change = lines([script`set -e`, save, apply]);
   return [{ do: "trial", change, undo, purpose: "replace the ordered firewall rules" }, ...store];
 }

@@ -20,6 +20,7 @@ c3x_replace() {
 c3x_restart() {
   [ ! -e /lib/systemd/system/ssh.service ] || mkdir -p /run/sshd
   sshd -t || return
+  [ -z "$c3x_image" ] || return 0
   if [ -d /run/systemd/system ]; then
     unit=sshd
     [ ! -e /lib/systemd/system/ssh.service ] || unit=ssh

@@ -26,6 +26,7 @@ import { findImagesByName, readContainer, readSecretEnvironment } from "./settin
 
 export const containerKind = defineStep({
   name: "container",
+  inImage: "refuse",
   description:
     "Manages a Podman or Docker container. Changing any setting other than `running` recreates the container with the same volumes. If the new container fails to start, the previous one is restored, unless `quadlet` is set. The import ID is `[ENGINE/]NAME`.",
   example: `step "web" {

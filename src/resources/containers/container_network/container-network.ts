@@ -104,6 +104,7 @@ interface PodmanNetwork {
 
 export const containerNetworkKind = defineStep({
   name: "container_network",
+  inImage: "refuse",
   description:
     "Manages a Podman or Docker network. Changing a setting recreates the network. The change fails if a container is using the network.",
   example: `step "backend" {

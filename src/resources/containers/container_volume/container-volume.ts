@@ -31,6 +31,7 @@ interface InspectedVolume {
 
 export const containerVolumeKind = defineStep({
   name: "container_volume",
+  inImage: "refuse",
   description:
     "Manages a named Podman or Docker volume. Changing a setting recreates the volume. The change fails if the volume contains data or a container is using it.",
   example: `step "uploads" {

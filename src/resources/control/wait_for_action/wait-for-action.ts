@@ -6,6 +6,7 @@ import { buildWaitOperation, describeTarget, validateCondition } from "../wait_f
 
 export const waitForActionKind = defineAction({
   name: "wait_for",
+  inImage: "skip",
   description:
     "Waits for a port, path, command or URL, as a handler or as an action of a `maintenance` block. As a standalone resource, it waits on creation and whenever `triggers` changes. Changing only the condition does not repeat the wait.",
   example: `step "config" {

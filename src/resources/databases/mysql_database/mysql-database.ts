@@ -130,6 +130,7 @@ SELECT 'case', @@lower_case_table_names;`,
 
 export const mysqlDatabaseKind = defineStep({
   name: "mysql_database",
+  inImage: "refuse",
   description: "Manages a MySQL or MariaDB database.",
   example: `step "wiki_database" {
   mysql_database {

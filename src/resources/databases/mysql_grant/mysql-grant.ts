@@ -49,6 +49,7 @@ const formatAccountName = ({ user, host }: Pick<Planned<GrantSettings>, "user" |
 
 export const mysqlGrantKind = defineStep({
   name: "mysql_grant",
+  inImage: "refuse",
   description:
     "Manages the privileges of one MySQL or MariaDB account on the whole server, a database or a table. The import ID is `USER[@HOST]/DATABASE/TABLE`, where `*` stands for all databases or tables.",
   example: `step "wiki_access" {

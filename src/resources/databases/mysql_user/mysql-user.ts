@@ -46,6 +46,7 @@ type PlannedMysqlAccount = Planned<AccountSettings>;
 
 export const mysqlUserKind = defineStep({
   name: "mysql_user",
+  inImage: "refuse",
   description:
     "Manages a MySQL or MariaDB account. Settings that you omit keep their current values on the server. Use `mysql_grant` to manage privileges. A new account requires a `password`, a `plugin` that does not use a password, or `locked = true`. The import ID is `NAME[@HOST]`.",
   example: `step "wiki_user" {

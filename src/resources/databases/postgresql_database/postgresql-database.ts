@@ -74,6 +74,7 @@ type PostgresqlDatabaseQueryKey = Pick<Stored<DatabaseSettings>, (typeof querySe
 
 export const postgresqlDatabaseKind = defineStep({
   name: "postgresql_database",
+  inImage: "refuse",
   description:
     "Manages a PostgreSQL database. Conn3x never drops a database in order to change it. The step therefore fails if the database already exists with a different encoding or locale.",
   example: `step "shop_database" {

@@ -99,6 +99,7 @@ type GrantIdentity = Pick<PostgresqlGrantQueryKey, (typeof identity)[number]>;
 
 export const postgresqlGrantKind = defineStep({
   name: "postgresql_grant",
+  inImage: "refuse",
   description:
     "Manages the privileges of one PostgreSQL role on a database or on objects in it. The step does not affect objects that the role owns, or privileges that were granted by a role other than the object's owner. The import ID is `ROLE/DATABASE/ON[/SCHEMA[/OBJECT]]`.",
   example: `step "reporting_reads" {

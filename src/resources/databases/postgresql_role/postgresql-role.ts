@@ -68,6 +68,7 @@ type PostgresqlRoleQueryKey = Pick<Stored<RoleSettings>, (typeof querySettings)[
 
 export const postgresqlRoleKind = defineStep({
   name: "postgresql_role",
+  inImage: "refuse",
   description:
     "Manages a PostgreSQL role, which can act as a user or a group. Settings that you omit keep their current values, or use PostgreSQL's defaults for a new role.",
   example: `step "shop_role" {

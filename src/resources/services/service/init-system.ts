@@ -21,6 +21,8 @@ export interface ServiceFacts {
    */
   readonly similar?: string;
   readonly running: boolean;
+  /** Whether the facts were read from the unit files of an image, in which no unit runs. */
+  readonly isOffline?: true;
   /** Whether the service is an inactive oneshot unit that has not failed. Such a unit may or may not have run. */
   readonly idle?: true;
   /** Whether the service is still starting up. `running` is also true in this state. */
@@ -64,7 +66,7 @@ export interface ServiceFacts {
 
 /** The facts that let a script skip queries. They were read immediately before the script runs. */
 export interface KnownUnitState
-  extends Pick<ServiceFacts, "id" | "isCurrent" | "neverStarted" | "recordsCrashes"> {
+  extends Pick<ServiceFacts, "id" | "isOffline" | "isCurrent" | "neverStarted" | "recordsCrashes"> {
   /** Whether the step has just enabled, disabled or unmasked the unit, which makes systemd reload all unit files. */
   readonly isReloaded?: boolean;
 }
@@ -123,8 +125,8 @@ export interface InitSystem {
    * {@link enable} and {@link start}.
    */
   readonly enableAndStart?: (unit: string, facts: ServiceFacts) => Script | undefined;
-  readonly disable: (unit: string) => Script;
+  readonly disable: (unit: string, known?: KnownUnitState) => Script;
   /** Returns a script that masks a service. It is undefined if the init system does not support masking. */
   readonly mask?: (unit: string) => Script;
-  readonly unmask?: (unit: string) => Script;
+  readonly unmask?: (unit: string, known?: KnownUnitState) => Script;
 }

@@ -9,6 +9,7 @@ export const serviceSettings = {
   running: bool({
     optional: true,
     showsAvailability: true,
+    inImage: null,
     computed: true,
     observed: true,
     description: "Whether the service is running. If unset, the service is neither started nor stopped.",

@@ -12,7 +12,11 @@ import {
 } from "../../framework/index.ts";
 import { oldFilesFunction, reloadUnitsIfChanged } from "./daemon-reload-check.ts";
 import type { InitSystem, KnownUnitState, ServiceFacts } from "./init-system.ts";
+import offlineUnitsLibrary from "./offline-units.sh";
 import { parseRunLevelLinks, printLinks } from "./run-levels.ts";
+
+/** Defines `c3x_show_offline`, which replaces `systemctl show` in an image. */
+export const offlineUnitsFunction = raw(offlineUnitsLibrary);
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 
@@ -61,8 +65,10 @@ const properties = [
  * Returns a function that builds a `systemctl VERB` script for a unit. The script resolves an alias to the unit's real
  * name first, because systemctl cannot enable or disable a unit through its alias.
  */
-const withCanonicalName = (verb: string) => (unit: string) =>
-  script`${reloadUnitsIfChanged(unit)}
+const withCanonicalName = (verb: string) => (unit: string, known?: KnownUnitState) =>
+  known?.isOffline
+    ? script`systemctl ${verb} -- ${known.id ?? unit}`
+    : script`${reloadUnitsIfChanged(unit)}
 id=$(systemctl show -p Id -- ${unit})
 systemctl ${verb} -- "\${id#Id=}"`;
 
@@ -265,7 +271,11 @@ export const systemd: InitSystem = {
     lines([
       printUnitFiles(units),
       printLinks(units),
-      script`systemctl show ${properties.map((name) => `--property=${name}`)} -- ${units}`,
+      script`if [ -n "$c3x_image" ]; then
+${offlineUnitsFunction}
+c3x_show_offline ${units}
+else systemctl show ${properties.map((name) => `--property=${name}`)} -- ${units}
+fi`,
     ]),
   parse: parseSystemd,
   // Read `Also=` from the main unit file only, because systemd ignores [Install] sections in drop-ins
@@ -306,7 +316,7 @@ systemctl reload -- ${unit} || exit
 ${verifyStaysUp(unit)}`,
   // `systemctl enable` reads the unit files from the disk, and then reloads them (see --no-reload in systemctl(1)).
   enable: (unit, known) =>
-    known?.isCurrent ? script`systemctl enable -- ${unit}` : withCanonicalName("enable")(unit),
+    known?.isCurrent ? script`systemctl enable -- ${unit}` : withCanonicalName("enable")(unit, known),
   // The state "disabled" rules out a SysV script, for which `--now` has no effect in some versions of systemd.
   enableAndStart: (unit, facts) =>
     facts.isCurrent && facts.neverStarted && facts.fileState === "disabled"
@@ -357,6 +367,7 @@ function toServiceFacts(
     ...(fragment && { fragment, dropIns: splitWords(show.get("DropInPaths") ?? "") }),
     exists: !notFound || hasScript,
     running: isRunning(show),
+    ...(show.has("Offline") ? { isOffline: true as const } : {}),
     ...(isIdle(show) ? { idle: true as const } : {}),
     ...(isStarting(show) ? { starting: true as const } : {}),
     enabled: generated ? linked.started.has(name) : fileState === "enabled",

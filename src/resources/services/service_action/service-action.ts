@@ -61,6 +61,7 @@ type ResolvedServiceActionSettings = Settings<ServiceActionSettings>;
 
 export const serviceActionKind = defineAction({
   name: "service",
+  inImage: "skip",
   description:
     "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan warns if the name looks misspelled or the service does not support reloading. For a restart, the plan does not read the host. Removing the handler does not change the host.",
   example: `step "config" {

@@ -2,7 +2,14 @@
  * @module Reads unit files from `/etc/systemd/system`. The state of all units is queried with a single `systemctl show`
  * call.
  */
-import { defineTextQuery, type FactQuery, script, type TextFile, tidy } from "../../framework/index.ts";
+import {
+  defineTextQuery,
+  type FactQuery,
+  script,
+  type TextFile,
+  tidy,
+  usesSystemd,
+} from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { systemd } from "../service/systemd.ts";
 
@@ -71,7 +78,7 @@ export const unitFacts = <O>(subject: (settings: O) => UnitQueryKey): FactQuery<
     files: ([, ...names]) => names.map((name) => [`${unitDirectory}/${name}`, true]),
     extraQuery: {
       buildScript: (subjects) =>
-        tidy(script`if [ -d /run/systemd/system ]; then
+        tidy(script`if ${usesSystemd}; then
 printf 'drop-in %s\n' ${unitDirectory}/*.d/*.conf
 ${systemd.query(listUnits(subjects))}
 fi`),

@@ -38,6 +38,7 @@ export const unitSettings = {
   running: bool({
     optional: true,
     showsAvailability: true,
+    inImage: null,
     observed: true,
     keepsOnHost: "value",
     description: "Whether the unit is running. If unset, the unit is neither started nor stopped.",

@@ -32,6 +32,7 @@ import {
   script,
   slowScript,
 } from "../../framework/index.ts";
+import { offlineUnitsFunction } from "../service/systemd.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
@@ -102,7 +103,12 @@ export const timerKind = defineStep({
       },
     }) => ({
       ...(isImport && parseUnits(settings.name, getFileText(timer!), getFileText(service!))),
-      ...driftedValues(timerSettings, settings, { enabled: unit?.enabled }, { enabled: unit?.running }),
+      ...driftedValues(
+        timerSettings,
+        settings,
+        { enabled: unit?.enabled },
+        { enabled: unit?.isOffline ? undefined : unit?.running },
+      ),
       rendered: joinUnits(getFileText(timer!), getFileText(service!)),
     }),
     differences: {
@@ -139,7 +145,7 @@ function describeImmediateRun(
   { files: [file], unit }: UnitFacts,
 ): readonly string[] {
   const hasSameTimes = extractTimes(getFileText(file!)) === extractTimes(splitUnits(rendered ?? "")[0]!);
-  if (enabled !== true || (unit?.running && hasSameTimes)) return [];
+  if (enabled !== true || unit?.isOffline || (unit?.running && hasSameTimes)) return [];
   if (on_boot !== null) return [`runs the command now if the host booted more than ${on_boot} ago`];
   return interval !== null && file?.content !== undefined
     ? [`runs the command now if its last run was more than ${interval} ago`]
@@ -156,9 +162,10 @@ function installTimer({
   const [timer, service] = names;
   const texts = desired.rendered !== null ? splitUnits(desired.rendered) : [];
   const writes = texts.flatMap((text, i) => writeUnitFile(names[i]!, files[i]!, text));
-  const [enabled, running] = [unit!.enabled, unit!.running].map((now) =>
+  const [enabled, isActive] = [unit!.enabled, unit!.running].map((now) =>
     isIgnored("enabled") ? now : desired.enabled === true,
   );
+  const running = isActive && !unit!.isOffline;
   if (writes.length === 0 && unit!.enabled === enabled && unit!.running === running)
     return prior === undefined ? [] : [reloadIfStale(timer)];
   const checks = [
@@ -192,7 +199,10 @@ function installTimer({
 const requireFreeName = (service: string): Operation =>
   quickScript(
     `create ${service}`,
-    script`file=$(systemctl show -p FragmentPath -- ${service}) || exit
+    script`${offlineUnitsFunction}
+if [ -n "$c3x_image" ]; then file=$(c3x_show_offline ${service} | grep ^FragmentPath=)
+else file=$(systemctl show -p FragmentPath -- ${service}) || exit
+fi
 file=\${file#*=}
 [ -f "$file" ] && ! grep -qxF ${timerHeader} "$file" || exit 0
 printf 'a service with this name already exists: %s\n' "$file" >&2

@@ -33,6 +33,7 @@ import { expandChannel, type SnapSettings, snapSettings } from "./schema.ts";
 
 export const snapKind = defineStep({
   name: "snap",
+  inImage: "refuse",
   description: "Manages a snap from the Snap Store, including its channel and configuration options.",
   example: `step "lxd" {
   snap {

@@ -51,6 +51,7 @@ import { brokenEntryWarnings } from "./stale-fstab-warnings.ts";
 export const filesystemKind = defineStorageStep(
   {
     name: "filesystem",
+    inImage: "refuse",
     description:
       "Manages a file system on a block device or in an image file. Conn3x formats only blank devices, unless `overwrite` is set. It reports an error if the device contains another file system, a partition table, or an LVM, RAID or LUKS signature.",
     example: `step "data" {

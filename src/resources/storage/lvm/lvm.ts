@@ -42,6 +42,7 @@ import { findInactiveVolumes, lvmScript, minimumSize, volumeOperations } from ".
 export const lvmKind = defineStorageStep(
   {
     name: "lvm",
+    inImage: "refuse",
     description:
       "Manages an LVM volume group and its logical volumes, which appear as `/dev/GROUP/VOLUME`. An update can add devices and volumes or extend a volume, but never shrinks a volume. Devices and volumes that are not listed in the step are left in place, even if they were listed before.",
     example: `step "volumes" {

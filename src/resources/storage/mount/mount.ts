@@ -110,7 +110,8 @@ export const mountKind = defineStorageStep(
         if (mayChangeUuid(diff)) diff.setNewComputed("uuid");
       },
       check: ({ known, facts, isIgnored }) => known && findWarnings({ desired: known, facts, isIgnored }),
-      sideEffects: ({ known, facts }) => known && { text: describeSideEffects(known, facts) },
+      sideEffects: ({ known, facts }) =>
+        known && { text: known.live ? describeSideEffects(known, facts) : [] },
     },
     apply: applyMount,
     delete: removeMount,
@@ -133,7 +134,7 @@ export const mountKind = defineStorageStep(
  * stored UUID is kept while `source` and `type` are unchanged, so that it is not lost if the disk is detached.
  */
 function mayChangeUuid(diff: SettingsDiff<MountSettings>): boolean {
-  if (diff.hasChange("source") || diff.hasChange("type")) return true;
+  if (diff.hasChange("source") || diff.hasChange("type") || diff.hasChange("live")) return true;
   const needsUuid = diff.isKnown("options") && !knownStrings(diff.get("options")).includes("noauto");
   if (needsUuid && typeof diff.get("uuid") === "string") return false;
   return (["options", "pass", "mounted", "boot_error"] as const).some((name) => diff.hasChange(name));
@@ -180,6 +181,7 @@ function readValues({
     settings,
     ...entries.map((entry) => entryValues(entry, settings)),
   );
+  if (!settings.live) return { ...inFstab, uuid: null, boot_error: null };
   const shouldBeMounted = desiredMountState({
     mounted: settings.mounted,
     options: inFstab.options ?? settings.options,
@@ -213,6 +215,7 @@ function findPreconditionError(
   request: DevicePreconditionRequest<MountSettings, MountFacts>,
 ): Diagnostic | undefined {
   const { desired, facts, prior } = request;
+  if (!desired.live) return undefined;
   const other = facts.foreign.at(-1);
   if (other !== undefined && (prior === undefined || desired.path === "/")) {
     const detail = `${other.source} (${other.type}) is already mounted on ${other.path}. To manage the existing mount, set "source" to its source. Otherwise, unmount it first.`;
@@ -241,6 +244,7 @@ function findWarnings(
       `"${name}" is not a common mount option, and no mount on the host uses it. ${suggestName(near)}`,
     ),
   );
+  if (!request.desired.live) return found;
   const error = mustBeMountable(request) ? undefined : findEntryError(plannedEntry(request), facts);
   if (error !== undefined) found.push({ ...error, severity: "warning" });
   const known = [...types, ...commonFileSystemTypes];

@@ -8,6 +8,7 @@ import {
   type Desired,
   type Diagnostic,
   definiteValue,
+  enterParentDirectory,
   errorAt,
   excerpt,
   type FstabEntry,
@@ -18,6 +19,7 @@ import {
   type Operation,
   type PartialValues,
   pathKey,
+  quickScript,
   requirePrivateMatches,
   type Stored,
   script,
@@ -115,6 +117,7 @@ export function applyMount(request: DesiredAndCurrentMount): readonly Operation[
     facts.entries.every(
       (one) => findDifferingSettings(mountSettings, entry, entryValues(one, desired)).length === 0,
     );
+  if (!desired.live) return isStored ? [] : [createMountPoint(entry), ...writeEntry(facts, entry)];
   const isExternalMount = isExternallyMounted(request, entry);
   const isVerified = isStored && findBootError(entry, facts) === undefined;
   return [
@@ -124,6 +127,14 @@ export function applyMount(request: DesiredAndCurrentMount): readonly Operation[
     ...(isStored ? [] : writeEntry(facts, entry)),
   ];
 }
+
+const createMountPoint = ({ path }: FstabEntry): Operation =>
+  quickScript(
+    `create the mount point ${path}`,
+    script`[ ! -e ${path} ] || exit 0
+${enterParentDirectory(path, true, true)}
+mkdir -- "./$c3x_name"`,
+  );
 
 /** Returns whether another file system is mounted on the path, and `drift.ignore` says to leave it there. */
 function isExternallyMounted({ facts, isIgnored }: DesiredAndCurrentMount, entry: FstabEntry): boolean {
@@ -241,7 +252,8 @@ export function removeMount({
   facts,
   ownership,
 }: DeleteRequest<MountSettings, MountFacts>): readonly Operation[] {
-  const mustUnmount = isCreated(ownership, getLiveMountKey(prior.path)) || prior.on_remove === "delete";
+  const mustUnmount =
+    prior.live && (isCreated(ownership, getLiveMountKey(prior.path)) || prior.on_remove === "delete");
   if (mustUnmount && facts.cover !== undefined) return [asRefusal(coveredMountError(facts.cover))];
   // Unmount only the file system that this step manages. If a different one has since been mounted on the path, leave
   // it alone.

@@ -9,6 +9,7 @@ import {
   each,
   findPathsInOptions,
   knownStrings,
+  liveSetting,
   matching,
   number,
   onRemove,
@@ -90,6 +91,9 @@ export const mountSettings = {
     description:
       "Whether the file system should be mounted now. Defaults to `true`, unless `options` contains `noauto` or `x-systemd.automount`, in which case both the mounted and the unmounted state are accepted. This setting does not affect mounting at boot, which depends only on `options`.",
   }),
+  live: liveSetting(
+    "Whether to mount the file system and test the entry. If false, Conn3x only creates the mount point and writes the entry, and `mounted` has no effect.",
+  ),
   uuid: deviceUuid,
   boot_error: string({
     computed: true,

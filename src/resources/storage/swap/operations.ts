@@ -50,18 +50,18 @@ export function applySwap({
 }: ApplyRequest<SwapSettings, SwapFacts>): readonly Operation[] {
   const path = normalizeSlashes(desired.path);
   const size = parseSize(desired.size ?? "");
-  const isInUse = facts.livePriority !== undefined;
+  const isInUse = desired.live && facts.livePriority !== undefined;
   const managedActive = isIgnored("active") ? undefined : definiteValue(desired.active);
   const managedPriority = isIgnored("priority") ? undefined : definiteValue(desired.priority);
   const [old = { active: true, priority: -1 }] = facts.entries.map(parseSwapOptions);
   const stored = { active: managedActive ?? old.active, priority: managedPriority ?? old.priority };
-  const active = managedActive ?? isInUse;
+  const active = desired.live && (managedActive ?? isInUse);
   const priority = managedPriority ?? facts.livePriority ?? stored.priority;
   const isNewFile = size !== undefined && size !== facts.size;
   const staysInUse = active && !isNewFile && facts.livePriority === priority;
   const operations: Operation[] = [];
   if (isNewFile) operations.push(swapOperation(path, "create", createFile(path, size, isInUse), true));
-  else if (!isSwap(facts))
+  else if (desired.live && !isSwap(facts))
     operations.push(swapOperation(path, "format", script`${requireBlank(path)}; mkswap ${path}`));
   else if (isInUse && !staysInUse) operations.push(deactivate(path, facts));
   if (active && !staysInUse)
@@ -161,7 +161,7 @@ export function removeSwap({
     facts.size !== undefined &&
     (isCreated(ownership, pathKey(path)) || prior.on_remove === "delete");
   return [
-    ...(facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
+    ...(!prior.live || facts.livePriority === undefined ? [] : [deactivate(path, facts)]),
     ...writeEntry(facts, undefined),
     ...(deletes ? [quickScript(`remove the swap file ${path}`, removeFileAt(path, { follow: true }))] : []),
   ];

@@ -2,7 +2,15 @@
  * @module Settings of `conn3x_swap`.
  */
 
-import { absolutePath, bool, deviceUuid, number, onRemove, string } from "../../framework/index.ts";
+import {
+  absolutePath,
+  bool,
+  deviceUuid,
+  liveSetting,
+  number,
+  onRemove,
+  string,
+} from "../../framework/index.ts";
 import { mebibyte, parseSize } from "../shared/block-devices.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
 
@@ -48,6 +56,9 @@ export const swapSettings = {
     default: true,
     description: "Whether the swap space is activated, both immediately and at boot. Defaults to `true`.",
   }),
+  live: liveSetting(
+    "Whether to activate or deactivate the swap space now. If false, Conn3x only creates the swap file and writes the entry, and never formats a device.",
+  ),
   uuid: deviceUuid,
   on_remove: onRemove,
   identity_error: identityError("path"),

@@ -75,6 +75,7 @@ export const swapKind = defineStorageStep(
       exists: ({ settings, facts, wasCreated }) =>
         facts.entries.length > 0 &&
         (isSwap(facts) ||
+          isEntryOnly(settings) ||
           facts.device.state === "unknown" ||
           (wasCreated === true && isFileMissing(settings, facts))),
       values: readValues,
@@ -106,6 +107,10 @@ function rejectSizeOnDevice({ config: { path, size } }: ValidateRequest<SwapSett
   return [errorAt("size", "swap-size-on-device", "Unsupported size for a swap device", detail)];
 }
 
+/** Checks whether a step manages only its entry in fstab, because the device need not exist before the next boot. */
+const isEntryOnly = ({ live, size }: Pick<Planned<SwapSettings>, "live" | "size">): boolean =>
+  live === false && size === null;
+
 const isFileMissing = ({ size }: Pick<Planned<SwapSettings>, "size">, { device }: SwapFacts): boolean =>
   size !== null && device.state === "missing";
 
@@ -113,10 +118,10 @@ function readValues({ settings, facts }: ReadRequest<SwapSettings, SwapFacts>): 
   if (isFileMissing(settings, facts)) return { size: null };
   const { entries, size, livePriority, device } = facts;
   return driftedValues(swapSettings, settings, ...entries.map(parseSwapOptions), {
-    active: livePriority !== undefined,
-    priority: livePriority,
+    ...(settings.live && { active: livePriority !== undefined, priority: livePriority }),
     size: settings.size === null || size === undefined ? undefined : formatSize(size),
-    uuid: device.state === "unknown" ? undefined : uuidToRecord(settings.path, device),
+    uuid:
+      device.state === "unknown" || isEntryOnly(settings) ? undefined : uuidToRecord(settings.path, device),
   });
 }
 
@@ -124,6 +129,7 @@ function findPreconditionError({
   desired,
   facts,
 }: DevicePreconditionRequest<SwapSettings, SwapFacts>): Diagnostic | undefined {
+  if (isEntryOnly(desired)) return undefined;
   const { device } = facts;
   const refuse = (problem: string) =>
     errorAt("path", "unusable-swap-space", "Cannot use path as swap space", `${desired.path} ${problem}.`);

@@ -1,7 +1,7 @@
 /**
  * @module Settings of `conn3x_apparmor_profile`.
  */
-import { bool, matching, oneOf, onRemove, string } from "../../framework/index.ts";
+import { bool, liveSetting, matching, oneOf, onRemove, string } from "../../framework/index.ts";
 
 export type ApparmorProfileSettings = typeof profileSettings;
 
@@ -25,12 +25,9 @@ export const profileSettings = {
     description:
       "The mode of the profiles. `enforce` blocks violations, `complain` only logs them, and `disabled` unloads the profiles. Defaults to `enforce`.",
   }),
-  live: bool({
-    optional: true,
-    default: true,
-    description:
-      "Whether to apply changes to the running kernel. Set it to `false` when building an image, or if AppArmor will only be enabled at the next boot. Defaults to `true`.",
-  }),
+  live: liveSetting(
+    "Whether to apply changes to the running kernel. Set it to `false` if AppArmor will only be enabled at the next boot.",
+  ),
   replaced: bool({
     computed: true,
     observed: true,

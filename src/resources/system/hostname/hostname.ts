@@ -17,6 +17,7 @@ import {
   driftedValues,
   getFileText,
   ignored,
+  liveSetting,
   matching,
   type Operation,
   quickScript,
@@ -42,6 +43,9 @@ const hostnameSettings = {
       "a host name of up to 64 characters, with dot-separated labels of letters, digits and hyphens that do not start or end with a hyphen",
     ),
   }),
+  live: liveSetting(
+    "Whether to set the name in the running kernel. If false, Conn3x only writes `/etc/hostname`.",
+  ),
 };
 
 export interface HostnameFacts {
@@ -96,7 +100,12 @@ export const hostnameKind = defineStep({
   read: {
     query: hostnameFacts,
     values: ({ settings, facts }) =>
-      driftedValues(hostnameSettings, settings, { name: facts.stored }, { name: facts.live }),
+      driftedValues(
+        hostnameSettings,
+        settings,
+        { name: facts.stored },
+        { name: settings.live ? facts.live : undefined },
+      ),
     onFailure: reportReadFailure("host name"),
   },
   plan: {
@@ -105,16 +114,16 @@ export const hostnameKind = defineStep({
         ? { text: ["may be reverted by cloud-init at boot unless you set preserve_hostname: true"] }
         : undefined,
   },
-  apply: ({ desired, facts }) => (desired.name === ignored ? [] : setName(desired.name, facts)),
+  apply: ({ desired, facts }) => (desired.name === ignored ? [] : setName(desired.name, desired.live, facts)),
   import: { parse: () => ({}) },
   display: { title: () => "" },
 });
 
-function setName(name: string, { file, stored, live }: HostnameFacts): readonly Operation[] {
+function setName(name: string, isLive: boolean, { file, stored, live }: HostnameFacts): readonly Operation[] {
   // Both methods are needed, because minimal systems have no hostname(1) and /proc/sys is read-only in a container.
   const setLive = script`if command -v hostname >/dev/null; then hostname ${name}; else printf '%s\n' ${name} >/proc/sys/kernel/hostname; fi`;
   return [
-    ...(live === name ? [] : [quickScript("set the host name", setLive)]),
+    ...(!isLive || live === name ? [] : [quickScript("set the host name", setLive)]),
     ...(stored === name ? [] : writeText(file, withEntry(file, isName, name), systemFile(path))),
   ];
 }

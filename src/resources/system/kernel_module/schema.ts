@@ -2,8 +2,8 @@
  * @module Settings of `conn3x_kernel_module`.
  */
 import {
-  bool,
   entries,
+  liveSetting,
   matching,
   oneOf,
   onRemove,
@@ -40,12 +40,9 @@ export const moduleSettings = {
       matching(/^[^"\\\n$`]+$/, "one line without double quotes, backticks, dollar signs or backslashes"),
     ),
   }),
-  live: bool({
-    optional: true,
-    default: true,
-    description:
-      "Whether to apply changes to the running kernel. If false, Conn3x only writes the configuration files, which is useful when building an image or if the module is in use until the next boot. Defaults to `true`.",
-  }),
+  live: liveSetting(
+    "Whether to apply changes to the running kernel. If false, Conn3x only writes the configuration files, which is useful if the module is in use until the next boot.",
+  ),
   effective: stringMap({
     ...recordedIdentity,
     internal: true,

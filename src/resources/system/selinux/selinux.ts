@@ -37,6 +37,7 @@ const isRule = ({ files, port }: { readonly files?: unknown; readonly port?: unk
 
 export const selinuxKind = defineStep({
   name: "selinux",
+  inImage: "refuse",
   description:
     "Manages one persistent SELinux setting. The setting can be the SELinux mode (`mode`), a boolean (`boolean`), or the SELinux type of files (`files`) or of a port (`port`). Removing the step deletes a file or port rule, but leaves the mode and booleans unchanged.",
   example: `step "proxy" {

@@ -7,6 +7,7 @@ import {
   bool,
   checkAbsolutePath,
   definiteValue,
+  liveSetting,
   matching,
   onRemove,
   type Planned,
@@ -71,12 +72,9 @@ export const sysctlSettings = {
       ),
     ),
   }),
-  live: bool({
-    optional: true,
-    default: true,
-    description:
-      "Whether to set the parameter in the running kernel. If false, Conn3x only writes the file, which is useful when building an image or if the change must wait for a reboot. Defaults to `true`.",
-  }),
+  live: liveSetting(
+    "Whether to set the parameter in the running kernel. If false, Conn3x only writes the file, which is useful if the change must wait for a reboot.",
+  ),
   ignore_missing: bool({
     optional: true,
     default: false,

@@ -3,10 +3,23 @@
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 unset LANGUAGE
 
+# c3x_try_without_starts COMMAND...
+# Runs a command like c3x_try. In an image without a policy of its own, a temporary policy keeps package scripts from
+# running init scripts (invoke-rc.d(8)). If a killed run leaves the policy behind, it has no effect on a booted machine.
+c3x_try_without_starts() {
+  c3x_policy=/usr/sbin/policy-rc.d
+  if [ -z "$c3x_image" ] || { [ -e $c3x_policy ] && ! grep -q c3x_image $c3x_policy; }; then c3x_try "$@"; return; fi
+  printf '%s\n' '#!/bin/sh' '[ -z "$c3x_image" ] || exit 101' >$c3x_policy && chmod 755 $c3x_policy || return
+  c3x_try "$@"
+  set -- $?
+  rm -f $c3x_policy
+  return "$1"
+}
+
 # c3x_apt ARGUMENT...
 # Runs apt-get non-interactively, keeping locally modified configuration files, and stores the output in $c3x_out.
 c3x_apt() {
-  c3x_try c3x_run_apt apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
+  c3x_try_without_starts c3x_run_apt apt-get -q -y -o Dpkg::Options::=--force-confdef -o Dpkg::Options::=--force-confold "$@"
 }
 
 # c3x_parse_simulation

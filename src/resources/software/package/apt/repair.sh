@@ -4,7 +4,7 @@
 # remove the broken package.
 
 {
-  c3x_try dpkg --force-confdef --force-confold --configure -a
+  c3x_try_without_starts dpkg --force-confdef --force-confold --configure -a
   for c3x_half in $(dpkg-query -W -f '${db:Status-Abbrev}${binary:Package}=${Version}\n' | sed -n 's/^iH.//p'); do
     c3x_apt --no-remove --reinstall install -- "$c3x_half" && continue
     c3x_apt --no-remove --fix-broken install
