@@ -100,7 +100,7 @@ const hiddenHostsWarning = ({ name, range }: Circuit): Diagnostic =>
   warningDiagnostic(
     "setting-requires-embedded-engine",
     "Plain OpenTofu cannot forget the hosts of this circuit",
-    `Under plain OpenTofu and Terraform, on_host_removed works only in the root module, and only if the host names do not come from resource attributes or module outputs. Remove hosts and steps from circuit "${name}" with "conn3x apply -engine=tofu".`,
+    `Under plain OpenTofu and Terraform, on_host_removed works only in the root module, and only if the host names do not come from resource attributes, module outputs or conn3x_inventory. Remove hosts and steps from circuit "${name}" with "conn3x apply -engine=tofu".`,
     { range },
   );
 
