@@ -253,8 +253,6 @@ export const maintenanceRecordType = maintenanceActionKind.type;
 // The core applies these guards to the steps of every kind.
 export * from "./access/guards/index.ts";
 
-export type { InventorySettings } from "./data/sources/inventory.ts";
-
 /** All data sources, keyed by type (such as `conn3x_file`). */
 export const dataSources: ReadonlyMap<string, DataSource | ControllerDataSource> = new Map(
   [fileData, commandData, factsData, inventoryData].map((source) => [source.type, source]),

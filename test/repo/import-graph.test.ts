@@ -29,7 +29,8 @@ const layers = parseTable({
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets host/ssh",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
-  "host/inventory": "values diagnostics platform/files secrets lang/jinja host/ssh host/login",
+  "host/inventory":
+    "values diagnostics platform/files platform/process secrets lang/jinja host/ssh host/login",
   model: "values",
   revision: "model values values/schema diagnostics",
   resources: "model values values/schema diagnostics lang/regexp host/shell host/login revision",

@@ -1,6 +1,7 @@
 /** @module Reads one instance of a data source. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { runInventoryCommand } from "../../host/inventory/inventory-command.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ControllerDataSource, DataSource } from "../../resources/framework/data-source.ts";
 import { toReadRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
@@ -12,7 +13,6 @@ import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { DataSourceReadRequest, DataSourceReadResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
-import { readInventory } from "./read-inventory.ts";
 import { untrustedFailure } from "./untrusted-reads.ts";
 
 /**
@@ -24,8 +24,11 @@ export async function readData(
   { config, sensitive = false }: DataSourceReadRequest,
 ): Promise<DataSourceReadResponse> {
   try {
-    if (!("query" in source))
-      return { state: await readInventory(config, context.stopping), diagnostics: [] };
+    if (!("query" in source)) {
+      const state = await runInventoryCommand(config, context.stopping);
+      if ("severity" in state) throw new InstanceFailure(state);
+      return { state, diagnostics: [] };
+    }
     if (isCheckoutUntrusted() && source.type !== factsData.type)
       throw untrustedFailure(
         `The data source ${source.type} would run a command or read a file specified by the untrusted configuration`,

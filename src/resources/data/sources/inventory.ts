@@ -1,43 +1,5 @@
 /** @module The `conn3x_inventory` data source, which gets hosts from a program on the controller. */
-import {
-  bool,
-  defineControllerDataSource,
-  dynamic,
-  number,
-  type Settings,
-  stringList,
-} from "../../framework/index.ts";
-
-const settings = {
-  command: stringList({
-    required: true,
-    description:
-      "The program and its arguments. It runs without a shell in the root module's directory, with the environment of Conn3x. `ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED` defaults to true, so that `ansible-inventory` fails instead of omitting the hosts of a failed source.",
-    check: ([program]) => (program ? undefined : "must start with the name of a program"),
-  }),
-  timeout: number({
-    optional: true,
-    description: "The time in seconds after which the program is stopped. Defaults to 300.",
-    check: (seconds) => (seconds > 0 && seconds <= 86_400 ? undefined : "must be above 0 and at most 86400"),
-  }),
-  ignore: stringList({
-    optional: true,
-    description:
-      "The names of variables to leave out of the result, with the wildcards `*` and `?`. OpenTofu and Terraform store all other variables in the state, including those that Ansible has decrypted.",
-  }),
-  trusted: bool({
-    optional: true,
-    description:
-      "Whether the output may set `proxy_command`, `exec_command`, `ssh_config_file`, `known_hosts_file` and the `local` transport, which give access to the controller. Otherwise, a host that sets one of them cannot be used. Defaults to `false`.",
-  }),
-  hosts: dynamic({
-    computed: true,
-    description:
-      "The hosts by name, with their login settings, `groups` and `vars`, as the function `ansible_inventory` returns them.",
-  }),
-};
-
-export type InventorySettings = Settings<typeof settings>;
+import { bool, defineControllerDataSource, dynamic, number, stringList } from "../../framework/index.ts";
 
 export const inventoryData = defineControllerDataSource({
   name: "inventory",
@@ -46,5 +8,33 @@ export const inventoryData = defineControllerDataSource({
   example: `data "conn3x_inventory" "aws" {
   command = ["ansible-inventory", "-i", "aws_ec2.yml", "--list"]
 }`,
-  settings,
+  settings: {
+    command: stringList({
+      required: true,
+      description:
+        "The program and its arguments. It runs without a shell in the root module's directory, with the environment of Conn3x. `ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED` defaults to true, so that `ansible-inventory` fails instead of omitting the hosts of a failed source.",
+      check: ([program]) => (program ? undefined : "must start with the name of a program"),
+    }),
+    timeout: number({
+      optional: true,
+      description: "The time in seconds after which the program is stopped. Defaults to 300.",
+      check: (seconds) =>
+        seconds > 0 && seconds <= 86_400 ? undefined : "must be above 0 and at most 86400",
+    }),
+    ignore: stringList({
+      optional: true,
+      description:
+        "The names of variables to leave out of the result, with the wildcards `*` and `?`. OpenTofu and Terraform store all other variables in the state, including those that Ansible has decrypted.",
+    }),
+    trusted: bool({
+      optional: true,
+      description:
+        "Whether the output may set `proxy_command`, `exec_command`, `ssh_config_file`, `known_hosts_file` and the `local` transport, which give access to the controller. Otherwise, a host that sets one of them cannot be used. Defaults to `false`.",
+    }),
+    hosts: dynamic({
+      computed: true,
+      description:
+        "The hosts by name, with their login settings, `groups` and `vars`, as the function `ansible_inventory` returns them.",
+    }),
+  },
 });
