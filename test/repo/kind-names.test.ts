@@ -16,7 +16,8 @@ const generalLayers = /^(src\/(core|model|engine|values)|provider)\//;
 const safeguardLists = "src/core/guards/kind-safeguards.ts";
 
 /** This code reads the settings of backends, logins, hosts and secrets, some of which have the names of a kind's settings. */
-const readsOtherSettings = /^src\/(engine\/(state|encryption|history|evaluate)\/|core\/ephemeral\/)/;
+const readsOtherSettings =
+  /^src\/(engine\/(state|encryption|history|evaluate)\/|engine\/plan\/read-remote-state|core\/ephemeral\/)/;
 
 /** The settings of all steps, and those that the framework declares for handlers, reads, credentials and delivered files. */
 const commonSettings = new Set([
