@@ -167,7 +167,9 @@ function getPackageState(
     return {
       ...absentPackage,
       providers,
-      ...(providers.length === 0 ? {} : { automatic: !isInWorld(name, world) }),
+      ...(providers.length === 0
+        ? {}
+        : { automatic: ![name, ...providers].some((one) => isInWorld(one, world)) }),
     };
   }
   return {
