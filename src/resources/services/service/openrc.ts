@@ -11,10 +11,18 @@ import { requireStillRunning } from "./verify-still-running.ts";
 
 /**
  * Returns a script that fails if the service dies right after a start, restart or reload. Exit status 8 (`inactive`) is
- * accepted, because in OpenRC it means that the service has started and is waiting.
+ * accepted, because in OpenRC it means that the service has started and is waiting. A service under supervise-daemon(8)
+ * keeps the status `started` while it waits to be respawned, so its process is checked as well.
  */
 const verifyStaysUp = (unit: string) =>
-  requireStillRunning(unit, script`rc-service ${unit} status || [ $? = 8 ]`, raw("true"));
+  requireStillRunning(
+    unit,
+    script`{ rc-service ${unit} status || [ $? = 8 ]; } && {
+  c3x_pid=$(cat /run/openrc/options/${unit}/child_pid 2>/dev/null)
+  [ -d "/proc/$c3x_pid" ] || { echo 'Its process has exited, and supervise-daemon keeps restarting it.'; false; }
+}`,
+    raw("true"),
+  );
 
 export const openrc: InitSystem = {
   name: "openrc",

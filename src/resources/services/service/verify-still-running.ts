@@ -19,7 +19,7 @@ export const requireStillRunning = (
   isReliable: Script,
 ): Script => script`if ${isReliable}; then
   sleep ${graceSeconds}
-  c3x_output=$(${status} </dev/null 2>&1) || {
+  c3x_output=$({ ${status}; } </dev/null 2>&1) || {
     printf '%s\n' ${`${unit} was no longer running after ${graceSeconds} second:`} "$c3x_output" >&2
     exit 1
   }
