@@ -26,7 +26,7 @@ export interface CronFacts {
   readonly lacksCrontab: boolean;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
-  /** It is only determined on hosts with systemd. */
+  /** It is only determined on hosts with systemd or OpenRC. */
   readonly daemonProblem?: "not running" | "not enabled" | undefined;
 }
 
@@ -39,17 +39,21 @@ export const cronFile = (name: string): string => `/etc/cron.d/${name}`;
 export const crontabFunction = raw(crontabLibrary);
 
 /**
- * Shell patterns for the links that systemd creates for a running and for an enabled cron daemon. The link of journald
- * shows that the host has a version of systemd that creates the former.
+ * Shell patterns for the links that systemd and OpenRC create for a running and for an enabled cron daemon. The link of
+ * journald shows that the host has a version of systemd that creates the former.
  */
-const daemonLinks =
-  "/run/systemd/units/*:*cron* /run/systemd/units/*journald.service /*/systemd/system/*.wants/*cron*";
+const daemonLinks = [
+  "/run/systemd/units/*:*cron* /run/systemd/units/*journald.service /*/systemd/system/*.wants/*cron*",
+  "/run/openrc/started/*cron* /etc/runlevels/*/*cron*",
+].join(" ");
+
+const daemonLink = /[:/](?:busybox-|[df])?cron(?:d|ie)?(?:\.service|\.target)?$/;
 
 function findDaemonProblem({ names }: Sections): CronFacts["daemonProblem"] {
-  const has = (pattern: RegExp) => names.some((name) => pattern.test(name));
-  if (!has(/^\/run\/.*journald/)) return undefined;
-  if (!has(/^\/run\/.*:(?:busybox-|[df])?cron(?:d|ie)?\.(?:service|target)$/)) return "not running";
-  return has(/\.wants\/(?:busybox-|[df])?cron(?:d|ie)?\.(?:service|target)$/) ? undefined : "not enabled";
+  if (!names.some((name) => /^openrc$|^\/run\/.*journald/.test(name))) return undefined;
+  const links = names.filter((name) => daemonLink.test(name));
+  if (!links.some((link) => link.startsWith("/run/"))) return "not running";
+  return links.some((link) => /\.wants\/|^\/etc\/runlevels\//.test(link)) ? undefined : "not enabled";
 }
 
 export const cronFacts = defineSystemQuery<CronFacts, CronQueryKey, Planned<CronSettings>>({
@@ -58,6 +62,7 @@ export const cronFacts = defineSystemQuery<CronFacts, CronQueryKey, Planned<Cron
   buildScript: (subjects) => script`${crontabFunction}
 c3x_programs crontab
 if [ -d /etc/cron.d ]; then c3x_section directory; fi
+if [ -d /run/openrc ]; then c3x_section openrc; fi
 for f in ${raw(daemonLinks)}; do [ ! -L "$f" ] || c3x_section "$f"; done
 for user in ${[...new Set(subjects.map(([, user]) => user))].filter((user) => user !== "")}; do
   c3x_has crontab || break
