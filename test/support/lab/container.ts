@@ -17,8 +17,13 @@ export interface Container {
  *
  * @param source an image, or the absolute path of a root file system. An overlay keeps the latter unchanged.
  * @param command the first process. The default is the system's init.
+ * @param options further options of `podman run`
  */
-export async function startContainer(source: string, command = ["/sbin/init"]): Promise<Container> {
+export async function startContainer(
+  source: string,
+  command = ["/sbin/init"],
+  options: readonly string[] = [],
+): Promise<Container> {
   const name = `conn3x-lab-${randomBytes(4).toString("hex")}`;
   const exec = (script: string) => [podman, "exec", name, "/bin/sh", "-c", script] as const;
   await must([
@@ -31,6 +36,7 @@ export async function startContainer(source: string, command = ["/sbin/init"]): 
     "--detach",
     "--network=none",
     `--name=${name}`,
+    ...options,
     ...(source.startsWith("/") ? ["--rootfs", `${source}:O`] : [source]),
     ...command,
   ]);
