@@ -16,7 +16,6 @@ const neededPrograms: Readonly<Record<string, readonly string[]>> = {
   json_value: [],
   known_host: ["ssh-keygen"],
   mount: ["findmnt"],
-  release_directory: [],
   replace: [],
   service: ["init", "systemctl"],
   service_action: ["init", "systemctl"],
@@ -39,7 +38,7 @@ export const selectImageCases = (programs: ReadonlySet<string>): readonly Lifecy
 ];
 
 /** Returns the first lab case of a kind, with other scripts or settings. */
-const adapt = (kind: string, changes: Partial<LifecycleCase>): LifecycleCase => ({
+const adapt = (kind: string, changes: Partial<LifecycleCase> = {}): LifecycleCase => ({
   ...labCases.find(({ type }) => type === `conn3x_${kind}`)!,
   ...changes,
 });
@@ -48,12 +47,9 @@ const job = { name: "backup", crontab: "plain", schedule: "30 2 1 1 *", command:
 const repository = { name: "vendor", url: "file:///srv/one" };
 const repositoryFile = "/etc/apk/repositories.d/vendor.list";
 
-/** The replacements for the cases whose scripts need Debian's programs. They use apk, OpenRC and BusyBox instead. */
+/** The cases that need the additions of `alpine.sh`, or whose scripts use apk, OpenRC and BusyBox instead of Debian's programs. */
 export const alpineCases: readonly LifecycleCase[] = [
-  adapt("archive", {
-    prepare: () =>
-      "mkdir -p /srv/www/app/bin && cd /srv/www && for n in 1 2; do echo $n >app/bin/run && tar -cf app-$n.tar app; done",
-  }),
+  adapt("archive"),
   adapt("cron", {
     prepare: () => "rc-update add crond default && rc-service crond start",
     settings: () => job,
@@ -61,6 +57,7 @@ export const alpineCases: readonly LifecycleCase[] = [
     drift: { script: () => "sed -i s/true/false/ /etc/crontabs/plain", paths: ["command"] },
     proof: () => "crontab -l -u plain | grep -x '30 2 1 1 [*] .*true'",
   }),
+  adapt("download"),
   adapt("group", { drift: { script: () => "addgroup news ops", paths: ["members[1]"] } }),
   adapt("hosts_entry", { proof: () => "getent hosts db | grep '^192.0.2.1 '" }),
   adapt("mount", {
@@ -84,6 +81,7 @@ export const alpineCases: readonly LifecycleCase[] = [
     prepare: () => "apk add conn3x-lib=1.0-r0 && apk add conn3x-lib",
     drift: { script: () => "apk add conn3x-lib=1.0-r0 && apk add conn3x-lib", paths: ["pending_changes[0]"] },
   }),
+  adapt("release_directory"),
   adapt("repository", {
     prepare: () => "ln -s lab-apk /srv/one && ln -s lab-apk /srv/two",
     settings: () => repository,

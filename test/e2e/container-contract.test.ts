@@ -36,24 +36,27 @@ describeLab(selectedImage ?? "Alpine", () => {
   });
 
   describe("apk and OpenRC", () => {
-    /** Applies a step twice, and returns the details of all diagnostics. */
-    async function applyTwice(kind: string, settings: PlainObject): Promise<string[]> {
+    /** Returns the details of the diagnostics of an apply, or else those of the next refresh, which must find no drift. */
+    async function applyAndRefresh(kind: string, settings: PlainObject): Promise<string[]> {
       const provider = createProvider({ sessions: createSessionPool() });
       onTestFinished(() => provider.close());
       const driver = createDriver(provider, `conn3x_${kind}`);
       const config = { ...settings, ssh: host.ssh };
-      const first = await driver.apply(undefined, config);
-      const { diagnostics } =
-        first.diagnostics.length > 0 ? first : await driver.apply(await driver.read(first), config);
-      return diagnostics.map(({ detail }) => detail);
+      const applied = await driver.apply(undefined, config);
+      if (applied.diagnostics.length > 0) return applied.diagnostics.map(({ detail }) => detail);
+      const refreshed = await driver.read(applied);
+      expect((await driver.plan(refreshed, config)).decision.action).toBe("none");
+      return refreshed.diagnostics.map(({ detail }) => detail);
     }
 
     test("accepts a name that an installed package provides", async () => {
-      expect(await applyTwice("package", { name: "cmd:sudo" })).toEqual([]);
+      expect(await applyAndRefresh("package", { name: "cmd:sudo" })).toEqual([]);
     });
 
     test("holds a package at its version", async () => {
-      expect(await applyTwice("package", { name: "conn3x-lib", version: "1.0-r0", hold: true })).toEqual([]);
+      expect(await applyAndRefresh("package", { name: "conn3x-lib", version: "1.0-r0", hold: true })).toEqual(
+        [],
+      );
       expect(
         await host.must("apk upgrade -q; cat /usr/share/conn3x-lib/version; apk add -q conn3x-lib"),
       ).toBe("1.0-r0\n");
@@ -63,7 +66,7 @@ describeLab(selectedImage ?? "Alpine", () => {
       await host.must(
         "sed s,/bin/sleep,/bin/false, /etc/init.d/lab-web >/etc/init.d/bad; chmod 755 /etc/init.d/bad",
       );
-      expect(await applyTwice("service", { name: "bad", running: true })).toEqual([
+      expect(await applyAndRefresh("service", { name: "bad", running: true })).toEqual([
         expect.stringContaining("no longer running"),
       ]);
     });
@@ -74,7 +77,7 @@ describeLab(selectedImage ?? "Alpine", () => {
     ])("warns that a cron job will not run after %s", async (script, problem) => {
       await host.must(script);
       const job = { name: "idle", crontab: "root", schedule: "@daily", command: "true" };
-      expect(await applyTwice("cron", job)).toContainEqual(expect.stringContaining(problem));
+      expect(await applyAndRefresh("cron", job)).toContainEqual(expect.stringContaining(problem));
     });
   });
 });

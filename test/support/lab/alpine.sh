@@ -1,4 +1,4 @@
-# Adds the lab's packages and services to a running Alpine container. Nothing is downloaded: apk builds the repository.
+# Adds the lab's packages, services and web server to a running Alpine container. Nothing is downloaded: apk builds the repository.
 # shellcheck shell=sh
 set -e
 
@@ -40,3 +40,23 @@ extra_started_commands=reload
 reload() { echo reloaded >>/run/lab-web.log; }
 END
 chmod 755 /etc/init.d/lab-*
+
+mkdir -p /srv/www/app/bin
+cd /srv/www
+echo one >one
+echo two >two
+for version in 1 2; do
+  echo $version | tee version >app/bin/run
+  tar -cf app-$version.tar app version
+done
+sha256sum ./*.tar | sed 's,[.]/,,' >SHA256SUMS
+# Alpine's BusyBox has no httpd.
+cat >/usr/local/bin/serve <<'END'
+#!/bin/sh
+read -r _ path _
+while read -r header && [ ${#header} -gt 1 ]; do :; done
+printf 'HTTP/1.0 200 OK\r\nContent-Length: %s\r\n\r\n' "$(wc -c <"/srv/www$path")"
+cat "/srv/www$path"
+END
+chmod 755 /usr/local/bin/serve
+setsid nc -lk -s 127.0.0.1 -p 8080 -e /usr/local/bin/serve </dev/null >/dev/null 2>&1 &
