@@ -9,6 +9,7 @@ unset LANGUAGE
 c3x_try_without_starts() {
   c3x_policy=/usr/sbin/policy-rc.d
   if [ -z "$c3x_image" ] || { [ -e $c3x_policy ] && ! grep -q c3x_image $c3x_policy; }; then c3x_try "$@"; return; fi
+  # shellcheck disable=SC2016 # The policy expands the variable when it runs.
   printf '%s\n' '#!/bin/sh' '[ -z "$c3x_image" ] || exit 101' >$c3x_policy && chmod 755 $c3x_policy || return
   c3x_try "$@"
   set -- $?
