@@ -161,3 +161,7 @@ export const jumpHostAdvice = ({ code, advice }: HostError): string =>
   code === "host_key_unknown" && !advice.endsWith(jumpHostKeyAdvice)
     ? `${advice}\n${jumpHostKeyAdvice}`
     : advice;
+
+/** Returns the error for a connection that Conn3x itself has closed. */
+export const closedError = ({ host }: { readonly host: string }): HostError =>
+  new HostError("closed", host, `The connection to ${host} was closed`);

@@ -9,12 +9,12 @@ import { startProgram } from "../../../platform/process/start.ts";
 import { validateUserName } from "../../shell/validate-host-and-user.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { expandTokens } from "../config/tokens.ts";
-import { HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
+import { closedError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import { checkLoginNames } from "../login/check-names.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { currentUser, homeDirectory } from "../login/login-defaults.ts";
 import { waitForSpawn } from "./process-channel.ts";
-import { closedError, createProcessConnection } from "./process-connection.ts";
+import { createProcessConnection } from "./process-connection.ts";
 import type { Transport } from "./transport.ts";
 
 /** Prints the user's name and UID in response to each line of input. */

@@ -2,9 +2,9 @@
 
 import { userInfo } from "node:os";
 import { startProgram } from "../../../platform/process/start.ts";
-import { HostError } from "../host-error.ts";
+import { closedError, HostError } from "../host-error.ts";
 import { waitForSpawn } from "./process-channel.ts";
-import { closedError, createProcessConnection } from "./process-connection.ts";
+import { createProcessConnection } from "./process-connection.ts";
 import type { Transport } from "./transport.ts";
 
 export function createLocalTransport(): Transport {

@@ -12,7 +12,13 @@ import { isProgramMissing, startProgram } from "../../../platform/process/start.
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import { type EffectiveLoginSettings, loadEffectiveLogin } from "../config/effective-login-settings.ts";
-import { HostError, printableExcerpt, tailAtWordBoundary, unresponsiveHostAdvice } from "../host-error.ts";
+import {
+  closedError,
+  HostError,
+  printableExcerpt,
+  tailAtWordBoundary,
+  unresponsiveHostAdvice,
+} from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
@@ -184,7 +190,7 @@ function opensshConnection(
   let ending = false;
   let dead = false;
   const endError = (): HostError => {
-    if (ending) return new HostError("closed", login.host, `The connection to ${login.host} was closed`);
+    if (ending) return closedError(login);
     const why = reported().trim().split("\n").at(-1)!.trim();
     const reason = why === "" ? "the host closed it" : printableExcerpt(why);
     const advice = /^Timeout, server .* not responding/.test(why) ? unresponsiveHostAdvice : "";

@@ -1,7 +1,7 @@
 /** @module Implements a connection whose channels are processes on the controller. */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { deferred } from "../concurrency.ts";
-import { HostError } from "../host-error.ts";
+import { closedError, HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { createProcessChannel, type ProcessChannel } from "./process-channel.ts";
 import type { Connection } from "./transport.ts";
@@ -21,9 +21,6 @@ export interface ProcessConnection extends Connection {
   /** Ends the connection, and reports the error to its open channels. */
   lose(error: HostError): void;
 }
-
-export const closedError = ({ host }: SshLoginSettings): HostError =>
-  new HostError("closed", host, `The connection to ${host} was closed`);
 
 export function createProcessConnection(
   login: SshLoginSettings,

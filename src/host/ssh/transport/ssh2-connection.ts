@@ -7,7 +7,13 @@ import type { Duplex } from "node:stream";
 import type { Client, ClientChannel } from "ssh2";
 import { deferred, toTimerDelay } from "../concurrency.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
-import { excessOutputError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
+import {
+  closedError,
+  excessOutputError,
+  HostError,
+  printableExcerpt,
+  unresponsiveHostAdvice,
+} from "../host-error.ts";
 import {
   type BufferedStream,
   coalesceWrites,
@@ -146,9 +152,6 @@ export function wrapClient(
     },
   };
 }
-
-const closedError = ({ host }: EffectiveLoginSettings): HostError =>
-  new HostError("closed", host, `The connection to ${host} was closed`);
 
 const lostError = (login: EffectiveLoginSettings, reason: string): HostError =>
   new HostError(
