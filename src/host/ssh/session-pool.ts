@@ -122,7 +122,7 @@ export function createSessionPool(
       port,
       jumpHosts,
       proxyJump,
-      proxyCommand ?? execCommand,
+      execCommand ?? proxyCommand,
       sshConfigFile,
     ]);
     if (!servers.has(key))
