@@ -27,12 +27,10 @@ const booleanSetting =
     return /^(n|no|off|0|f|false)$/i.test(String(value)) ? { [setting]: off } : "must be true or false";
   };
 
-const pluginSetting =
-  (known: Readonly<Record<string, PlainObject>>): ConnectionVariableConverter =>
-  (value) => {
-    const name = String(value).replace(/^(ansible\.builtin|community\.general)\./, "");
-    return Object.hasOwn(known, name) ? known[name]! : `must be one of ${Object.keys(known).join(", ")}`;
-  };
+const becomeMethod: ConnectionVariableConverter = (value) => {
+  const name = String(value).replace(/^(ansible\.builtin|community\.general)\./, "");
+  return ["sudo", "su", "doas"].includes(name) ? { become_method: name } : "must be one of sudo, su, doas";
+};
 
 const ignoreOption: ConnectionVariableConverter = () => ({});
 const hostKeyChecking = booleanSetting("host_key_checking", "strict", "off");
@@ -91,14 +89,7 @@ export const connectionVariables = indexByName([
   ["conn3x_zone", stringSetting("zone")],
   ["ansible_become", booleanSetting("become")],
   ["ansible_become_user ansible_sudo_user", stringSetting("become_user")],
-  [
-    "ansible_become_method",
-    pluginSetting({
-      sudo: { become_method: "sudo" },
-      su: { become_method: "su" },
-      doas: { become_method: "doas" },
-    }),
-  ],
+  ["ansible_become_method", becomeMethod],
   ["ansible_password ansible_ssh_pass ansible_ssh_password", stringSetting("password")],
   [
     "ansible_become_password ansible_become_pass ansible_sudo_pass ansible_su_pass ansible_doas_pass",
