@@ -114,18 +114,11 @@ async function openHosts(
   concealVariables(sessions, configuration, variables);
   const provider = createProvider({ sessions });
   const selection = { circuits: options.list("circuit"), limits: options.list("limit"), needsLogins };
-  const {
-    hosts,
-    definitions,
-    diagnostics: hostProblems,
-  } = hasErrors(diagnostics)
-    ? { hosts: [], definitions: [], diagnostics: [] }
-    : await selectHosts({ configuration, provider, variables }, selection);
-  const all = [...diagnostics, ...hostProblems];
-  report(all);
-  return hasErrors(all)
-    ? undefined
-    : { project: { configuration, variables, statePath: undefined }, hosts, definitions, sessions };
+  if (hasErrors(diagnostics)) return void report(diagnostics);
+  const selected = await selectHosts({ configuration, provider, variables }, selection);
+  report([...diagnostics, ...selected.diagnostics]);
+  if (hasErrors(selected.diagnostics)) return undefined;
+  return { ...selected, project: { configuration, variables, statePath: undefined }, sessions };
 }
 
 async function runTask(
