@@ -1,8 +1,8 @@
 /**
  * @module A transport that reaches a host through `exec_command`, such as `podman exec -i NAME` or `chroot DIR`.
  *
- * Each channel is one run of that command. One more run, the monitor, lasts as long as the connection. It plays the
- * part of SSH's login and keep-alive messages, so a host that stops or freezes is reported as it is over SSH.
+ * Each channel is one run of that command. One more run, the monitor, lasts as long as the connection. It replaces
+ * SSH's login and keep-alive messages, so a host that stops or freezes is reported as it is over SSH.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { startProgram } from "../../../platform/process/start.ts";
@@ -87,7 +87,7 @@ async function startCommand(
     home: homeDirectory(),
   };
   const [program, ...args] = login.execCommand!.map((word) => expandTokens(word, tokens));
-  // chroot passes on the environment, and scripts would take the controller's own SSH session for Conn3x's.
+  // chroot passes on the environment, and scripts would mistake this variable for Conn3x's own connection.
   const { SSH_CONNECTION: _, ...env } = process.env;
   // A new process group keeps Ctrl-C from reaching a command, as over SSH.
   const child = startProgram(program!, [...args, "/bin/sh", "-c", command], {
@@ -100,7 +100,7 @@ async function startCommand(
 }
 
 interface MonitorFailure {
-  /** What the command did, such as `exited with status 125`, followed by its error output. */
+  /** The cause, such as `exited with status 125`, followed by the error output of the command. */
   readonly failure: string;
 }
 
@@ -110,9 +110,9 @@ function watchMonitor(child: ChildProcessWithoutNullStreams) {
   const output = { stdout: "", stderr: "" };
   const ended = deferred<MonitorFailure>();
   let pending: ReturnType<typeof deferred<MonitorResponse>> | undefined;
-  const fail = (what: string): void => {
+  const fail = (cause: string): void => {
     const text = printableExcerpt(output.stderr || output.stdout);
-    const response = { failure: text === "" ? what : `${what}: ${text}` };
+    const response = { failure: text === "" ? cause : `${cause}: ${text}` };
     ended.resolve(response);
     pending ??= deferred();
     pending.resolve(response);

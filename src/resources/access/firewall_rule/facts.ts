@@ -59,7 +59,7 @@ export const firewallFacts: FactQuery<FirewallFacts, FirewallQueryKey, Planned<F
   },
   buildScript: (subjects, isApplying) =>
     buildSectionsScript(
-      // The other firewalls have no commands that leave the kernel alone.
+      // The other firewalls cannot store rules without loading them.
       script`if [ -n "$c3x_image" ]; then
 c3x_section image
 ${nftables.buildQuery([], false)}
