@@ -5,7 +5,7 @@
 
 import { expandHome } from "../../../platform/files/expand-home.ts";
 import { HostError } from "../host-error.ts";
-import { checkHostName, checkLoginNames, checkUserName } from "../login/check-names.ts";
+import { checkHostName, checkLoginNames, checkUserInCommand, checkUserName } from "../login/check-names.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { HostKeyChecking, SshLoginSettings } from "../login/login.ts";
 import { currentUser, homeDirectory } from "../login/login-defaults.ts";
@@ -117,6 +117,7 @@ export async function loadEffectiveLogin(login: SshLoginSettings): Promise<Effec
   parseJumpHosts(login, proxyJump);
   const proxyCommand =
     login.proxyCommand ?? (login.bastions || login.proxyJump ? undefined : read.raw("proxycommand"));
+  if (proxyCommand !== undefined) checkUserInCommand(login, user, proxyCommand);
   return {
     ...login,
     alias: login.address,

@@ -23,6 +23,22 @@ export function checkUserName(login: SshLoginSettings, subject: string, name: st
 }
 
 /**
+ * Validates a user name for a proxy command, whose tokens have not been expanded yet. Outside single quotes, the shell
+ * would split the name at whitespace and interpret its backslashes and variables, which can turn it into options.
+ * @throws HostError with code `login_settings` if the name is unsafe in this command
+ */
+export function checkUserInCommand(login: SshLoginSettings, user: string, command: string): void {
+  const unquoted = command.replace(/("[^"]*")|'[^']*'/g, "$1").replaceAll("%%", "");
+  if (!unquoted.includes("%r") || !/[\s\\]|\$./.test(user)) return;
+  throw new HostError(
+    "login_settings",
+    login.host,
+    `Cannot connect to ${login.host}: user must not contain whitespace, a backslash or a shell variable, because the proxy command passes it to a shell`,
+    "If the user name is correct, write '%r' in single quotes in the proxy command.",
+  );
+}
+
+/**
  * Validates the host and user names in a host's SSH connection settings, including its bastion hosts.
  * @throws HostError with code `login_settings` if a name is unsafe
  */

@@ -53,6 +53,11 @@ const injectionCases: Readonly<Record<string, readonly [string, Changes]>> = {
     `Host gate\n  HostName ${evil}\n  ProxyCommand ${command}\n`,
     { bastions: [{ address: "gate" }] },
   ],
+  "an escaped option as user": [
+    "",
+    { user: `\\-oProxyCommand=touch\\ ${marker}\\ `, proxyCommand: "ssh -F none -W %h:%p %r@gate gate" },
+  ],
+  "a variable as user": [`ProxyCommand echo "it's %r" "'"\n`, { user: "$HOME" }],
   "an option as address": ["", { address: `-oProxyCommand=touch\${IFS}${marker}` }],
   "an option as user": ["", { user: `-oProxyCommand=touch\${IFS}${marker}` }],
 };
