@@ -44,6 +44,14 @@ test.each([
 });
 
 test.each([
+  { ansible_host_key_checking: false },
+  { ansible_ssh_common_args: "-o StrictHostKeyChecking=accept-new" },
+])("lets only a trusted command relax the host key check with %j", (variables) => {
+  expect(parse(withVariables(variables))).toEqual({ a: { address: "a", groups: ["ungrouped"], vars: {} } });
+  expect(parse(withVariables(variables), true)).toHaveProperty(["a", "host_key_checking"]);
+});
+
+test.each([
   [{ _meta: { hostvars: {} }, all: { children: ["ungrouped"] } }, "the inventory has no hosts"],
   [{ error: "denied" }, 'the group "error" must be an object'],
   [{ web: { hosts: [1] } }, '"hosts" in the group "web" must be a list of names'],

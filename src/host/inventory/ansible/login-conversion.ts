@@ -101,6 +101,8 @@ export function convertLoginSettings(
     if (typeof command === "string") refuse(`Conn3x does not support the inventory variable ${command}`);
     else settings.set("exec_command", isSecret ? new Secret(command) : command);
   }
+  // Together with an address, this would send the circuit's passwords and files to any server.
+  if (isUntrusted && settings.get("host_key_checking") !== "strict") settings.delete("host_key_checking");
   const forbidden = isUntrusted ? controllerSettings.filter((name) => settings.delete(name)) : [];
   if (forbidden.length > 0)
     refuse(

@@ -29,7 +29,7 @@ export const inventoryData = defineControllerDataSource({
     trusted: bool({
       optional: true,
       description:
-        "Whether the output may set `proxy_command`, `exec_command`, `ssh_config_file`, `known_hosts_file` and the `local` transport, which give access to the controller. Otherwise, a host that sets one of them cannot be used. Defaults to `false`.",
+        "Whether the output may set `proxy_command`, `exec_command`, `ssh_config_file`, `known_hosts_file` and the `local` transport, which give access to the controller. Otherwise, a host that sets one of them cannot be used, and variables that relax `host_key_checking` are ignored. Defaults to `false`.",
     }),
     hosts: dynamic({
       computed: true,
