@@ -148,6 +148,31 @@ output "token" {
     expect(server.requests.map(({ method }) => method)).toEqual(["GET"]);
   });
 
+  test("does not read the file of -state with -untrusted", async () => {
+    const path = inSite("pulled.tfstate");
+    const outputs = { password: { value: "secret", type: "string", sensitive: true } };
+    writeFileSync(
+      path,
+      JSON.stringify({
+        version: 4,
+        terraform_version: "1.9.0",
+        serial: 1,
+        lineage: "a",
+        outputs,
+        resources: [],
+      }),
+    );
+    mkdirSync(inSite("checkout"));
+    writeFileSync(
+      inSite("checkout/main.tf"),
+      `data "terraform_remote_state" "own" {\nbackend = "local"\nconfig = { path = "${path}" }\n}`,
+    );
+    expect(await conn3x("-chdir=checkout", "plan", "-untrusted", `-state=${path}`)).toMatchObject({
+      status: 1,
+      stderr: expect.stringMatching(/outside\s+the\s+checkout/),
+    });
+  });
+
   test.runIf(postgres)("reads a locked workspace from PostgreSQL, and creates no schema", async () => {
     const server = await startPostgres(postgres!);
     const client = new Client(server.connection);
@@ -182,6 +207,10 @@ output "token" {
     }
     readWith('remote_state_data_source "other"');
     expect((await conn3x("hosts")).stderr).toContain("State file is encrypted");
+    const settings = encryption(`remote_state_data_sources {\ndefault ${method}\n}`);
+    const env = { ...environment, TF_ENCRYPTION: settings.slice("encryption {".length, -1) };
+    const untrusted = await program.run(["plan", "-untrusted"], { cwd: site.directory, env });
+    expect(untrusted.stderr).toMatch(/not\s+decrypted\s+with\s+-untrusted/);
   });
 });
 

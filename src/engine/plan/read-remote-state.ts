@@ -5,7 +5,7 @@
 import type { DataSourceReadResponse } from "../../core/index.ts";
 import { type Diagnostic, type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
-import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { checkConfiguredPath, isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { unmarkDeep, withMarks } from "../../values/marks.ts";
 import { at } from "../../values/path.ts";
@@ -42,13 +42,13 @@ export async function readRemoteState(
   const report: DiagnosticCallback = (diagnostic) => diagnostics.push(diagnostic);
   const defaults = readEntries(args, "defaults", report);
   const backend = openBackend(args, report);
+  // An untrusted checkout could contain a copy of any state that TF_ENCRYPTION decrypts.
+  const withDecryption = async (plain: StateBackend) =>
+    isCheckoutUntrusted()
+      ? plain
+      : (await prepareStateEncryption(encryption, { remoteState: address }))(plain);
   const stored =
-    backend && diagnostics.length === 0
-      ? await readOutputs(
-          (await prepareStateEncryption(encryption, { remoteState: address }))(backend),
-          report,
-        )
-      : [];
+    backend && diagnostics.length === 0 ? await readOutputs(await withDecryption(backend), report) : [];
   const outputs = objectValue(new Map([...defaults, ...stored]));
   const { value, paths } = unmarkDeep(objectValue(new Map([...attributes, ["outputs", outputs]])));
   return { state: value, sensitivePaths: paths.map(({ path }) => path), diagnostics };
@@ -88,9 +88,23 @@ function openBackend(args: Arguments, report: DiagnosticCallback): StateBackend 
   };
   const block = convertSettings(readEntries(args, "config", reportSetting), { type, spec }, reportSetting);
   if (!isValid) return undefined;
-  // The outputs are ordinary input, so the file has the same restrictions as the argument of `file()`.
-  if (type === "local") return fileBackend(getLocalStatePath(block, workspace));
+  if (type === "local") return openFile(getLocalStatePath(block, workspace));
   return createBackend({ type, block }, {}, process.env, reportSetting, workspace);
+}
+
+/**
+ * Opens a state file with the restrictions of `file()`. The access that `-state` grants must not apply, because the
+ * configuration can print the sensitive outputs.
+ */
+function openFile(path: string): StateBackend {
+  const backend = fileBackend(path);
+  return {
+    ...backend,
+    async read() {
+      checkConfiguredPath(path, "read");
+      return backend.read();
+    },
+  };
 }
 
 function checkSource(type: string, workspace: string): Diagnostic | undefined {
@@ -144,6 +158,8 @@ function explainProblem(problem: Diagnostic | undefined, { name }: StateBackend)
       `No state is stored in ${name}. Check the config and workspace arguments, or apply the other configuration first.`,
     );
   if (problem.code !== "state-encrypted") return problem;
-  const detail = `${name} is encrypted. Name its method in a remote_state_data_sources block of the encryption settings.`;
-  return { ...problem, detail };
+  const advice = isCheckoutUntrusted()
+    ? "It is not decrypted with -untrusted, because the configuration could print its secrets. Review the checkout, then run the command without the flag."
+    : "Name its method in a remote_state_data_sources block of the encryption settings.";
+  return { ...problem, detail: `${name} is encrypted. ${advice}` };
 }
