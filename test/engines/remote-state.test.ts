@@ -122,6 +122,16 @@ output "token" {
     });
   });
 
+  test("rejects a list of hosts, whose positions would become their names", async () => {
+    await applyInfrastructure();
+    site.write(`data "terraform_remote_state" "infra" {\n${localState}\n}
+circuit "web" {
+  hosts           = keys(data.terraform_remote_state.infra.outputs.hosts)
+  on_host_removed = "forget"
+}`);
+    expect((await conn3x("plan")).stderr).toContain('"hosts" must be a map, not a list');
+  });
+
   test("provides the hosts and logins of run and fetch, and passes through to OpenTofu", async () => {
     await applyInfrastructure();
     readFrom(localState);

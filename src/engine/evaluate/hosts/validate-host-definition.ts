@@ -74,6 +74,9 @@ export function checkHosts({
       problems: [sensitiveHostsError({ range: hosts })],
       unusable: new Map(),
     };
+  // The positions in a list would become the names, so removing one host would rename the others.
+  if (isElements(value.data) && value.type.kind !== "set" && value.data.length > 0)
+    return { unevaluated: diagnostics, problems: [hostListError(hosts)], unusable: new Map() };
   const reader = new HostValidator(createHostRanges(hosts, locals), ssh);
   const entries = knownEntries(value);
   // Only the conversion of a variable can drop a setting.
@@ -86,6 +89,14 @@ export function checkHosts({
   }
   return { unevaluated: diagnostics, problems: reader.problems, unusable: reader.unusable };
 }
+
+const hostListError = (range: Expression): Diagnostic =>
+  errorDiagnostic(
+    "invalid-hosts",
+    '"hosts" must be a map, not a list',
+    "The keys of the map are the names of the hosts. To convert a list of addresses, use { for address in LIST : address => address }.",
+    { range },
+  );
 
 /**
  * Returns the entries of a map or object. Returns undefined for any other type or an unknown value, which `for_each`
