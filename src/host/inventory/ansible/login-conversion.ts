@@ -106,7 +106,7 @@ export function convertLoginSettings(
   const forbidden = isUntrusted ? controllerSettings.filter((name) => settings.delete(name)) : [];
   if (forbidden.length > 0)
     refuse(
-      `the output of the inventory command sets ${forbidden.join(" and ")}, which gives access to the controller. Leave out its variable with ignore, or set trusted = true in the data source if you trust everyone who can edit the inventory`,
+      `the output of the inventory command sets ${forbidden.join(" and ")}, which gives access to the controller. List its variable, such as ansible_connection or ansible_ssh_common_args, in ignore, or set trusted = true in the data source if you trust everyone who can edit the inventory`,
     );
   if (!supportedPlugins.includes(plugin)) {
     const name = containsSecret(values.get("ansible_connection")) ? "" : ` "${plugin}"`;
