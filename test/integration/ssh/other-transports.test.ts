@@ -28,6 +28,17 @@ describeTransportContract("exec_command", async () => ({
   close: async () => {},
 }));
 
+it.each([
+  ["/no/such/directory", "unset"],
+  ["/", "/"],
+])("exec_command turns TMPDIR=%s into %s", async (directory, expected) => {
+  const pool = createSessionPool();
+  const session = pool.session(resolveLogin({ address: "box", execCommand: ["env", `TMPDIR=${directory}`] }));
+  const run = await session.run({ script: "printenv TMPDIR || echo unset" });
+  await pool.close();
+  expect(run.stdout.toString()).toBe(`${expected}\n`);
+});
+
 async function opensshHost(): Promise<ContractHost> {
   const host = await startDemoHost();
   const directory = await mkdtemp(join(tmpdir(), "conn3x-openssh-"));

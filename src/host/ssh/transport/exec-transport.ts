@@ -89,8 +89,10 @@ async function startCommand(
   const [program, ...args] = login.execCommand!.map((word) => expandTokens(word, tokens));
   // chroot passes on the environment, and scripts would mistake this variable for Conn3x's own connection.
   const { SSH_CONNECTION: _, ...env } = process.env;
+  // The program may need the controller's TMPDIR, and a container may set its own, so only the host can judge it.
+  const script = `[ -d "$TMPDIR" ] || unset TMPDIR; ${command}`;
   // A new process group keeps Ctrl-C from reaching a command, as over SSH.
-  const child = startProgram(program!, [...args, "/bin/sh", "-c", command], {
+  const child = startProgram(program!, [...args, "/bin/sh", "-c", script], {
     env,
     detached: true,
     stdio: "pipe",
