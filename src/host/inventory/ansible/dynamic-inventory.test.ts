@@ -53,6 +53,7 @@ test.each([
 
 test.each([
   [{ _meta: { hostvars: {} }, all: { children: ["ungrouped"] } }, "the inventory has no hosts"],
+  [{ web: ["a"] }, '"_meta.hostvars" is missing'],
   [{ error: "denied" }, 'the group "error" must be an object'],
   [{ web: { hosts: [1] } }, '"hosts" in the group "web" must be a list of names'],
   [{ web: ["a[1:9]"] }, "host and group names may contain only"],

@@ -44,9 +44,16 @@ export function parseDynamicInventory(
     variables: () => [],
     hasSkippedVariables: () => false,
   };
-  return convertInventory(source, location, ".", {
+  const hosts = convertInventory(source, location, ".", {
     ignore: [...ignore, ...loginSecrets],
     skipVaulted: true,
     isUntrusted: !isTrusted,
   });
+  // Ansible would now call the script with --host. Without those variables, a host could get the wrong address.
+  if (!isJsonObject(json._meta) || json._meta.hostvars === undefined)
+    throw inventoryErrorAt(
+      location,
+      '"_meta.hostvars" is missing, so the variables of the hosts are unknown. Run the script with command = ["ansible-inventory", "-i", "SCRIPT", "--list"]',
+    );
+  return hosts;
 }
