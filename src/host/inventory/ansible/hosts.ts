@@ -69,7 +69,7 @@ export function convertInventory(
     if (!isHostName(name))
       throw inventoryErrorAt(
         location,
-        'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address, set it in ansible_host',
+        'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address or the directory of a chroot, set it in ansible_host',
       );
   const groups = inventory.listHostsByGroup();
   const scopes = new Map(

@@ -25,7 +25,7 @@ export function checkUnitFiles(name: string, { unit, files }: UnitFacts): Diagno
       "name",
       "systemd-not-running",
       "Host does not run systemd",
-      `The unit ${name} requires systemd, which is not running on the host. Use a file, service or cron step for this host instead.`,
+      `The unit ${name} requires systemd, which is not running on the host. If you are building an image, set image = true on the host. Otherwise, use a file, service or cron step for this host.`,
     );
   if (!files.some(({ file }) => file?.link)) return undefined;
   const detail = `The unit file of ${name} in ${unitDirectory} is a symbolic link, so writing it would change another file. Set "name" to the unit that the link points to, use a drop-in, or remove the link.`;
