@@ -56,7 +56,15 @@ test.each([
   [{ web: ["a"] }, '"_meta.hostvars" is missing'],
   [{ error: "denied" }, 'the group "error" must be an object'],
   [{ web: { hosts: [1] } }, '"hosts" in the group "web" must be a list of names'],
-  [{ web: ["a[1:9]"] }, "host and group names may contain only"],
 ])("rejects %j", (json, message) => {
   expect(() => parse(json)).toThrow(message);
+});
+
+test("keeps the other hosts usable if one has an invalid name or variable", () => {
+  const hostvars = { b: { ansible_port: "none" } };
+  expect(parse({ _meta: { hostvars }, web: ["a", "b", "Build server"] })).toMatchObject({
+    a: { address: "a" },
+    b: { transport: expect.stringMatching(/^unavailable: .*ansible_port must be a whole number/) },
+    "Build server": { groups: ["web"] },
+  });
 });

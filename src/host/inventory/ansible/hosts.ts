@@ -49,7 +49,16 @@ export function readAnsibleHosts(
   directory: string,
   options: InventoryConversionOptions = {},
 ): Value {
-  return convertInventory(new InventoryFiles(path, directory, options), path, directory, options);
+  const files = new InventoryFiles(path, directory, options);
+  const { inventory } = files;
+  // The names select files in host_vars and group_vars. A circuit checks the names of its own hosts.
+  for (const { name, location } of [...inventory.hosts.values(), ...inventory.groups.values()])
+    if (!isHostName(name))
+      throw inventoryErrorAt(
+        location,
+        'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address or the directory of a chroot, set it in ansible_host',
+      );
+  return convertInventory(files, path, directory, options);
 }
 
 /** Converts an inventory that has been loaded, like {@link readAnsibleHosts}. `path` names it in errors. */
@@ -65,12 +74,6 @@ export function convertInventory(
   const isSkippedUnknown = isPreview && !skipVaulted;
   if (files.hasSkippedSource && isSkippedUnknown) return toMarkedValue(unknown);
   if (inventory.hosts.size === 0) throw inventoryErrorAt(path, "the inventory has no hosts");
-  for (const { name, location } of [...inventory.hosts.values(), ...inventory.groups.values()])
-    if (!isHostName(name))
-      throw inventoryErrorAt(
-        location,
-        'host and group names may contain only letters, digits, ".", "_" and "-". To use an IPv6 address or the directory of a chroot, set it in ansible_host',
-      );
   const groups = inventory.listHostsByGroup();
   const scopes = new Map(
     [...inventory.hosts].map(([name, host]) => [name, new InventoryHost(host, files, groups, directory)]),

@@ -65,12 +65,18 @@ export function convertLoginSettings(
     isContainer
       ? describesHost.test(name) || describesBecome.test(name)
       : supportedPlugins.includes(plugin) || describesHost.test(name);
+  let refusal: string | undefined;
+  const refuse = (reason: string): void => {
+    refusal = reason;
+  };
   for (const [name, translate] of connectionVariables) {
     const value = values.has(name) && applies(name) ? read(name) : null;
     if (value === null) continue;
     const { location } = host.variables.get(name)!;
     const translated = translate(value, location);
-    if (typeof translated === "string") problems.add(`${location}: ${name} ${translated}`);
+    // Whoever can edit one record of a remote inventory must not be able to stop the circuits of other hosts.
+    if (typeof translated === "string" && isUntrusted) refuse(`the inventory variable ${name} ${translated}`);
+    else if (typeof translated === "string") problems.add(`${location}: ${name} ${translated}`);
     else
       for (const [setting, plain] of Object.entries(translated)) {
         const isLoginSecret = secretSettings.includes(setting);
@@ -83,7 +89,6 @@ export function convertLoginSettings(
         );
       }
   }
-  const refuse = (reason: string) => settings.set("transport", unavailableTransport(reason));
   if (plugin === "local") settings.set("transport", "local");
   if (isContainer) {
     const prefix = `ansible_${plugin}_`;
@@ -114,6 +119,7 @@ export function convertLoginSettings(
       `the host's ansible_connection${name} is not one of ${supportedPlugins.join(", ")}. Leave the host out of the circuit`,
     );
   }
+  if (refusal !== undefined) settings.set("transport", unavailableTransport(refusal));
   if (unusable === undefined) return settings;
   const isVaulted = unusable instanceof UnevaluatedTemplate && unusable.template.origin.isVaulted;
   return settings.set("address", isVaulted ? new Secret(unusable) : unusable);
