@@ -58,6 +58,8 @@ const layers = parseTable({
     lang/regexp host/ssh host/login revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history`,
   migrate: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
     resources compiler`,
+  "test-runner": `values values/schema diagnostics platform/files platform/process lang/hcl lang/eval host/shell host/ssh host/login
+    revision resources compiler core engine engine/json`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api":
@@ -68,7 +70,7 @@ const layers = parseTable({
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
     secrets host/login host/inventory revision resources compiler core plugins provider engine engine/json
-    fleet/shard-engine engine/history analyzers fleet migrate cli/demo sdk/conformance`,
+    fleet/shard-engine engine/history analyzers fleet migrate test-runner cli/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */
