@@ -115,6 +115,8 @@ export interface PlanRequest {
   readonly prior: Value;
   /** The configured object, or null for a destroy. Unset attributes are null, and attributes may be unknown. */
   readonly config: Value;
+  /** The instance's name. OpenTofu and Terraform do not send it, so the plan must not depend on it. */
+  readonly instance?: StepIdentity;
   /**
    * The private state of the prior object. It is normally empty for a create. After an interrupted create, it holds
    * that run's planned data, so that the half-created object is not mistaken for a pre-existing one.

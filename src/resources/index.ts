@@ -247,7 +247,9 @@ export {
   rulesOverlap,
   withPositions,
 } from "./access/firewall_rule/rule.ts";
-export { factsData, templateStep };
+export { factsData, factsKind, customFactsKind, templateStep };
+export { parseFacts } from "./data/facts/parse.ts";
+export { describeSampleHost, sampleSystems } from "./data/facts/sample-systems.ts";
 export const maintenanceRecordType = maintenanceActionKind.type;
 
 // The core applies these guards to the steps of every kind.

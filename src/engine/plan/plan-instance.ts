@@ -303,6 +303,7 @@ async function requestPlans(
   const createRequest: PlanRequest = {
     type: instance.loaded.type.name,
     config,
+    instance: instance.subject,
     prior: nullValue(config.type),
     priorPrivate: priorPrivateData(existing, instance.interruptedCreate),
     dependencies,
