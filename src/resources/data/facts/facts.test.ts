@@ -6,8 +6,10 @@ import { describe, expect, test } from "vitest";
 import { ResponseError } from "../../framework/fact-query.ts";
 import { factsKind } from "./facts.ts";
 import { parseFacts } from "./parse.ts";
+import { sampleSystems } from "./sample-systems.ts";
 
-const fixture = (name: string) => readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), "utf8");
+const fixture = (name: string) =>
+  readFileSync(join(import.meta.dirname, `fixtures/${name}.txt`), "utf8") + sampleSystems.get(name);
 
 describe("parseFacts", () => {
   test("parses all facts of a Debian host", () => {
