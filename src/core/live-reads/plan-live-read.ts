@@ -144,9 +144,9 @@ async function readHost(
   planned: Value,
   config: Value,
 ): Promise<PlannedResults> {
-  if (isCheckoutUntrusted()) return { diagnostics: [untrustedWarning] };
   const session = findSession(context, getFields(planned)!.get("ssh"));
   if (session === undefined) return { diagnostics: [] };
+  if (isCheckoutUntrusted()) return { diagnostics: [untrustedWarning] };
   if (context.machines.hasFailed(session)) return { diagnostics: [], unseen: true };
   const settings = withWriteOnly(kind.schema, plainObject(planned), config);
   try {
