@@ -1,13 +1,13 @@
 /** Builds images, boots them and adopts the machines. The hosts' own tools show what was started or changed. */
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, join } from "node:path";
+import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findTestProgram } from "../../engines/programs.ts";
-import { ensureBase } from "../../support/lab/base.ts";
 import { podman, startContainer } from "../../support/lab/container.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { must, run } from "../../support/lab/run.ts";
+import { ensureTestImage } from "../../support/lab/test-image.ts";
 import { createLabProject, repositoryRoot } from "../circuits/lab-project.ts";
 import { cliFile } from "../conn3x.ts";
 
@@ -61,17 +61,6 @@ const systemCircuit = String.raw`circuit "system" {
   }
 }`;
 
-/** Returns the lab's root file system as an image. It is kept for later runs, because importing it is slow. */
-async function importBase(): Promise<string> {
-  const directory = await ensureBase();
-  const image = `localhost/conn3x-lab-${basename(directory)}`;
-  if ((await run([podman, "image", "exists", image])).status === 0) return image;
-  const container = (await must(["buildah", "from", "scratch"])).trim();
-  await must(["buildah", "add", "--quiet", container, directory, "/"]);
-  await must(["buildah", "commit", "--quiet", "--rm", container, image]);
-  return image;
-}
-
 describeLab("images", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
 
@@ -90,7 +79,9 @@ describeLab("images", { timeout: 600_000 }, () => {
     const { project, env } = copyExample();
     const image = `localhost/conn3x-lab-web-${process.pid}`;
     onTestFinished(async () => void (await run([podman, "rmi", "--force", image])));
-    const built = await must([join(project.directory, "build.sh"), await importBase(), image], { env });
+    const built = await must([join(project.directory, "build.sh"), (await ensureTestImage()).image, image], {
+      env,
+    });
     expect(built).toContain("will be skipped because the host is an image");
 
     const machine = await startContainer(image);

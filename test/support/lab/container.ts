@@ -1,9 +1,13 @@
 /** @module Boots a root file system or an image with Podman, for tests of hosts that have no SSH server. */
 import { randomBytes } from "node:crypto";
+import { fileURLToPath } from "node:url";
 import { must, run, until } from "./run.ts";
 
 /** Debian's Podman. The one in the test cache belongs to the lab's hosts. */
 export const podman = "/usr/bin/podman";
+
+/** The value of `CONTAINERS_CONF` for commands that create a container. */
+export const containersConf = fileURLToPath(new URL("containers.conf", import.meta.url));
 
 export interface Container {
   readonly name: string;
@@ -27,12 +31,10 @@ export async function startContainer(
   const name = `conn3x-lab-${randomBytes(4).toString("hex")}`;
   const exec = (script: string) => [podman, "exec", name, "/bin/sh", "-c", script] as const;
   await must([
+    "env",
+    `CONTAINERS_CONF=${containersConf}`,
     podman,
-    // crun does not support hybrid cgroups, and Podman's default limits may exceed those of this machine.
-    "--runtime=runc",
     "run",
-    "--ulimit=nofile=4096:4096",
-    "--ulimit=nproc=4096:4096",
     "--detach",
     "--network=none",
     `--name=${name}`,
