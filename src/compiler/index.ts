@@ -23,7 +23,7 @@ export type {
   Resource,
   VariableBlock,
 } from "./model.ts";
-export { loadConfiguration, loadProcedure } from "./source/load-configuration.ts";
+export { loadConfiguration, loadParsedFile, loadProcedure } from "./source/load-configuration.ts";
 export { collectConfigurations } from "./source/collect-configurations.ts";
 export {
   findDeclaredProviderSource,
@@ -81,6 +81,7 @@ export {
 } from "./calls/module-interface-names.ts";
 export { mayBeSkippedDeclaration } from "./check/references.ts";
 export { readDynamicBlock, getEffectiveBlockType } from "./declare/dynamic-block.ts";
+export { getReferencePath } from "./declare/reference-list.ts";
 export { formatFileAndLine } from "./declare/labels.ts";
 export { literalKey, literalString } from "./hosts/literal-expressions.ts";
 export {

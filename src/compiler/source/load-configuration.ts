@@ -14,7 +14,7 @@ import { checkConfiguredPath, grantAccess } from "../../platform/files/file-acce
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { compileSources } from "../compile.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
-import type { Configuration } from "../model.ts";
+import type { Configuration, ParsedFile } from "../model.ts";
 import { mayBeOutput } from "../outputs/generated-file-changes.ts";
 import { type GeneratedFileHeader, readHeader } from "../outputs/generated-file-header.ts";
 import { mergeOverrideFiles } from "../overrides/merge-override-files.ts";
@@ -92,6 +92,34 @@ export async function loadProcedure(
   return { ...compiled, procedure: procedure.name };
 }
 
+/**
+ * Compiles a root module that consists of one parsed file instead of a directory's files. It may call the module in
+ * that directory. All problems are returned in the diagnostics of the result.
+ *
+ * @param directory the directory from which paths and module sources start
+ */
+export function loadParsedFile(
+  directory: string,
+  source: ParsedFile,
+  options: ConfigurationLoadOptions,
+): Promise<Configuration> {
+  const read = { files: [source.file], diagnostics: [], incomplete: false };
+  const parsed: ParsedSources = {
+    sources: [source],
+    merged: { sources: [source], unmatched: [], diagnostics: [] },
+    diagnostics: [],
+    unclear: new Set(),
+  };
+  return compileDirectory(
+    directory,
+    read,
+    parsed,
+    [],
+    createLoadContext(directory, options),
+    source.file.name,
+  );
+}
+
 interface ConfigurationLoadContext extends ConfigurationLoadOptions {
   /** The directory of the root module. */
   readonly root: string;
@@ -125,17 +153,22 @@ async function loadDirectory(
 const isChildModule = (callers: readonly string[], { isModule }: ConfigurationLoadOptions): boolean =>
   isModule === true || callers.length > 0;
 
-/** Loads the local modules that the parsed files of a directory call, and compiles the files. */
+/**
+ * Loads the local modules that the parsed files of a directory call, and compiles the files.
+ *
+ * @param identity the path that stands for these files among the callers of a module
+ */
 async function compileDirectory(
   directory: string,
   { files, diagnostics, incomplete }: DirectorySourceFiles,
   parsed: ParsedSources,
   callers: readonly string[],
   loader: ConfigurationLoadContext,
+  identity = directory,
 ): Promise<Configuration> {
   const { kinds, procedure } = loader;
   const isModule = isChildModule(callers, loader);
-  const trail = [...callers, await realpath(directory).catch(() => resolve(directory))];
+  const trail = [...callers, await realpath(identity).catch(() => resolve(identity))];
   const { sources, unmatched } = parsed.merged;
   const blocks = findModuleBlocks(
     [...sources.flatMap(({ body }) => body.items), ...unmatched],
