@@ -19,7 +19,8 @@ export type {
   StateCommandResult,
 } from "./engine.ts";
 export type { VariableInput } from "./evaluate/variables/input-value.ts";
-export type { RunAwaitingApply } from "./run.ts";
+export { type RunAwaitingApply, startRunInStore } from "./run.ts";
+export { createMemoryStore } from "./state/memory-store.ts";
 export { selectEngine } from "./select-engine.ts";
 
 // Plans, events and the results of an apply.

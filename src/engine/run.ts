@@ -11,12 +11,12 @@ import { checkMaintenance } from "./maintenance-warnings.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import { collectFileDiffs, restoreFileDiffs } from "./plan/saved-file-diffs.ts";
 import type { Plan } from "./plan.ts";
-import { loadForRun, planState } from "./plan-state.ts";
+import { loadForRun, type PlanStateOptions, planState } from "./plan-state.ts";
 import { applyProcedure } from "./procedure/apply-procedure.ts";
 import { checkUnfinishedApplies } from "./procedure/check-unfinished-applies.ts";
 import { describeProcedurePlan } from "./procedure/describe-procedure-plan.ts";
 import { checkForDeadlock, checkForForeignResources } from "./run-blocking-checks.ts";
-import { getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
+import { defaultParallelism, getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
 import {
   createRecordingProvider,
   createReplayingProvider,
@@ -79,6 +79,31 @@ export async function startRun(requested: RunOptions): Promise<RunAwaitingApply>
     await locked.lock.release();
     throw error;
   }
+}
+
+/** The options of a run whose state is kept in memory. */
+type MemoryRunOptions = Omit<PlanStateOptions, "saved" | "saves">;
+
+/**
+ * Creates a plan like {@link startRun}, for a store that belongs to the caller. No backend is opened or locked.
+ */
+export async function startRunInStore(
+  options: MemoryRunOptions,
+  store: StateStore,
+): Promise<RunAwaitingApply> {
+  const problems = new DiagnosticCollector();
+  const loaded = await loadForRun(options, new Date(), problems);
+  const decided = problems.failed ? undefined : await planState(options, loaded, store, [], problems);
+  if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
+  if (decided === undefined || problems.failed) return createFailedRun(problems.all);
+  const { provider, events, signal } = options;
+  return {
+    plan: decided.plan,
+    diagnostics: decided.plan.diagnostics,
+    apply: () =>
+      applyPlan({ loaded, decided, provider, store, events, parallelism: defaultParallelism, signal }),
+    close: async () => [],
+  };
 }
 
 /** Locks the state in a backend. Releasing the lock also closes the backend. */

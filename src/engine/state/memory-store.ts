@@ -1,4 +1,4 @@
-/** @module A state store that starts empty and is never saved. Procedures run against it. */
+/** @module A state store that starts empty and is never saved. Procedures and tests run against it. */
 import { emptyStateFile, MutableState } from "./state.ts";
 import type { StateStore } from "./store.ts";
 import { UnfinishedChanges } from "./unfinished-changes.ts";
