@@ -1,0 +1,49 @@
+/** @module Compares the errors of a run with its `expect_failures`. An error belongs to the block that it points into. */
+import type { Configuration } from "../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import type { Block } from "../lang/hcl/syntax-tree.ts";
+import { checkableBlocks, type ExpectedFailure } from "./test-file.ts";
+import { failedCheckCode } from "./test-state.ts";
+
+export interface FailureComparison {
+  /** The diagnostics that were not expected. As in OpenTofu, a failed `check` block is an error in a test. */
+  readonly unexpected: readonly Diagnostic[];
+  /** One error for each expected failure that did not occur. */
+  readonly missing: readonly Diagnostic[];
+}
+
+export function compareFailures(
+  expected: readonly ExpectedFailure[],
+  { sources }: Configuration,
+  reported: readonly Diagnostic[],
+): FailureComparison {
+  const listBlocks = ({ items }: Block["body"]): readonly Block[] =>
+    items.flatMap((item) =>
+      item.kind !== "block" ? [] : item.type === "circuit" ? listBlocks(item.body) : item,
+    );
+  const blocks = sources.flatMap(({ body }) => listBlocks(body));
+  const diagnostics = reported.map(
+    (one): Diagnostic => (one.code === failedCheckCode ? { ...one, severity: "error" } : one),
+  );
+  const matched = new Set<Diagnostic>();
+  const missing = expected.flatMap(({ root, name, range }) => {
+    const own = blocks.filter(
+      ({ type, labels }) => type === checkableBlocks.get(root) && labels[0]?.value === name,
+    );
+    const errors = diagnostics.filter(
+      (one) => one.severity === "error" && own.some((block) => pointsInto(one, block)),
+    );
+    for (const error of errors) matched.add(error);
+    const detail =
+      own.length === 0
+        ? `The module does not declare ${root}.${name}.`
+        : `${root}.${name} was expected to fail, but did not.`;
+    return errors.length > 0
+      ? []
+      : errorDiagnostic("missing-expected-failure", "Missing expected failure", detail, { range });
+  });
+  return { unexpected: diagnostics.filter((one) => !matched.has(one)), missing };
+}
+
+const pointsInto = ({ range }: Diagnostic, { file, start, end }: Block): boolean =>
+  range?.file.name === file.name && range.start >= start && range.start < end;

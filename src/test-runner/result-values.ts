@@ -1,0 +1,75 @@
+/** @module Converts the results of a run to the values that assertions use. */
+import type { ChangeEffect } from "../engine/json/index.ts";
+import { isEntries } from "../values/compact-entries.ts";
+import { groupBy } from "../values/group-by.ts";
+import { getStep } from "../values/nested-values.ts";
+import { stringType } from "../values/type.ts";
+import { objectValue, setValue, stringValue, tupleValue, type Value } from "../values/value.ts";
+import type { TestHost } from "./hosts/test-hosts.ts";
+import type { InstanceResult } from "./test-state.ts";
+
+const actions: Readonly<Record<ChangeEffect, string>> = {
+  new: "create",
+  taken_over: "update",
+  updated: "update",
+  replaced: "replace",
+  removed: "delete",
+  runs: "run",
+  left_out: "skip",
+  adopted: "none",
+  checked: "none",
+  kept: "none",
+  forgotten: "none",
+  recorded: "none",
+  none: "none",
+};
+
+/** Returns what an instance does on its host, such as `create`. A step whose `when` stays false is still `skip`. */
+export function getAction({ effect, object }: InstanceResult): string {
+  const isSkipped = object !== undefined && getStep(object, { attribute: "skipped" })?.data === true;
+  return isSkipped && actions[effect] === "none" ? "skip" : actions[effect];
+}
+
+/** Returns the value of `host`. It omits the login, which may have secrets. */
+export const describeHost = ({ name, entry }: TestHost): Value =>
+  objectValue({
+    name: stringValue(name),
+    address: getStep(entry, { attribute: "address" })!,
+    vars: getStep(entry, { attribute: "vars" }) ?? objectValue({}),
+    groups: getStep(entry, { attribute: "groups" }) ?? tupleValue([]),
+  });
+
+/** Returns the values of `step`, `action` and `handlers` for the instances of one host. */
+export function describeInstances(instances: readonly InstanceResult[]): Readonly<Record<string, Value>> {
+  const steps = instances.filter(({ role }) => role === "step");
+  const ran = instances.filter((one) => one.role === "handler" && getAction(one) === "run");
+  return {
+    step: describeObjects(steps),
+    action: byName(steps, (one) => stringValue(getAction(one))),
+    handlers: setValue(
+      stringType,
+      ran.map(({ member }) => stringValue(member)),
+    ),
+  };
+}
+
+/** Returns the settings and results of steps by their names. */
+export const describeObjects = (steps: readonly InstanceResult[]): Value =>
+  byName(
+    steps.filter(({ object }) => object !== undefined),
+    ({ object }) => withoutLogin(object!),
+  );
+
+const withoutLogin = (object: Value): Value =>
+  isEntries(object.data) ? objectValue(new Map([...object.data].filter(([name]) => name !== "ssh"))) : object;
+
+/** As in a circuit, a step with `for_each` is a map of its instances. */
+function byName(steps: readonly InstanceResult[], describe: (step: InstanceResult) => Value): Value {
+  const describeAll = (all: readonly InstanceResult[]): Value =>
+    all[0]!.ownKey === undefined
+      ? describe(all[0]!)
+      : objectValue(new Map(all.map((one) => [one.ownKey ?? "", describe(one)])));
+  return objectValue(
+    new Map([...groupBy(steps, ({ member }) => member)].map(([name, all]) => [name, describeAll(all)])),
+  );
+}

@@ -1,0 +1,19 @@
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+
+/** Ends a run or a test file because of errors that the user must see. */
+export class TestFailure extends Error {
+  constructor(readonly diagnostics: readonly Diagnostic[]) {
+    super("The test cannot continue");
+  }
+}
+
+/** Throws a {@link TestFailure} if there are errors among the diagnostics. */
+export function throwIfFailed(diagnostics: readonly Diagnostic[]): void {
+  if (diagnostics.some(({ severity }) => severity === "error")) throw new TestFailure(diagnostics);
+}
+
+/** Returns the diagnostics of a {@link TestFailure}, and throws any other error again. */
+export function toDiagnostics(error: unknown): readonly Diagnostic[] {
+  if (error instanceof TestFailure) return error.diagnostics;
+  throw error;
+}
