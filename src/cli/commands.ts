@@ -25,6 +25,7 @@ import { workerCommands } from "./fleet/worker-commands.ts";
 import { historyCommands } from "./history/history-commands.ts";
 import { hostCommands } from "./host-commands.ts";
 import { migrateCommands } from "./migrate/migrate-commands.ts";
+import { testCommand } from "./module-tests/test-command.ts";
 import { pluginCommands } from "./plugins/plugin-commands.ts";
 import { instanceNameParser } from "./state/instance-name.ts";
 import { shardCommands } from "./state/shard-commands.ts";
@@ -35,11 +36,15 @@ import { workspaceCommands } from "./state/workspace-commands.ts";
 const configurationCommands: readonly CommandDefinition[] = [
   command({
     name: "init",
-    summary: "Prepare the working directory, or create an example configuration",
+    summary: "Prepare the working directory, or create an example configuration or module",
     description:
       "This command is required if the configuration uses modules from Git repositories or HTTPS archives, or a backend other than local. It downloads the modules to .conn3x/modules and pins them in conn3x.lock.json. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run the command again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json.",
+    args: [
+      { name: "DIR", description: "With -module, the module's directory (default: the current directory)" },
+    ],
     options: [
       flag("example", "Create an example circuit in main.circuit.hcl"),
+      flag("module", "Only create an example module with variables, a README and a test"),
       {
         kind: "list",
         name: "backend-config",
@@ -112,6 +117,7 @@ const configurationCommands: readonly CommandDefinition[] = [
     ],
     load: async () => (await import("./commands/lint.ts")).runLint,
   }),
+  testCommand,
   command({
     name: "fmt",
     summary: "Rewrite configuration files in the canonical format",

@@ -30,6 +30,7 @@ const untrustedCommands = [
   "lint",
   "fmt",
   "compile",
+  "test",
   "plan",
   "drift",
   "show",
@@ -144,7 +145,9 @@ function listNamedPaths(
   ];
   return [
     ...read.map((path): FilePathArgument => [path, "read", "file"]),
-    ...["state", "findings", "plan-json"].map((name): FilePathArgument => [value(name), "write", "file"]),
+    ...["state", "findings", "plan-json", "junit-xml"].map(
+      (name): FilePathArgument => [value(name), "write", "file"],
+    ),
     [value("out"), "write", ["compile", "fetch", "migrate ansible"].includes(command) ? "directory" : "file"],
     [
       command.startsWith("workspace ") && !untrustedCommands.includes(command) ? dataDirectory : undefined,
@@ -153,6 +156,7 @@ function listNamedPaths(
     ],
     [value("log"), "write", "directory"],
     ...histories.map((path): FilePathArgument => [path, "write", "directory"]),
+    [command === "init" ? args[0] : undefined, "write", "directory"],
     [command === "circuits copy" ? args[1] : undefined, "write", "directory"],
   ];
 }

@@ -22,8 +22,9 @@ import type { BooleanOptionSpec } from "../command-line/option.ts";
 
 type FmtOption = BooleanOptionSpec<"check" | "diff" | "list" | "recursive" | "write">;
 
-/** Matches `*.circuit.hcl` files and all file types that `tofu fmt` formats. */
-const formattableFilePattern = /\.(?:circuit\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
+/** Matches `*.circuit.hcl` and `*.circuittest.hcl` files, and all file types that `tofu fmt` formats. */
+const formattableFilePattern =
+  /\.(?:circuit\.hcl|circuittest\.hcl|tf|tofu|tfvars|tftest\.hcl|tofutest\.hcl)$/;
 
 interface FmtRunContext {
   readonly context: CommandContext<FmtOption>;

@@ -1,9 +1,10 @@
 /** @module Implements `conn3x init`, which prepares the working directory. */
 
 import { existsSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
-import { writeFileSync } from "../../platform/files/write.ts";
+import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   BooleanOptionSpec,
@@ -12,6 +13,7 @@ import type {
 } from "../command-line/option.ts";
 import type { EngineOption, LockOption } from "../command-line/shared-options.ts";
 import { exampleText } from "../configuration/example-configuration.ts";
+import { createExampleModule } from "../configuration/example-module.ts";
 import { createConnector, createEncryptionVariables, getLockTimeout } from "../engine-requests.ts";
 import { getNoExecFlag } from "../local-process-policy.ts";
 import { compilePackages, installModules } from "../modules/install-modules.ts";
@@ -21,13 +23,18 @@ type InitOption =
   | EngineOption
   | RepeatableOptionSpec<"backend-config">
   | SingleValueOptionSpec<"lockfile">
-  | BooleanOptionSpec<"example" | "migrate-state" | "force-copy" | "reconfigure" | "upgrade">;
+  | BooleanOptionSpec<"example" | "module" | "migrate-state" | "force-copy" | "reconfigure" | "upgrade">;
 
 const exampleFileName = "main.circuit.hcl";
 
 /** Installs the modules, checks the configuration and initializes the engine. With `-example`, it first creates an example configuration. */
-export async function runInit({ terminal, options, engine }: CommandContext<InitOption>): Promise<ExitCode> {
-  if (options.flag("example") && !writeExample(terminal)) return 1;
+export async function runInit(context: CommandContext<InitOption>): Promise<ExitCode> {
+  const { terminal, options, engine, args } = context;
+  if (options.flag("module") || args.length > 0) return createModule(context);
+  if (options.flag("example")) {
+    if (!createFiles(terminal, ".", { [exampleFileName]: exampleText })) return 1;
+    terminal.out(`Created ${exampleFileName}. Edit it to add your hosts.\n\n`);
+  }
   const [upgrade, isReadOnly] = [options.flag("upgrade"), options.value("lockfile") === "readonly"];
   if (upgrade && isReadOnly) {
     const detail =
@@ -87,29 +94,43 @@ export async function runInit({ terminal, options, engine }: CommandContext<Init
   return 0;
 }
 
-function writeExample(terminal: CommandContext["terminal"]): boolean {
-  if (existsSync(exampleFileName)) {
-    terminal.report([
-      errorDiagnostic(
-        "destination-exists",
-        "Destination already exists",
-        `The example was not created because ${exampleFileName} already exists. Run the command in an empty directory.`,
-      ),
-    ]);
+function createModule({ terminal, options, args: [directory = "."] }: CommandContext<InitOption>): ExitCode {
+  if (!options.flag("module") || options.flag("example")) {
+    const detail =
+      'To create a module, run "conn3x init -module DIR" without -example. To prepare another directory, run "conn3x -chdir=DIR init".';
+    terminal.report([errorDiagnostic("conflicting-options", "Conflicting options", detail)]);
+    return 1;
+  }
+  const files = createExampleModule(basename(resolve(directory)));
+  if (!createFiles(terminal, directory, files)) return 1;
+  const paths = Object.keys(files).map((name) => `  ${join(directory, name)}\n`);
+  const place = directory === "." ? "" : ` in ${directory}`;
+  terminal.out(`Created a module:\n${paths.join("")}\nNext, run "conn3x test"${place}.\n`);
+  return 0;
+}
+
+/** Writes files, given by their paths relative to `directory`. If one of them exists, it reports an error and writes none. */
+function createFiles(
+  terminal: CommandContext["terminal"],
+  directory: string,
+  files: Readonly<Record<string, string>>,
+): boolean {
+  const entries = Object.entries(files).map(([name, text]) => ({ path: join(directory, name), text }));
+  const existing = entries.find(({ path }) => existsSync(path));
+  if (existing !== undefined) {
+    const detail = `The example was not created because ${existing.path} already exists. Run the command in an empty directory.`;
+    terminal.report([errorDiagnostic("destination-exists", "Destination already exists", detail)]);
     return false;
   }
-  try {
-    writeFileSync(exampleFileName, exampleText, { flag: "wx" });
-  } catch (error) {
-    terminal.report([
-      errorDiagnostic(
-        "file-write-failed",
-        "Failed to write file",
-        `Could not write ${exampleFileName}: ${systemErrorSentence(error)}`,
-      ),
-    ]);
-    return false;
+  for (const { path, text } of entries) {
+    try {
+      if (!existsSync(dirname(path))) mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(path, text, { flag: "wx" });
+    } catch (error) {
+      const detail = `Could not write ${path}: ${systemErrorSentence(error)}`;
+      terminal.report([errorDiagnostic("file-write-failed", "Failed to write file", detail)]);
+      return false;
+    }
   }
-  terminal.out(`Created ${exampleFileName}. Edit it to add your hosts.\n\n`);
   return true;
 }

@@ -10,7 +10,7 @@ import type { ApplyOutcome, Plan } from "../../engine/index.ts";
 import { plainJson, reasonData } from "../../engine/json/index.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { createEventLines, type JsonEventFormatter } from "./ui-event-lines.ts";
-import { createLineFormatter } from "./ui-line.ts";
+import { createLineFormatter, type JsonLineFormatter } from "./ui-line.ts";
 import { formatOutcomeLines } from "./ui-outcome-lines.ts";
 import { formatPlanLines } from "./ui-plan-lines.ts";
 
@@ -32,13 +32,8 @@ export function createUiLines(urnOf: UrnResolver, now: () => Date = () => new Da
   const reasons = new Map<string, ReturnType<typeof reasonData>>();
   return {
     ...createEventLines(line, urnOf, reasons),
-    version: (version) =>
-      line("info", `Conn3x ${version}`, "version", { conn3x: plainJson(version), ui: plainJson(uiVersion) }),
-    diagnostic(diagnostic) {
-      const [level, word] = diagnostic.severity === "error" ? (["error", "Error"] as const) : warning;
-      const reported = plainJson(diagnosticJson(diagnostic));
-      return line(level, `${word}: ${diagnostic.summary}`, "diagnostic", { diagnostic: reported });
-    },
+    version: (version) => formatVersionLine(version, line),
+    diagnostic: (diagnostic) => formatDiagnosticLine(diagnostic, line),
     plan(plan) {
       for (const one of plan.changes)
         if (one.decision.action !== "none") reasons.set(one.address, reasonData(one));
@@ -46,6 +41,15 @@ export function createUiLines(urnOf: UrnResolver, now: () => Date = () => new Da
     },
     outcome: (plan, outcome) => formatOutcomeLines(plan, outcome, line),
   };
+}
+
+export const formatVersionLine = (version: string, line: JsonLineFormatter): string =>
+  line("info", `Conn3x ${version}`, "version", { conn3x: plainJson(version), ui: plainJson(uiVersion) });
+
+export function formatDiagnosticLine(diagnostic: Diagnostic, line: JsonLineFormatter): string {
+  const [level, word] = diagnostic.severity === "error" ? (["error", "Error"] as const) : warning;
+  const reported = plainJson(diagnosticJson(diagnostic));
+  return line(level, `${word}: ${diagnostic.summary}`, "diagnostic", { diagnostic: reported });
 }
 
 const warning = ["warn", "Warning"] as const;

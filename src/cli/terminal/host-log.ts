@@ -17,7 +17,9 @@ export interface HostLoggingOptions {
   readonly tracing?: HostTracingOptions;
 }
 
-export interface HostLogContext extends Pick<ConfigurationWithVariables, "configuration" | "variables"> {
+/** Without a configuration, the log identifies hosts by their addresses. */
+export interface HostLogContext
+  extends Partial<Pick<ConfigurationWithVariables, "configuration" | "variables">> {
   /** Writes text to standard error. */
   readonly err: (text: string) => void;
   readonly report: (diagnostics: readonly Diagnostic[]) => void;
@@ -30,7 +32,7 @@ export function openHostLog(
   options: ParsedOptions<HostLogOption>,
   context: HostLogContext,
 ): HostLoggingOptions | Diagnostic {
-  const { configuration, variables, err, report, hidesCommands } = context;
+  const { configuration, variables = [], err, report, hidesCommands } = context;
   const path = options.value("log");
   const isVerbose = options.flag("v");
   if (path === undefined && !isVerbose) return {};
@@ -48,7 +50,7 @@ export function openHostLog(
   return {
     tracing: {
       hidesCommands,
-      nameOf: createHostNameLookup({ configuration, variables, provider }),
+      ...(configuration && { nameOf: createHostNameLookup({ configuration, variables, provider }) }),
       report(event) {
         if (isVerbose) err(hostEventLine(event));
         try {
