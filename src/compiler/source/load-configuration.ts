@@ -110,14 +110,10 @@ export function loadParsedFile(
     diagnostics: [],
     unclear: new Set(),
   };
-  return compileDirectory(
-    directory,
-    read,
-    parsed,
-    [],
-    createLoadContext(directory, options),
-    source.file.name,
-  );
+  return compileDirectory(directory, read, parsed, [], {
+    ...createLoadContext(directory, options),
+    hasGeneratedRoot: true,
+  });
 }
 
 interface ConfigurationLoadContext extends ConfigurationLoadOptions {
@@ -125,6 +121,8 @@ interface ConfigurationLoadContext extends ConfigurationLoadOptions {
   readonly root: string;
   readonly locatePackage: PackageLocator;
   readonly procedure?: ProcedureSummary;
+  /** Whether the root module is not the one in `root`. It may then call that module, and errors do not point to its calls. */
+  readonly hasGeneratedRoot?: true;
   /** The configurations that are loaded or loading, keyed by real path, so that each module is loaded only once. */
   readonly modules: Map<string, Promise<Configuration>>;
 }
@@ -153,22 +151,18 @@ async function loadDirectory(
 const isChildModule = (callers: readonly string[], { isModule }: ConfigurationLoadOptions): boolean =>
   isModule === true || callers.length > 0;
 
-/**
- * Loads the local modules that the parsed files of a directory call, and compiles the files.
- *
- * @param identity the path that stands for these files among the callers of a module
- */
+/** Loads the local modules that the parsed files of a directory call, and compiles the files. */
 async function compileDirectory(
   directory: string,
   { files, diagnostics, incomplete }: DirectorySourceFiles,
   parsed: ParsedSources,
   callers: readonly string[],
   loader: ConfigurationLoadContext,
-  identity = directory,
 ): Promise<Configuration> {
   const { kinds, procedure } = loader;
   const isModule = isChildModule(callers, loader);
-  const trail = [...callers, await realpath(identity).catch(() => resolve(identity))];
+  const isGenerated = loader.hasGeneratedRoot && callers.length === 0;
+  const trail = [...callers, isGenerated ? "" : await realpath(directory).catch(() => resolve(directory))];
   const { sources, unmatched } = parsed.merged;
   const blocks = findModuleBlocks(
     [...sources.flatMap(({ body }) => body.items), ...unmatched],
@@ -192,7 +186,8 @@ async function compileDirectory(
     isModule,
     procedure,
   });
-  for (const call of compiled.modules.values()) recordModuleCall(call.configuration?.files ?? [], call);
+  if (!isGenerated)
+    for (const call of compiled.modules.values()) recordModuleCall(call.configuration?.files ?? [], call);
   if (downloads.size + precompiled.length === 0) return compiled;
   const unsupported = precompiled.map((block) => ({ block, reason: precompiledReason }));
   return { ...compiled, downloads, unsupportedBlocks: [...compiled.unsupportedBlocks, ...unsupported] };
