@@ -3,6 +3,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diag
 import { evaluate } from "../lang/eval/evaluate.ts";
 import { findReferences } from "../lang/eval/references.ts";
 import type { Scope } from "../lang/eval/scope.ts";
+import { quote } from "../lang/hcl/print/quote.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import { convert, isConversionError } from "../values/convert.ts";
 import { showValue } from "../values/format-value.ts";
@@ -55,7 +56,9 @@ function describeReferences(condition: Expression, scope: Scope): string {
       return inner && withMarks(inner, outer.marks ?? []);
     }, scope.lookup(root));
     if (value === undefined) return [];
-    const shown = showValue(value, 2).split("\n");
+    // Quotes reveal the white space at the ends of a short string.
+    const isShort = typeof value.data === "string" && value.data.length <= 120 && value.marks === undefined;
+    const shown = (isShort ? quote(value.data as string) : showValue(value, 2)).split("\n");
     const more = shown.length > maxValueLines ? [`  … (${shown.length - maxValueLines} more lines)`] : [];
     return `  ${range.file.text.slice(range.start, range.end)} is ${[...shown.slice(0, maxValueLines), ...more].join("\n")}`;
   });

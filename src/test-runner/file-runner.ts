@@ -76,12 +76,17 @@ export class FileRunner {
 
   async #execute(run: RunBlock, findings: Findings): Promise<void> {
     const { connections, test } = this;
-    const module = await this.#loadModule(run);
+    const module = this.#modules.get(run.source) ?? (await loadTestedModule(run));
+    this.#modules.set(run.source, module);
+    const secrets = [...module.configuration.variables.values()].flatMap((one) =>
+      one.sensitive || one.ephemeral ? one.name : [],
+    );
+    test.file.conceal(secrets);
     const outer = withNames(this.scope, {
       run: objectValue(this.#outputs),
       hosts: objectValue(new Map(connections.hosts.map((host) => [host.name, describeHost(host)]))),
     });
-    const scope = withVariables(outer, [...test.variables, ...run.variables]);
+    const scope = withVariables(outer, [...test.variables, ...run.variables], secrets);
     const hosts = connections.hosts.filter(({ name }) => run.hosts.includes(name));
     const state =
       (hosts[0]!.type === "mock" ? undefined : this.#applied.get(run.source)?.state) ?? new TestState();
@@ -135,14 +140,6 @@ export class FileRunner {
       for (const assertion of run.assertions.filter((one) => one.hosts.includes(host.name)))
         findings.diagnostics.push(...checkAssertion(assertion, complete, host.name));
     }
-  }
-
-  async #loadModule(run: RunBlock): Promise<TestedModule> {
-    const module = this.#modules.get(run.source) ?? (await loadTestedModule(run));
-    this.#modules.set(run.source, module);
-    const variables = [...module.configuration.variables.values()];
-    this.test.file.conceal(variables.filter((one) => one.sensitive || one.ephemeral).map(({ name }) => name));
-    return module;
   }
 }
 

@@ -10,6 +10,7 @@ import { parseExpression } from "../lang/hcl/parse/parse.ts";
 import type { Attribute, Expression } from "../lang/hcl/syntax-tree.ts";
 import { kinds } from "../resources/index.ts";
 import { isEntries } from "../values/compact-entries.ts";
+import { withMark } from "../values/marks.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { objectValue, type Value } from "../values/value.ts";
 import { TestFailure, throwIfFailed } from "./test-failure.ts";
@@ -55,13 +56,22 @@ export async function createFileScope(
 export const withNames = (scope: Scope, names: Readonly<Record<string, Value>>): Scope =>
   createInnerScope(scope, new Map(Object.entries(names)));
 
-/** Returns a scope whose `var` also has these variables. Each can refer to the earlier ones. */
-export const withVariables = (outer: Scope, variables: readonly Attribute[]): Scope =>
+/**
+ * Returns a scope whose `var` also has these variables. Each can refer to the earlier ones.
+ *
+ * @param secrets the names of the variables whose values are sensitive
+ */
+export const withVariables = (
+  outer: Scope,
+  variables: readonly Attribute[],
+  secrets: readonly string[],
+): Scope =>
   variables.reduce((scope, { name, expression }) => {
     const { data } = scope.lookup("var")!;
-    const earlier = isEntries(data) ? data : [];
+    const value = evaluateKnown(expression, scope);
+    const marked = secrets.includes(name) ? withMark(value, "sensitive") : value;
     return withNames(scope, {
-      var: objectValue(new Map([...earlier, [name, evaluateKnown(expression, scope)]])),
+      var: objectValue(new Map([...(isEntries(data) ? data : []), [name, marked]])),
     });
   }, outer);
 
