@@ -143,7 +143,10 @@ export interface Circuit extends AnalyzerAnnotations {
    * whole run.
    */
   readonly onFailure: "host" | "stop";
-  /** Whether `on_host_removed = "forget"` is set, which leaves a host untouched when it is removed from `hosts`. */
+  /**
+   * Whether `on_host_removed` is "forget", which leaves a host untouched when it is removed from `hosts`. Absent if the
+   * circuit does not set `on_host_removed`.
+   */
   readonly forgetsRemovedHosts?: boolean;
   /** Set if plain OpenTofu cannot apply `on_host_removed`, because the provider's configuration cannot list the hosts. */
   readonly hidesHostsFromProvider?: boolean;

@@ -258,10 +258,10 @@ export type HostValidationOptions = Omit<ValidateOptions, "provider"> & {
  */
 export function validateHosts(options: HostValidationOptions): readonly Diagnostic[] {
   const loadProblems = new DiagnosticCollector();
-  const { modules, evalContext } = loadTolerantly(options, loadProblems);
+  const loaded = loadTolerantly(options, loadProblems);
   const problems = new DiagnosticCollector();
   problems.reportAll(loadProblems.all.filter(isDroppedAttributeWarning));
-  problems.reportAll(checkCircuitHosts(modules, evalContext, options.provider.schema));
+  problems.reportAll(checkCircuitHosts(loaded, options.provider.schema));
   return problems.all.filter((problem) => !isEmbeddedEngineLimit(problem));
 }
 
@@ -298,10 +298,9 @@ export function loadTolerantly(
     },
     problems,
   );
-  const { modules } = loaded;
-  const elsewhere = createUnknownResolver(modules);
+  const elsewhere = createUnknownResolver(loaded.modules);
   const evalContext: EvaluationContext = { ...loaded.evalContext, elsewhere };
-  const hosts = findUsableHosts(modules, evalContext, schema, problems);
+  const hosts = findUsableHosts({ ...loaded, evalContext }, schema, problems);
   return { ...loaded, evalContext: { ...evalContext, elsewhere: withHosts(hosts, elsewhere) } };
 }
 

@@ -1,5 +1,5 @@
 /** Checks the data source `conn3x_inventory` with every engine. The command prints a file that the test edits. */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { openSite } from "../integration/cli/site.ts";
@@ -87,6 +87,23 @@ test.each(engines)("%s gets its hosts from a command", { timeout: 180_000 }, asy
   expect(forgotten.status, forgotten.output).toBe(0);
   expect(readState()).not.toContain(site.path("web1"));
   expect(existsSync(site.path("web1"))).toBe(true);
+});
+
+test.each(engines)("%s requires on_host_removed in a module", { timeout: 120_000 }, async (_, engine) => {
+  const { site, put, conn3x } = await openProject(engine!);
+  mkdirSync(join(site.directory, "app"));
+  put("app/main.circuit.hcl", 'variable "machines" {}\ncircuit "web" {\n  hosts = var.machines\n}\n');
+  site.write(`data "conn3x_inventory" "all" {
+  command = ["cat", "reply.json"]
+}
+
+module "app" {
+  source   = "./app"
+  machines = data.conn3x_inventory.all.hosts
+}
+`);
+  for (const args of [["validate"], ["plan"], ["apply", "-auto-approve"], ["compile"]])
+    expect(await conn3x(...args), args[0]).toEqual(failure('Missing "on_host_removed" for dynamic hosts'));
 });
 
 test.each([

@@ -86,14 +86,6 @@ export const dependsOnCircuitMember = (expression: Expression, locals: LocalValu
     );
   });
 
-/** Checks whether an expression uses a data source of any provider, directly or through local values. */
-export const dependsOnDataSource = (expression: Expression, locals: LocalValues): boolean =>
-  someSubexpression(
-    expression,
-    locals,
-    (node, bound) => node.kind === "variable" && node.name === "data" && !bound.has("data"),
-  );
-
 /** Checks whether any part of an expression, or of a local value that it refers to, satisfies a condition. */
 function someSubexpression(
   expression: Expression,

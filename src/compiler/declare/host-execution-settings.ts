@@ -34,8 +34,9 @@ export function declareFleet(
     rollout: rollout === undefined ? undefined : declareRollout(rollout, report),
     order: readKeyword(attributes.get("order"), ["step", "host"], report) ?? "step",
     onFailure: readKeyword(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
-    ...(readKeyword(attributes.get("on_host_removed"), ["destroy", "forget"], report) === "forget" && {
-      forgetsRemovedHosts: true,
+    ...(attributes.has("on_host_removed") && {
+      forgetsRemovedHosts:
+        readKeyword(attributes.get("on_host_removed"), ["destroy", "forget"], report) === "forget",
     }),
     ...(readKeyword(attributes.get("on_unreachable"), ["fail", "skip"], report) === "skip" && {
       skipsUnreachable: true,

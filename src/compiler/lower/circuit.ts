@@ -12,7 +12,6 @@ import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
 import { buildCallLocals, lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
-import { checkDynamicHosts } from "../check/dynamic-hosts.ts";
 import { checkNotSensitive } from "../check/sensitive-hosts.ts";
 import { checkMoves } from "../declare/circuit-moved-blocks.ts";
 import {
@@ -98,7 +97,6 @@ export function lowerCircuit(
   const hosts = circuit.isCalled
     ? buildCalledCircuitHosts(circuit, circuits.values())
     : lowerOwnHosts(expression, values, report);
-  checkDynamicHosts(circuit, hosts, values.locals, report);
   const facts = declareFacts(circuit, kinds);
   const listCircuits = () => [...circuits.values()].map((other) => withLoginShapes(other, values));
   const delegation = findDelegationHosts({ circuit, hosts }, listCircuits, values, isModule);

@@ -202,7 +202,9 @@ export function loadForEvaluation(
   if (!options.ignoreUnsupportedBlocks) checkRootVariables(complete, options.variables, problems);
   if (unset === "error" && errors.length === 0 && !options.hasValidHosts)
     problems.reportAll(
-      oncePerRun(runCache, "host problems", () => checkCircuitHosts(modules, complete, schema)),
+      oncePerRun(runCache, "host problems", () =>
+        checkCircuitHosts({ modules, evalContext: complete, references: index }, schema),
+      ),
     );
   return {
     configuration,

@@ -52,7 +52,7 @@ export async function readHostData(
     if (problems.failed) return loaded;
   }
   const evalContext = { ...loaded.evalContext, hostData };
-  problems.reportAll(checkCircuitHosts(loaded.modules, evalContext, provider.schema));
+  problems.reportAll(checkCircuitHosts({ ...loaded, evalContext }, provider.schema));
   return { ...loaded, evalContext };
 }
 

@@ -14,23 +14,28 @@ import { isMarked, objectValue, unknownValue, type Value } from "../../../values
 import type { DiagnosticCollector } from "../diagnostic-collector.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";
 import type { EvaluationContext } from "../names/evaluation-context.ts";
+import type { ResourceDependencyLookup } from "../names/reference-index.ts";
 import { createScopeFactory, type ScopeFactory } from "../names/scope-factory.ts";
 import { unknownResources } from "../resources/resource-values.ts";
 import { anyTypeConstraint } from "../variables/type-constraint.ts";
+import { checkDynamicHosts } from "./dynamic-hosts.ts";
 import { checkHosts, type HostValidationResult } from "./validate-host-definition.ts";
+
+/** The parts of a loaded configuration that are needed to validate its hosts. */
+interface HostsContext {
+  readonly modules: readonly ModuleInstance[];
+  readonly evalContext: EvaluationContext;
+  readonly references: ResourceDependencyLookup;
+}
 
 /**
  * Returns the errors for invalid host definitions in the `hosts` argument of every `circuit` block. Values that depend
  * on resources are skipped, because they are still unknown.
  */
-export function checkCircuitHosts(
-  modules: readonly ModuleInstance[],
-  evalContext: EvaluationContext,
-  schema: ProviderSchema,
-): readonly Diagnostic[] {
-  const check = createHostsChecker(evalContext, schema);
+export function checkCircuitHosts(context: HostsContext, schema: ProviderSchema): readonly Diagnostic[] {
+  const check = createHostsChecker(context, schema);
   // Errors from evaluating the `hosts` expression are reported later, when a step uses it.
-  return modules.flatMap((module) =>
+  return context.modules.flatMap((module) =>
     module.configuration.circuits.flatMap((circuit) => check(circuit, module).problems),
   );
 }
@@ -46,12 +51,11 @@ export type InvalidHostOverrides = ReadonlyMap<ModuleInstance, ReadonlyMap<strin
  * by unknown values, so that validation can continue.
  */
 export function findUsableHosts(
-  modules: readonly ModuleInstance[],
-  evalContext: EvaluationContext,
+  context: HostsContext,
   schema: ProviderSchema,
   problems: DiagnosticCollector,
 ): InvalidHostOverrides {
-  const check = createHostsChecker(evalContext, schema);
+  const check = createHostsChecker(context, schema);
   const checkModule = (module: ModuleInstance): ReadonlyMap<string, Value> => {
     const values = new Map<string, Value>();
     for (const circuit of module.configuration.circuits) {
@@ -66,7 +70,7 @@ export function findUsableHosts(
     }
     return values;
   };
-  return new Map(modules.map((module) => [module, checkModule(module)]));
+  return new Map(context.modules.map((module) => [module, checkModule(module)]));
 }
 
 type HostsArgumentValidator = (
@@ -74,7 +78,10 @@ type HostsArgumentValidator = (
   module: ModuleInstance,
 ) => HostValidationResult & { readonly scope: Scope };
 
-function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSchema): HostsArgumentValidator {
+function createHostsChecker(
+  { evalContext, references }: HostsContext,
+  schema: ProviderSchema,
+): HostsArgumentValidator {
   // Use a separate cache for evaluated values. All resources are still unknown here, so these values must not be reused
   // during planning.
   const createScopes = (changed: Partial<EvaluationContext>): ScopeFactory =>
@@ -85,13 +92,21 @@ function createHostsChecker(evalContext: EvaluationContext, schema: ProviderSche
   );
   const rawScopes = createScopes({ variables: evalContext.rawVariables, constraints: anyTypes });
   const ssh = schema.provider.blocks.ssh!;
-  return ({ hosts }, module) => {
+  // A procedure has no state, so it never removes a host.
+  const removesHosts = evalContext.root.configuration.procedure === undefined;
+  return (circuit, module) => {
+    const { hosts } = circuit;
     const scope = scopes.scope({}, undefined, module);
     const { locals } = module.configuration;
-    return {
-      ...checkHosts({ hosts, locals, scope, rawScope: rawScopes.scope({}, undefined, module), ssh }),
+    const checked = checkHosts({
+      hosts,
+      locals,
       scope,
-    };
+      rawScope: rawScopes.scope({}, undefined, module),
+      ssh,
+    });
+    const missing = removesHosts ? checkDynamicHosts(circuit, module, scope, references) : [];
+    return { ...checked, problems: [...checked.problems, ...missing], scope };
   };
 }
 

@@ -40,6 +40,11 @@ export interface ResourceDependencyLookup {
    */
   valuesOf(module: ModuleInstance, expressions: readonly Expression[]): readonly string[];
   /**
+   * Checks whether an expression uses the value of a data source. Unlike `valuesOf`, it includes the data sources of
+   * other providers, and follows `each` in the arguments of a module call.
+   */
+  usesDataSource(module: ModuleInstance, expression: Expression): boolean;
+  /**
    * Returns the full names of the locals, variables, outputs and ephemeral resources that are needed to evaluate
    * expressions. Each name comes after the names that it depends on.
    */
@@ -69,7 +74,7 @@ export function buildReferenceIndex(
   const direct = new Map<string, readonly string[]>();
   const own = new Map<string, readonly string[]>();
   const read = new Map<string, readonly string[]>();
-  const ranges = new Map<string, SourceRange>();
+  const declarations = new Map<string, NamedValueDeclaration>();
   /**
    * Resolves a `depends_on` list to resource addresses. `passed` tracks the empty modules already visited, to prevent
    * infinite recursion.
@@ -102,7 +107,8 @@ export function buildReferenceIndex(
     const callWaits = listCallers(module).flatMap(({ module: from, call }) =>
       call.member === undefined ? resolveDependsOn(from, call.dependsOn) : [],
     );
-    for (const { name, range, expressions, scopeModule, dependsOn } of listValueDeclarations(module)) {
+    for (const declaration of listValueDeclarations(module)) {
+      const { name, expressions, scopeModule, dependsOn } = declaration;
       const found = expressions.map((expression) => classifyReferences(expression, scopeModule));
       direct.set(
         name,
@@ -111,11 +117,11 @@ export function buildReferenceIndex(
       const resources = found.flatMap((one) => one.resources);
       own.set(name, [...resources, ...resolveDependsOn(scopeModule, dependsOn), ...callWaits]);
       read.set(name, resources);
-      ranges.set(name, range);
+      declarations.set(name, declaration);
     }
   }
   const { names, cycle } = sortTopologically(direct);
-  if (cycle !== undefined) reportCycle(cycle, ranges, problems);
+  if (cycle !== undefined) reportCycle(cycle, declarations.get(cycle[0]!)!.range, problems);
   const all = propagateResources(own, direct, names);
   const isEmpty = (name: string) => (all.get(name)?.size ?? 0) === 0;
   return {
@@ -133,7 +139,30 @@ export function buildReferenceIndex(
     },
     resourcesOf: createResourceFinder(all),
     valuesOf: createResourceFinder(propagateResources(read, direct, names)),
+    usesDataSource: (module, expression) => reachesDataSource(module, expression, declarations),
   };
+}
+
+function reachesDataSource(
+  module: ModuleInstance,
+  expression: Expression,
+  declarations: ReadonlyMap<string, NamedValueDeclaration>,
+): boolean {
+  const refersTo = (one: Expression, name: string) => cachedReferences(one).some(({ root }) => root === name);
+  // The loop also visits the declarations that it adds, and visits each only once if they form a cycle.
+  const reachable = new Set<Pick<NamedValueDeclaration, "scopeModule" | "expressions" | "forEach">>([
+    { scopeModule: module, expressions: [expression] },
+  ]);
+  for (const { scopeModule, expressions, forEach } of reachable) {
+    const usesEach = forEach !== undefined && expressions.some((one) => refersTo(one, "each"));
+    const used = usesEach ? [...expressions, forEach] : expressions;
+    if (used.some((one) => refersTo(one, "data"))) return true;
+    for (const name of used.flatMap((one) => classifyReferences(one, scopeModule).values)) {
+      const declaration = declarations.get(name);
+      if (declaration !== undefined) reachable.add(declaration);
+    }
+  }
+  return false;
 }
 
 /** Maps the full name of each local, variable and output to the addresses of the resources that it depends on. */
@@ -181,6 +210,8 @@ interface NamedValueDeclaration {
   readonly expressions: readonly Expression[];
   /** The module in whose scope the expressions are evaluated. */
   readonly scopeModule: ModuleInstance;
+  /** For a module's variable, the `for_each` of the module call. */
+  readonly forEach?: Expression | undefined;
   readonly dependsOn: readonly string[];
   readonly range: SourceRange;
 }
@@ -217,6 +248,7 @@ function* listValueDeclarations(module: ModuleInstance): Iterable<NamedValueDecl
       name: qualifiedValueName(module, "var", name),
       expressions: [expression],
       scopeModule: caller.module,
+      forEach: caller.call.forEach,
       dependsOn: [],
       range: expression,
     };
@@ -294,12 +326,7 @@ function referencedOutputs(
   });
 }
 
-function reportCycle(
-  cycle: readonly string[],
-  ranges: ReadonlyMap<string, SourceRange>,
-  problems: DiagnosticCollector,
-): void {
-  const range = ranges.get(cycle[0]!)!;
+function reportCycle(cycle: readonly string[], range: SourceRange, problems: DiagnosticCollector): void {
   const isLocal = cycle.every((name) => name.startsWith("local."));
   problems.report(
     errorDiagnostic(
