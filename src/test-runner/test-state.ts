@@ -57,8 +57,10 @@ export class TestState {
     { hosts, sessions, signal }: TestConnections,
     limit: readonly string[] = [],
   ): Promise<Execution> {
+    // With `run_on`, an apply could otherwise try to connect to a mock host.
+    const usable = hosts.filter(({ type }) => command === "plan" || type !== "mock");
     const byAddress = new Map(
-      hosts.map((host) => [
+      usable.map((host) => [
         getStringAt(host.entry, at("address"))!,
         host.type === "mock" ? host : ("real" as const),
       ]),
