@@ -104,7 +104,9 @@ function findResults({ host, facts }: PlacedMock, request: PlanRequest): Complet
   if (kind.type === factsKind.type) return { object: facts, problems: [] };
   const { member, ownKey } = request.instance ?? {};
   if (member === undefined || kind.role !== "step") return undefined;
-  const name = [withKey(member, ownKey), member].find((one) => Object.hasOwn(host.reads, one));
+  // The first part of the name is the call of the module under test.
+  const step = member.slice(member.indexOf("/") + 1);
+  const name = [withKey(step, ownKey), step].find((one) => Object.hasOwn(host.reads, one));
   if (name === undefined) return undefined;
   const [given, path] = [host.reads[name], `reads[${JSON.stringify(name)}]`];
   if (!isLiveRead(kind) && kind.type !== customFactsKind.type)
