@@ -52,8 +52,8 @@ export async function runCircuitsCopy({ terminal, args }: CommandContext): Promi
 }
 
 /**
- * Copies a bundled module (a "ready-made circuit") to a new directory. File modes are not preserved, so the copy is
- * editable even if Conn3x is installed read-only.
+ * Copies a bundled module (a "ready-made circuit") and its tests to a new directory. File modes are not preserved, so
+ * the copy is editable even if Conn3x is installed read-only.
  */
 async function copyCircuit(from: string, to: string) {
   if (existsSync(to))
@@ -63,9 +63,7 @@ async function copyCircuit(from: string, to: string) {
       `The circuit was not copied because ${to} already exists. Choose a different directory, or remove the existing one.`,
     );
   try {
-    makeDirectory(to);
-    for (const file of await readdir(from))
-      await writeFile(join(to, file), await readRegular(join(from, file)), { flag: "wx" });
+    await copyDirectory(from, to);
     return undefined;
   } catch (error) {
     return errorDiagnostic(
@@ -73,5 +71,14 @@ async function copyCircuit(from: string, to: string) {
       "Failed to copy circuit",
       `Could not copy the circuit to ${to}: ${systemErrorSentence(error)}`,
     );
+  }
+}
+
+async function copyDirectory(from: string, to: string): Promise<void> {
+  makeDirectory(to);
+  for (const entry of await readdir(from, { withFileTypes: true })) {
+    const [source, target] = [join(from, entry.name), join(to, entry.name)];
+    if (entry.isDirectory()) await copyDirectory(source, target);
+    else await writeFile(target, await readRegular(source), { flag: "wx" });
   }
 }
