@@ -1,0 +1,75 @@
+variables {
+  sites = { files = { root = "/var/www/html" } }
+}
+
+host "debian" {
+  mock {}
+}
+
+host "rocky" {
+  mock { system = "rocky-9" }
+}
+
+run "serves_a_site_without_names_by_default" {
+  hosts = ["debian"]
+  assert {
+    condition     = strcontains(step.config.content, "listen [::]:80 default_server;") && !strcontains(step.config.content, "return 444;")
+    error_message = "A site without names must answer all requests on its port."
+  }
+}
+
+run "redirects_to_tls" {
+  hosts = ["debian"]
+  variables {
+    ipv6 = false
+    sites = {
+      shop = {
+        names = ["shop.example.org"]
+        proxy = "http://127.0.0.1:3000"
+        tls   = { certificate = "/etc/ssl/shop.crt", key = "/etc/ssl/shop.key", port = 8443, hsts_seconds = 600 }
+      }
+    }
+  }
+  assert {
+    condition     = strcontains(step.config.content, "return 301 https://$host:8443$request_uri;") && output.ports == toset([80, 8443])
+    error_message = "The HTTP port must redirect to the TLS port."
+  }
+  assert {
+    condition     = strcontains(step.config.content, "Strict-Transport-Security \"max-age=600\"")
+    error_message = "The HSTS header is missing."
+  }
+  assert {
+    condition     = !strcontains(step.config.content, "[::]")
+    error_message = "nginx must not listen on IPv6."
+  }
+}
+
+run "rejects_a_root_with_a_proxy" {
+  hosts = ["debian"]
+  variables {
+    sites = { shop = { root = "/srv", proxy = "http://127.0.0.1:3000" } }
+  }
+  expect_failures = [var.sites]
+}
+
+run "rejects_two_default_sites" {
+  hosts = ["debian"]
+  variables {
+    sites = { one = { root = "/srv/one" }, two = { root = "/srv/two" } }
+  }
+  expect_failures = [var.sites]
+}
+
+run "rejects_invalid_values" {
+  hosts = ["debian"]
+  variables {
+    sites              = { shop = { root = "html" } }
+    worker_connections = 8
+  }
+  expect_failures = [var.sites, var.worker_connections]
+}
+
+run "rejects_other_systems" {
+  hosts           = ["rocky"]
+  expect_failures = [step.supported]
+}
