@@ -33,6 +33,8 @@ export interface KeptHost {
   readonly host: string;
   /** The shell command that opens a shell on the host. */
   readonly enter: string;
+  /** The shell command that removes the host. */
+  readonly remove: string;
 }
 
 export interface FileResult {

@@ -56,8 +56,10 @@ export function createTextView(terminal: Terminal, isVerbose: boolean): TestView
     fileEnded({ path, status, diagnostics, leftovers, kept }) {
       report(diagnostics);
       for (const one of leftovers) printLine(formatLeftovers(one, isVerbose ? Infinity : maxListedLeftovers));
-      for (const { host, enter } of kept)
+      for (const { host, enter, remove } of kept) {
         printLine(`  ${sanitizeLine(`Host ${host} was kept. To enter it, run: ${enter}`)}`);
+        printLine(`  ${sanitizeLine(`To remove it, run: ${remove}`)}`);
+      }
       printStatus(path, status);
     },
     suiteEnded(result) {

@@ -24,12 +24,22 @@ export async function createOwnerOption(): Promise<string> {
   return `--label=${ownerLabel}=${Buffer.from(identity).toString("base64url")}`;
 }
 
-/** Removes containers with their anonymous volumes, and then their network. Returns the first failure, if any. */
+/** Returns the lines that a command prints for the labelled objects of all runs. */
+const listLabelled = async (engine: ContainerEngine, ...command: string[]): Promise<string[]> =>
+  (await runEngine(engine, [...command, `--filter=label=${ownerLabel}`])).stdout.split("\n").filter(Boolean);
+
+/**
+ * Removes the containers of a network with their anonymous volumes, and then the network. It does nothing if one of
+ * the containers is kept. Returns the first failure, if any.
+ */
 export async function removeNetwork(
   engine: ContainerEngine,
   network: string,
-  containers: readonly string[],
 ): Promise<EngineOutput | undefined> {
+  // Podman 4 removes no container if one of the given names does not exist.
+  const names = await listLabelled(engine, "ps", "--all", "--format={{.Names}}");
+  if (names.some((name) => name.startsWith(`${getKeptName(network)}-`))) return undefined;
+  const containers = names.filter((name) => name.startsWith(`${network}-`));
   const removal =
     containers.length > 0
       ? await runEngine(engine, ["rm", "--force", "--volumes", ...containers])
@@ -53,22 +63,12 @@ interface NetworkInspection {
  * ignored, because another run may be removing the same objects, and the next run tries again.
  */
 export async function removeAbandonedContainers(engine: ContainerEngine): Promise<void> {
-  const list = async (...command: string[]) =>
-    (await runEngine(engine, [...command, `--filter=label=${ownerLabel}`])).stdout
-      .split("\n")
-      .filter(Boolean);
-  const networks = await list("network", "ls", "--format={{.Name}}");
+  const networks = await listLabelled(engine, "network", "ls", "--format={{.Name}}");
   if (networks.length === 0) return;
   const inspection = await runEngine(engine, ["network", "inspect", ...networks]);
-  const abandoned: string[] = [];
   for (const { Name, name = Name, Labels, labels = Labels } of parseInspection<NetworkInspection>(inspection))
-    if (name !== undefined && (await hasOwnerExited(labels?.[ownerLabel] ?? ""))) abandoned.push(name);
-  if (abandoned.length === 0) return;
-  const containers = await list("ps", "--all", "--format={{.Names}}");
-  const startingWith = (prefix: string) => containers.filter((name) => name.startsWith(`${prefix}-`));
-  for (const network of abandoned)
-    if (startingWith(getKeptName(network)).length === 0)
-      await removeNetwork(engine, network, startingWith(network));
+    if (name !== undefined && (await hasOwnerExited(labels?.[ownerLabel] ?? "")))
+      await removeNetwork(engine, name);
 }
 
 async function hasOwnerExited(label: string): Promise<boolean> {

@@ -84,7 +84,7 @@ export async function startContainers(
 
   const group = { engine, network, ownerOption, signal };
   const [booted] = await Promise.all([bootHosts(group, hosts), cleanup]);
-  const remove = () => removeContainers(group, hosts);
+  const remove = () => removeContainers(group);
   if (signal.aborted) return { problems: await remove() };
   if ("problems" in booted) return { problems: [...booted.problems, ...(await remove())] };
   const createLogin = (host: string, address: string): PlainObject => ({
@@ -231,9 +231,8 @@ until systemctl is-system-running --wait 2>/dev/null | grep -qE 'running|degrade
   );
 }
 
-async function removeContainers({ engine, network }: Group, hosts: readonly ContainerHost[]) {
-  const names = hosts.map(({ name }) => getContainerName(network, name));
-  const failed = await removeNetwork(engine, network, names);
+async function removeContainers({ engine, network }: Group): Promise<readonly Diagnostic[]> {
+  const failed = await removeNetwork(engine, network);
   if (failed === undefined) return [];
   return [
     warningDiagnostic(
@@ -248,8 +247,6 @@ function keepContainer({ engine, network }: Group, host: ContainerHost): KeptHos
   const container = getContainerName(network, host.name);
   const kept = getKeptName(container);
   const { status } = runProgramSync(engine.program, ["rename", container, kept], { timeout: 60_000 });
-  return {
-    host: host.name,
-    enter: `${quote(engine.program)} exec -it ${status === 0 ? kept : container} sh`,
-  };
+  const [program, name] = [quote(engine.program), status === 0 ? kept : container];
+  return { host: host.name, enter: `${program} exec -it ${name} sh`, remove: `${program} rm -f ${name}` };
 }
