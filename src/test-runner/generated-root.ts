@@ -2,7 +2,7 @@
  * @module Compiles the root modules that a test needs, such as the circuit that calls the module under test. Each line
  * comes from a part of the test file, to which its errors point.
  */
-import { type Configuration, loadParsedFile } from "../compiler/index.ts";
+import { type Configuration, formatFileAndLine, loadParsedFile } from "../compiler/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../diagnostics/source.ts";
 import { parseFile } from "../lang/hcl/parse/parse.ts";
@@ -27,11 +27,14 @@ export async function compileRoot(lines: readonly Line[]): Promise<GeneratedRoot
   const file = new SourceFile("<test>.circuit.hcl", lines.map(([text]) => `${text}\n`).join(""));
   const { body, comments, diagnostics: syntaxErrors } = parseFile(file);
   const configuration = await loadParsedFile(".", { file, body, comments }, { kinds });
-  const relocateOne = (diagnostic: Diagnostic): Diagnostic => {
-    const { range } = diagnostic;
-    if (range?.file !== file) return diagnostic;
-    return { ...diagnostic, range: (lines[file.lineOf(range.start) - 1] ?? lines.at(-1)!)[1] };
-  };
+  const findOrigin = (line: number): SourceRange => (lines[line - 1] ?? lines.at(-1)!)[1];
+  const relocateOne = ({ range, detail, ...rest }: Diagnostic): Diagnostic => ({
+    ...rest,
+    detail: detail.replace(/<test>\.circuit\.hcl:(\d+)/g, (_, line) =>
+      formatFileAndLine(findOrigin(Number(line))),
+    ),
+    ...(range && { range: range.file === file ? findOrigin(file.lineOf(range.start)) : range }),
+  });
   return {
     configuration: syntaxErrors.length > 0 ? { ...configuration, diagnostics: syntaxErrors } : configuration,
     relocate: (diagnostics) => diagnostics.map(relocateOne),

@@ -1,7 +1,7 @@
 /** @module Generates the circuit that calls the module under test. */
 import { basename, resolve } from "node:path";
 import type { Configuration } from "../compiler/index.ts";
-import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Scope } from "../lang/eval/scope.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
 import type { Attribute } from "../lang/hcl/syntax-tree.ts";
@@ -30,22 +30,21 @@ export async function loadTestedModule(run: RunBlock): Promise<TestedModule> {
   const root = await compileRoot(printCall(run, name, [["hosts = {}", run.range]], []));
   const [call] = root.configuration.modules.values();
   const configuration = call?.configuration?.original ?? call?.configuration;
-  if (configuration === undefined) throw new TestFailure(root.relocate(root.configuration.diagnostics));
-  const hosts = configuration.sources
-    .flatMap(({ body }) => body.items)
-    .flatMap((item) => (item.kind === "block" && item.type === "circuit" ? item.body.items : []))
-    .find((item) => item.kind === "attribute" && item.name === "hosts");
-  if (hosts !== undefined)
-    throw new TestFailure([
-      errorDiagnostic(
-        "untestable-module",
-        "Cannot test a circuit that has its own hosts",
-        'A test applies a module to the hosts of the test file. Move the steps to a module, and name it in the run, as in module { source = "./modules/web" }.',
-        { range: hosts },
-      ),
-    ]);
+  if (configuration === undefined)
+    throw new TestFailure(root.relocate(root.configuration.diagnostics).map(explainOwnHosts));
   return { name, configuration };
 }
+
+/** The compiler's advice is about a `module` block, which the author of a test has not written. */
+const explainOwnHosts = (diagnostic: Diagnostic): Diagnostic =>
+  diagnostic.code !== "called-circuit-has-hosts"
+    ? diagnostic
+    : {
+        ...diagnostic,
+        summary: "Cannot test a circuit that has its own hosts",
+        detail:
+          'A test applies a module to the hosts of the test file. Move the steps to a module, and name it in the run, as in module { source = "./modules/web" }.',
+      };
 
 /**
  * Compiles a circuit that calls the module on the hosts, and repeats the module's outputs.
