@@ -25,6 +25,7 @@ const handwrittenPages = [
   "language.md",
   "opentofu-settings.md",
   "removal.md",
+  "tests.md",
 ];
 
 const listCommittedPages = (): string[] =>
