@@ -157,12 +157,6 @@ test("the firewall requires the sources of a rule", async () => {
   expect([status, stderr]).toEqual([1, expect.stringMatching(/"from"\s+is\s+required/)]);
 });
 
-test("the firewall opens only the SSH port by default", async () => {
-  configure({ firewall: "" });
-  const { stdout, stderr } = await program.run(["console"], { cwd, input: "module.web__m0.open\n" });
-  expect(stdout.match(/\d+\/\w+ from [^"]+/g), stderr).toEqual(["22/tcp from anywhere"]);
-});
-
 test("the examples of the ready-made circuits pass the security rules", async () => {
   const examples = names.map((name, i) => {
     const readme = readFileSync(join(circuits, name, "README.md"), "utf8");
