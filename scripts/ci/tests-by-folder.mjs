@@ -88,6 +88,7 @@ export const testsByFolder = {
   "src/sdk": ["contract/template", "integration/compiler/constructs-equal", "e2e/constructs"],
   "src/secrets": ["engines/decryption"],
   "src/secrets/vault": ["engines/ephemeral"],
+  "src/test-runner": ["e2e/test-runner"],
   "src/values": ["differential", "contract/wire"],
   templates: ["contract/template", "e2e/plugins"],
   "test/bench": ["repo", "e2e/bench"],
