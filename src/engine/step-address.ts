@@ -34,7 +34,7 @@ export interface StepOrHandlerName {
  * Splits an instance address such as `conn3x_file.web__config["web1"]` into the `circuit` block's name (`web`), the
  * step name (`config`) and the host (`web1`).
  */
-export function subjectFromAddress(address: string): StepIdentity {
+export function subjectFromAddress(address: string): StepIdentity & { readonly role?: "step" | "handler" } {
   const parsed = parseAddress(address);
   const origin = parsed && originFromAddress(formatAddress({ ...parsed, key: undefined }));
   if (origin === undefined) return { address };

@@ -1,7 +1,11 @@
-/** @module Compares the errors of a run with its `expect_failures`. An error belongs to the block that it points into. */
-import type { Configuration } from "../compiler/index.ts";
+/**
+ * @module Compares the errors of a run with its `expect_failures`. An error belongs to the block that it points into,
+ * and to the step or handler that it names, because errors such as a failed validation have no source range.
+ */
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
+import { subjectFromAddress } from "../engine/index.ts";
 import type { Block } from "../lang/hcl/syntax-tree.ts";
+import type { TestedModule } from "./module-call.ts";
 import { checkableBlocks, type ExpectedFailure } from "./test-file.ts";
 import { failedCheckCode } from "./test-state.ts";
 
@@ -14,14 +18,14 @@ export interface FailureComparison {
 
 export function compareFailures(
   expected: readonly ExpectedFailure[],
-  { sources }: Configuration,
+  module: TestedModule,
   reported: readonly Diagnostic[],
 ): FailureComparison {
   const listBlocks = ({ items }: Block["body"]): readonly Block[] =>
     items.flatMap((item) =>
       item.kind !== "block" ? [] : item.type === "circuit" ? listBlocks(item.body) : item,
     );
-  const blocks = sources.flatMap(({ body }) => listBlocks(body));
+  const blocks = module.configuration.sources.flatMap(({ body }) => listBlocks(body));
   const diagnostics = reported.map(
     (one): Diagnostic => (one.code === failedCheckCode ? { ...one, severity: "error" } : one),
   );
@@ -31,7 +35,9 @@ export function compareFailures(
       ({ type, labels }) => type === checkableBlocks.get(root) && labels[0]?.value === name,
     );
     const errors = diagnostics.filter(
-      (one) => one.severity === "error" && own.some((block) => pointsInto(one, block)),
+      (one) =>
+        one.severity === "error" &&
+        (own.some((block) => pointsInto(one, block)) || isAbout(one, root, `${module.name}/${name}`)),
     );
     for (const error of errors) matched.add(error);
     const detail =
@@ -47,3 +53,8 @@ export function compareFailures(
 
 const pointsInto = ({ range }: Diagnostic, { file, start, end }: Block): boolean =>
   range?.file.name === file.name && range.start >= start && range.start < end;
+
+function isAbout({ address }: Diagnostic, role: string, member: string): boolean {
+  const subject = address === undefined ? undefined : subjectFromAddress(address);
+  return subject?.role === role && subject.member === member;
+}

@@ -104,11 +104,7 @@ export class FileRunner {
     findings.plan = execution.plan;
     if (run.command === "apply" && execution.plan !== undefined)
       this.#applied.set(run.source, { state, root });
-    const { unexpected, missing } = compareFailures(
-      run.expectedFailures,
-      module.configuration,
-      execution.diagnostics,
-    );
+    const { unexpected, missing } = compareFailures(run.expectedFailures, module, execution.diagnostics);
     throwIfFailed([...unexpected, ...listUnreadHosts(execution)]);
     findings.diagnostics.push(...unexpected, ...missing);
     const instances = selectOwnInstances(execution, module);
@@ -151,7 +147,9 @@ const selectOwnInstances = ({ instances }: Execution, { name }: TestedModule): r
 
 /** A plan only warns about a host that it cannot read, but a test would then pass without having checked anything. */
 const listUnreadHosts = ({ diagnostics }: Execution): readonly Diagnostic[] =>
-  diagnostics.filter(isHostLevelDiagnostic).map((one) => ({ ...one, severity: "error" }));
+  diagnostics
+    .filter((one) => one.severity === "warning" && isHostLevelDiagnostic(one))
+    .map((one) => ({ ...one, severity: "error" }));
 
 function notIdempotentError({ range }: RunBlock, changes: readonly InstanceResult[]): Diagnostic {
   const names = formatNameList([...new Set(changes.map(({ role, member }) => `${role}.${member}`))]);

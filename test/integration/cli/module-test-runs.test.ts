@@ -190,6 +190,27 @@ run "later" {}`);
   expect(output).toContain("The title must not be empty.");
 });
 
+test("matches a failed validation on the host to its step", async () => {
+  const checked = `circuit "checked" {
+  step "config" {
+    file {
+      path     = "\${var.root}/config"
+      content  = "wrong"
+      validate = "grep -q right %s"
+    }
+  }
+  step "other" {
+    query { run = "true" }
+  }
+}
+variable "root" {}
+`;
+  const run = (name: string) =>
+    `run "${name}" {\nmodule { source = "./checked" }\nexpect_failures = [step.${name}]\n}\n`;
+  const { output } = await runTest(run("config") + run("other"), { "checked/main.circuit.hcl": checked });
+  expect(output).toMatch(/"config"\.\.\. pass.*"other"\.\.\. fail.*File validation failed/);
+});
+
 test("leaves the other hosts alone in a run for some hosts, and keeps a state for each module", async () => {
   const { status, output, root } = await runTest(
     `${host("b", "127.0.0.1")}
