@@ -17,15 +17,18 @@ export type HostChecks = Readonly<Record<string, string | RegExp>>;
 /** Maps substrings of the module call in a README to their replacements. */
 export type CallEdits = Readonly<Record<string, string>>;
 
-/** The changes and expected results for each phase of one circuit's lifecycle test. */
+/**
+ * The changes and expected results for each phase of one circuit's lifecycle test. `drift`, `upgrade` and `upgraded` are
+ * only for circuits that cannot check them on a container, in their own `tests` folder.
+ */
 export interface CircuitScenario {
   /** The Debian source packages of the software that the circuit configures. */
   readonly packages: readonly string[];
   readonly works: HostChecks;
   /** A script that causes drift, so that the checks in `works` fail. */
-  readonly drift: string;
-  readonly upgrade: CallEdits;
-  readonly upgraded: HostChecks;
+  readonly drift?: string;
+  readonly upgrade?: CallEdits;
+  readonly upgraded?: HostChecks;
   /** Whether the circuit keeps its settings by default. `removed` then describes `on_remove = "delete"`. */
   readonly keepsSettings?: boolean;
   readonly removed: HostChecks;
@@ -97,7 +100,7 @@ export function setUpCircuitScenarios(
       return place;
     },
     async checkAll(phase: "works" | "upgraded" | "removed"): Promise<void> {
-      for (const scenario of Object.values(stories)) await check(scenario[phase]);
+      for (const scenario of Object.values(stories)) await check(scenario[phase] ?? scenario.works);
     },
   };
 }
@@ -123,12 +126,14 @@ export function defineApplyAndRepairTests({
     await place().expectSettled();
   });
 
-  test("detects and repairs drift in each circuit", async () => {
-    for (const { drift } of Object.values(stories)) await host().must(drift);
-    const output = await place().apply();
-    for (const name of names) expect(output).toContain(`${name} / `);
-    await checkAll("works");
-  });
+  const drifting = names.filter((name) => stories[name]!.drift !== undefined);
+  if (drifting.length > 0)
+    test("detects and repairs drift in each circuit", async () => {
+      for (const name of drifting) await host().must(stories[name]!.drift!);
+      const output = await place().apply();
+      for (const name of drifting) expect(output).toContain(`${name} / `);
+      await checkAll("works");
+    });
 
   test("keeps working and plans no changes after a package upgrade", async () => {
     await upgradePackages(host(), packages, "confold");
@@ -165,12 +170,13 @@ export function defineRejectionTests(
 }
 
 export function defineUpgradeAndRemovalTests({ stories, configure, checkAll, place }: ScenarioFixture): void {
-  test("changed variables take effect", async () => {
-    const edits = Object.entries(stories).map(([name, { upgrade }]) => [name, upgrade]);
-    await configure(Object.fromEntries(edits)).apply();
-    await checkAll("upgraded");
-    await place().expectSettled();
-  });
+  if (Object.values(stories).some(({ upgrade }) => upgrade !== undefined))
+    test("changed variables take effect", async () => {
+      const edits = Object.entries(stories).map(([name, { upgrade }]) => [name, upgrade]);
+      await configure(Object.fromEntries(edits)).apply();
+      await checkAll("upgraded");
+      await place().expectSettled();
+    });
 
   test("removing the circuits has the effect that their READMEs describe", async () => {
     const hardening = Object.entries(stories).filter(([, { keepsSettings }]) => keepsSettings);
