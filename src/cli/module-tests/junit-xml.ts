@@ -41,7 +41,7 @@ function formatOutcome({ status, diagnostics, secondPlan }: RunResult): string {
   const errors = diagnostics.filter(({ severity }) => severity === "error");
   const details = errors.map((error) => renderDiagnostic(error, plain));
   if (secondPlan !== undefined)
-    details.push(renderPlan(secondPlan, { ...plain, format: "circuits", expand: false }));
+    details.push(renderPlan(secondPlan, { ...plain, format: "circuits", expand: true }));
   return `<${element} message="${escapeXml(errors[0]?.summary ?? "")}">${escapeXml(details.join(""))}</${element}>`;
 }
 

@@ -36,7 +36,7 @@ export function createTextView(terminal: Terminal, isVerbose: boolean): TestView
     printLine(`${sanitizeLine(subject)}... ${tints[word](word)}`);
   };
   const formatPlan = (plan: Plan): string =>
-    renderPlan(plan, { colors, width: terminal.width, format: "circuits", expand: false });
+    renderPlan(plan, { colors, width: terminal.width, format: "circuits", expand: true });
   const report = (diagnostics: readonly Diagnostic[]): void => {
     const isRepeated = ({ severity }: Diagnostic): boolean => isVerbose || severity === "error";
     reportOnce(diagnostics.filter((one) => !isRepeated(one)));
