@@ -33,7 +33,8 @@ export async function applyStepBlocks(
     );
     throwIfFailed(root.relocate(root.configuration.diagnostics));
     const { instances, diagnostics } = await new TestState().execute("apply", root, connections);
-    throwIfFailed(diagnostics);
+    // The plan warns about a failing read, and the apply then reports the same problem as an error.
+    throwIfFailed(diagnostics.filter(({ severity }) => severity === "error"));
     results.push(...instances);
   }
   return results;
