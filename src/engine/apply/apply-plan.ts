@@ -13,9 +13,19 @@ import { buildTaskGroups } from "./task-groups.ts";
 
 /** Applies a plan. Host and state errors are reported in the outcome and never reject the promise. */
 export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
-  const { decided, store, provider, signal } = options;
+  const { provider, signal } = options;
   // On Ctrl-C, stop polling and sleeping, but let operations that are already running on hosts finish.
-  signal?.addEventListener("abort", () => provider.stop(), { once: true });
+  const stop = () => provider.stop();
+  signal?.addEventListener("abort", stop);
+  try {
+    return await retryFailedReads(await applyChanges(options), options);
+  } finally {
+    signal?.removeEventListener("abort", stop);
+  }
+}
+
+async function applyChanges(options: ApplyOptions): Promise<ApplyOutcome> {
+  const { decided, store, provider } = options;
   const events = createDurableEvents(store, options.events);
   const context = createApplyContext({ ...options, events: events.emit });
   storeRefreshed(context);
@@ -26,7 +36,7 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
   storeFinalResults(context);
   const closed = await store.close();
   reportAll({ ...context, events: options.events }, [...closed, ...(await events.finish())]);
-  const outcome = withPendingHandlers(
+  return withPendingHandlers(
     withMaintenanceOutcome(
       { ...context.counter.outcome(outputValues(store.state.outputs)), ...findUnrecordedHandlers(context) },
       decided.plan,
@@ -34,7 +44,6 @@ export async function applyPlan(options: ApplyOptions): Promise<ApplyOutcome> {
     decided.plan,
     options.loaded,
   );
-  return retryFailedReads(outcome, options);
 }
 
 /** Reads the objects that could not be read during planning, and adds the results to the outcome. */
