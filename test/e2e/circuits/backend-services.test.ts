@@ -112,7 +112,6 @@ describeLab("ready-made circuits for backend services", { timeout: 600_000 }, ()
     ["postgresql", { "= 15": "= 16" }, "pg_upgradecluster first"],
     ["redis", { max_memory: "settings = { colour = 1 }\nmax_memory" }, "Bad directive"],
     ["node_exporter", { processes: "proceses" }, "unknown long flag"],
-    ["backup", { "var.backup_password": '"not the one that opens it"' }, "failed validation"],
   ]);
 
   defineUpgradeAndRemovalTests(stage);

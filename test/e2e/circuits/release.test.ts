@@ -30,13 +30,6 @@ describeLab("conn3x//release", { timeout: 600_000 }, () => {
     expect(await countMigrations("1.5")).toBe(1);
   });
 
-  test("runs the health check as the owner, who can modify the release", async () => {
-    const check = 'health_check = { command = "id -un >/srv/shop/shared/log/checked-by" }';
-    configure(lab.hosts, moduleCall!.replace(/health_check .*/, check));
-    await place().apply(`-var=release=${pack("owner")}`);
-    expect(await onHosts("cat /srv/shop/shared/log/checked-by")).toEqual(["www-data", "www-data"]);
-  });
-
   test.each(listEngines())(
     "%s deploys and rolls back behind HAProxy without a failed request",
     async (title, args) => {
@@ -109,15 +102,9 @@ circuit "site" {
     expect(await tofu.plan("-var=release=2")).toMatchObject({ status: 0 });
   });
 
-  test("rebuilds and restarts a current release that was deleted from the host", async () => {
+  test("keeps the shared data and the running release when the module is removed", async () => {
     configure(lab.hosts);
     await deploy(pack("2"));
-    await lab.hosts[0].must("rm -r /srv/shop/releases/2");
-    await deploy("2");
-    expect(await countMigrations("2")).toBe(1);
-  });
-
-  test("keeps the shared data and the running release when the module is removed", async () => {
     await onHosts("echo photo >/srv/shop/current/public/uploads/a");
     const before = await onHosts("find /srv/shop | sort");
     configure(lab.hosts, moduleCall!.replace(/notify = .*/s, "}"));

@@ -118,9 +118,6 @@ export const backendScenarios: Readonly<Record<string, CircuitScenario>> = {
   backup: {
     packages: ["restic"],
     works: { "systemctl is-active restic-backup.timer; ls /var/backups/restic/web1": /^active\nconfig\n/ },
-    drift: "systemctl disable --now restic-backup.timer",
-    upgrade: { '"/home"]': `"/srv/it's a dump"]\nbefore = "echo 100% >\\"/srv/it's a dump\\""` },
-    upgraded: { "systemctl start restic-backup && restic-backup dump latest /srv/it*": "100%" },
     removed: { "find /etc /usr/local -name 'restic*' ! -type d; ls /var/backups/restic": "web1" },
   },
 };

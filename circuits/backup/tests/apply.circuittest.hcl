@@ -1,0 +1,66 @@
+variable "image" {}
+
+variables {
+  repository = "/var/backups/restic"
+  password   = "the backup's password"
+  paths      = ["/etc/hostname", "/home"]
+}
+
+host "web1" {
+  container { image = var.image }
+}
+
+run "creates_the_repository" {
+  read "repository" {
+    query { run = "${output.command} --no-lock cat config && ls /var/backups/restic/web1/config" }
+  }
+  read "timer" {
+    query { run = "systemctl is-active restic-backup.timer" }
+  }
+  assert {
+    condition     = strcontains(read.repository.stdout, "chunker_polynomial") && read.timer.stdout == "active\n"
+    error_message = "restic must open the host's repository, and the timer must be active."
+  }
+}
+
+run "rejects_a_password_that_cannot_open_the_repository" {
+  variables {
+    password = "not the one that opens it"
+  }
+  expect_failures = [step.password]
+
+  read "password" {
+    read_file { path = "/etc/restic-backup/password" }
+  }
+  assert {
+    condition     = read.password.content == "the backup's password"
+    error_message = "The working password must stay on the host."
+  }
+}
+
+run "repairs_the_timer_and_saves_a_dump" {
+  variables {
+    paths  = ["/etc/hostname", "/srv/it's a dump"]
+    before = "echo 100% >\"/srv/it's a dump\""
+  }
+  setup "stop_timer" {
+    command { run = "systemctl disable --now restic-backup.timer" }
+  }
+  read "timer" {
+    query { run = "systemctl is-active restic-backup.timer && systemctl is-enabled restic-backup.timer" }
+  }
+  read "backup" {
+    command { run = "systemctl start ${output.unit}" }
+  }
+  read "dump" {
+    query { argv = [output.command, "dump", "latest", "/srv/it's a dump"] }
+  }
+  assert {
+    condition     = read.timer.stdout == "active\nenabled\n"
+    error_message = "The timer must be started and enabled again."
+  }
+  assert {
+    condition     = read.dump.stdout == "100%\n"
+    error_message = "The snapshot must contain the file that the before script wrote."
+  }
+}
