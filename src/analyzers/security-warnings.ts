@@ -1,4 +1,4 @@
-/** @module Runs the `security` rules as warnings, for a plan that does not select that analyzer. */
+/** @module Runs built-in rules as warnings, such as the `security` rules for a plan that does not select that analyzer. */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Plan } from "../engine/index.ts";
 import { unmarkDeep } from "../values/marks.ts";
@@ -8,12 +8,21 @@ import { type AnalyzedConfiguration, AnalyzerInputBuilder } from "./input/analyz
 import { sampleChanges } from "./input/sample-changes.ts";
 import { builtInAnalyzers, loadBuiltInAnalyzer } from "./loaders/built-in-analyzers.ts";
 import { analysisDiagnostics } from "./report/diagnostics.ts";
+import type { BuiltInRule } from "./rules/rule.ts";
+
+/** Returns the warnings of the `security` rules, like {@link findRuleWarnings}. */
+export const findSecurityWarnings = (source: AnalyzedConfiguration, plan: Plan) =>
+  findRuleWarnings("security", builtInAnalyzers.get("security")!, source, plan);
 
 /**
  * Checks a sample of the plan's instances, and returns a warning for each definite finding that the step does not allow.
  * The warnings do not quote the configuration, because the line of a finding often contains the secret.
+ *
+ * @param name the built-in analyzer that the rules belong to
  */
-export async function findSecurityWarnings(
+export async function findRuleWarnings(
+  name: string,
+  rules: readonly BuiltInRule[],
   source: AnalyzedConfiguration,
   { mode, variables = new Map(), changes }: Plan,
 ): Promise<readonly Diagnostic[]> {
@@ -25,8 +34,7 @@ export async function findSecurityWarnings(
   ).map((change) => ({ ...change, before: unmarkDeep(change.before).value }));
   const plan = { mode, variables, changes: sample, outputs: [], diagnostics: [], stateChanged: false };
   const input = new AnalyzerInputBuilder(source, plan, { masksLogins: false });
-  const name = "security";
-  const analyzer = loadBuiltInAnalyzer(builtInAnalyzers.get(name)!);
+  const analyzer = loadBuiltInAnalyzer(rules);
   const selected = {
     name,
     analyzer,

@@ -1,4 +1,6 @@
 /** @module Executes the runs of one test file in order, and keeps the states and outputs between them. */
+import { unguardedCommand } from "../analyzers/rules/unguarded-command.ts";
+import { findRuleWarnings } from "../analyzers/security-warnings.ts";
 import { isHostLevelDiagnostic } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { formatNameList } from "../diagnostics/name-list.ts";
@@ -119,6 +121,11 @@ export class FileRunner {
       ]);
       const changes = selectOwnInstances(second, module).filter(
         (one) => !["none", "skip"].includes(getAction(one)),
+      );
+      // A command without a condition is absent from the next plan, whatever a second run of it would do.
+      const source = { configuration: root.configuration, variables: [] };
+      findings.diagnostics.push(
+        ...root.relocate(await findRuleWarnings("reliability", [unguardedCommand], source, execution.plan!)),
       );
       if (changes.length > 0) {
         findings.secondPlan = second.plan;

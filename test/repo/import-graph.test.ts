@@ -59,7 +59,7 @@ const layers = parseTable({
   migrate: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
     resources compiler`,
   "test-runner": `values values/schema diagnostics platform/files platform/process lang/hcl lang/eval host/shell host/ssh host/login
-    revision resources compiler core engine engine/json`,
+    revision resources compiler core engine engine/json analyzers`,
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "values values/schema diagnostics host/shell revision resources",
   "sdk/api":

@@ -138,6 +138,7 @@ run "unchecked" {
   expect(status).toBe(1);
   expect(output).toMatch(/"checked"\.\.\. fail.*"unchecked"\.\.\. pass/);
   expect(output).toContain("because of step.page and handler.reload");
+  expect(output).toContain("Command has no run condition");
 });
 
 test("shows the values of a failed assertion, but no secret", async () => {
