@@ -1,5 +1,7 @@
 /** @module Evaluates an `assert` block, and explains a failure with the values of its references. */
+import { literalString, visitExpression } from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
+import { didYouMean } from "../diagnostics/suggestions.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import { findReferences } from "../lang/eval/references.ts";
 import type { Scope } from "../lang/eval/scope.ts";
@@ -28,7 +30,9 @@ export function checkAssertion(
   const result = isConversionError(converted) ? undefined : converted.value;
   if (result?.data === true) return [];
   const fail = (summary: string, reason: string | undefined) => {
-    const detail = [reason, describeReferences(condition, scope)].filter(Boolean).join("\n\n");
+    const detail = [reason, describeReferences(condition, scope), describeDifference(condition, scope)]
+      .filter(Boolean)
+      .join("\n\n");
     return [errorDiagnostic("test-assertion-failed", summary, detail, { range: condition, host })];
   };
   if (result?.data === false)
@@ -63,4 +67,43 @@ function describeReferences(condition: Expression, scope: Scope): string {
     return `  ${range.file.text.slice(range.start, range.end)} is ${[...shown.slice(0, maxValueLines), ...more].join("\n")}`;
   });
   return [...new Set(lines)].join("\n");
+}
+
+/** Points to the first line in which two compared strings differ, because long values are cut off. */
+function describeDifference(condition: Expression, scope: Scope): string | undefined {
+  if (condition.kind !== "binary" || condition.operator !== "==") return undefined;
+  const [left, right] = [condition.left, condition.right].map((side) => {
+    const { data, marks } = evaluate(side, scope).value;
+    return typeof data === "string" && marks === undefined ? data.split(/(?<=\n)/) : undefined;
+  });
+  if (left === undefined || right === undefined || left.length + right.length <= 2) return undefined;
+  const index = [...left, undefined].findIndex((line, at) => line !== right[at]);
+  const show = (line: string | undefined) => (line === undefined ? "(no more lines)" : quote(line));
+  return `The strings first differ in line ${index + 1}:\n  left:  ${show(left[index])}\n  right: ${show(right[index])}`;
+}
+
+/**
+ * Returns an error for each name in `contains(handlers, "NAME")` that is not a handler, because the negation of such
+ * a call could never fail.
+ */
+export function checkHandlerNames(
+  { condition }: Assertion,
+  declared: readonly string[],
+): readonly Diagnostic[] {
+  const errors: Diagnostic[] = [];
+  visitExpression(condition, (node) => {
+    const [set, item] = node.kind === "call" && node.name === "contains" ? node.args : [];
+    const name =
+      set?.kind === "variable" && set.name === "handlers" && item ? literalString(item) : undefined;
+    if (name !== undefined && !declared.includes(name))
+      errors.push(
+        errorDiagnostic(
+          "invalid-test-file",
+          `Unknown handler "${name}"`,
+          `The module has no such handler.${didYouMean(name, declared)}`,
+          { range: item! },
+        ),
+      );
+  });
+  return errors;
 }

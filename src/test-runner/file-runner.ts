@@ -8,7 +8,7 @@ import type { Plan } from "../engine/index.ts";
 import type { Scope } from "../lang/eval/scope.ts";
 import { objectValue, type Value } from "../values/value.ts";
 import { applyStepBlocks } from "./apply-step-blocks.ts";
-import { checkAssertion } from "./check-assertion.ts";
+import { checkAssertion, checkHandlerNames } from "./check-assertion.ts";
 import type { Coverage } from "./coverage.ts";
 import { compareFailures } from "./expected-failures.ts";
 import type { GeneratedRoot } from "./generated-root.ts";
@@ -132,6 +132,11 @@ export class FileRunner {
         findings.diagnostics.push(notIdempotentError(run, changes));
       }
     }
+
+    const handlers = instances.flatMap(({ role, member }) => (role === "handler" ? member : []));
+    // A plan that failed as expected has no instances.
+    if (execution.plan !== undefined)
+      findings.diagnostics.push(...run.assertions.flatMap((one) => checkHandlerNames(one, handlers)));
 
     const withOutputs = onHost(withNames(scope, { output: objectValue(execution.outputs) }));
     const withResults = (host: TestHost) =>

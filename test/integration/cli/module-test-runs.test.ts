@@ -260,3 +260,15 @@ test("never applies a circuit to its own hosts", async () => {
   });
   expect(output).toContain("Cannot test a circuit that has its own hosts");
 });
+
+test("points to the line in which two strings differ, and rejects a misspelt handler", async () => {
+  const { output } = await runTest(`
+run "a" {
+  command = plan
+  variables { title = "a\\nb \\nc" }
+  assert { condition = step.page.content == "a\\nb\\nc" }
+  assert { condition = !contains(handlers, "relaod") }
+}`);
+  expect(output).toContain('first differ in line 2: left: "b \\n" right: "b\\n"');
+  expect(output).toMatch(/Unknown handler "relaod".*Did you mean "reload"/);
+});
