@@ -82,7 +82,9 @@ export {
 export { mayBeSkippedDeclaration } from "./check/references.ts";
 export { readDynamicBlock, getEffectiveBlockType } from "./declare/dynamic-block.ts";
 export { getReferencePath } from "./declare/reference-list.ts";
+export { readBody, readSingleBlock } from "./declare/body-reader.ts";
 export { formatFileAndLine } from "./declare/labels.ts";
+export { readLiteralBoolean, readLiteralString } from "./declare/literal-arguments.ts";
 export { literalKey, literalString } from "./hosts/literal-expressions.ts";
 export {
   collectBodyExpressions,

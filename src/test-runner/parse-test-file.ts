@@ -1,11 +1,16 @@
 /** @module Reads the blocks of a test file, and reports every error that needs no evaluation. */
-import { getReferencePath, literalString } from "../compiler/index.ts";
+import {
+  getReferencePath,
+  literalString,
+  readBody,
+  readLiteralBoolean,
+  readLiteralString,
+  readSingleBlock,
+} from "../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { suggestOrListChoices } from "../diagnostics/suggestions.ts";
 import { sharedSshSettings } from "../host/login/index.ts";
-import { evaluate } from "../lang/eval/evaluate.ts";
-import { createScope } from "../lang/eval/scope.ts";
 import { parseFile } from "../lang/hcl/parse/parse.ts";
 import {
   type Attribute,
@@ -59,6 +64,7 @@ const getName = ({ labels }: Block): string => labels[0]!.value;
 
 class TestFileReader {
   readonly problems: Diagnostic[] = [];
+  readonly #add = (problem: Diagnostic): void => void this.problems.push(problem);
 
   readFile(file: SourceFile, body: HclBody): TestFile {
     const start = { file, start: 0, end: 0 };
@@ -134,7 +140,7 @@ class TestFileReader {
       expectedFailures: this.#readList(findAttribute(body, "expect_failures")).flatMap(
         (item) => this.#readExpectedFailure(item) ?? [],
       ),
-      isIdempotent: this.#readFlag(findAttribute(body, "idempotent")) ?? true,
+      isIdempotent: readLiteralBoolean(findAttribute(body, "idempotent"), true, this.#add),
       range,
     };
   }
@@ -147,30 +153,16 @@ class TestFileReader {
     return this.#report(expression, "Invalid command", "The command must be plan or apply, without quotes.");
   }
 
-  #readFlag(argument: Attribute | undefined): boolean | undefined {
-    if (argument === undefined) return undefined;
-    const { data } = evaluate(argument.expression, createScope({})).value;
-    if (typeof data === "boolean") return data;
-    return this.#report(argument.expression, "Invalid value", `${argument.name} must be true or false.`);
-  }
-
   #readSource(blocks: readonly Block[]): string {
-    const block = this.#takeOne(blocks);
+    const block = readSingleBlock(blocks, "a run", this.#add);
     if (block !== undefined)
       this.#check(block.body, block.header, { arguments: ["source"], required: ["source"] });
-    const expression = findAttribute(block?.body, "source")?.expression;
-    const source = expression && literalString(expression);
-    if (expression !== undefined && source === undefined)
-      this.#report(
-        expression,
-        "Invalid module source",
-        'The source must be a literal string, such as "./tests/setup".',
-      );
-    return source === undefined || source === "." ? "./" : source;
+    const source = readLiteralString(findAttribute(block?.body, "source"), this.#add);
+    return source === "" || source === "." ? "./" : source;
   }
 
   #readVariables(blocks: readonly Block[]): readonly Attribute[] {
-    const block = this.#takeOne(blocks);
+    const block = readSingleBlock(blocks, "a test file or run", this.#add);
     if (block === undefined) return [];
     const variables = listArguments(block.body);
     this.#check(block.body, block.header, { arguments: variables.map(({ name }) => name) });
@@ -220,45 +212,28 @@ class TestFileReader {
     );
   }
 
-  #takeOne([first, second]: readonly Block[]): Block | undefined {
-    if (second !== undefined)
-      this.#report(second.header, `Duplicate ${second.type} block`, "Merge the two blocks.");
-    return first;
-  }
-
   /** Checks a body against its schema, and returns a function that lists the valid blocks of a type. */
   #check(body: HclBody, header: SourceRange, schema: BodySchema): (type: string) => readonly Block[] {
     const { arguments: names = [], required = [], named = [], unnamed = [] } = schema;
-    const reject = (range: SourceRange, noun: string, name: string) =>
-      this.#report(
-        range,
-        `Unsupported ${noun} "${name}"`,
-        suggestOrListChoices(name, [...names, ...named, ...unnamed]),
-      );
+    const where = header.end === 0 ? "a test file" : "this block";
+    const { blocks } = readBody(
+      body,
+      { where, attributes: names, blocks: [...named, ...unnamed] },
+      this.#add,
+    );
     const valid: Block[] = [];
-    for (const item of body.items) {
-      if (item.kind === "attribute") {
-        if ([...named, ...unnamed].includes(item.name))
-          this.#report(
-            item.nameRange,
-            `Unsupported argument "${item.name}"`,
-            "Write it as a block, without =.",
-          );
-        else if (!names.includes(item.name)) reject(item.nameRange, "argument", item.name);
-        continue;
-      }
-      const { type, labels } = item;
+    for (const block of blocks) {
+      const { type, labels } = block;
       const isNamed = named.includes(type);
-      if (!isNamed && !unnamed.includes(type)) reject(item.typeRange, "block", type);
-      else if (labels.length !== Number(isNamed))
+      if (labels.length !== Number(isNamed))
         this.#report(
-          item.header,
+          block.header,
           `Invalid ${type} block`,
           `Write it as ${type} ${isNamed ? '"NAME" ' : ""}{ … }.`,
         );
-      else if (isNamed && valid.some((other) => other.type === type && getName(other) === getName(item)))
-        this.#report(item.header, `Duplicate ${type} "${getName(item)}"`, "Give each block its own name.");
-      else valid.push(item);
+      else if (isNamed && valid.some((other) => other.type === type && getName(other) === getName(block)))
+        this.#report(block.header, `Duplicate ${type} "${getName(block)}"`, "Give each block its own name.");
+      else valid.push(block);
     }
     for (const name of required)
       if (findAttribute(body, name) === undefined)
