@@ -50,7 +50,7 @@ export async function runTests(options: TestOptions, reporter: TestReporter): Pr
     reporter.fileEnded(files.at(-1)!);
   }
   const status = options.signal.aborted ? "error" : combineStatuses(files);
-  // Runs that were cut short say nothing about the steps that the tests would exercise.
+  // After an error, the list would include the steps of the skipped runs.
   return { status, files, diagnostics, unexercised: status === "error" ? [] : coverage.listUnexercised() };
 }
 

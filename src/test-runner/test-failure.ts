@@ -1,4 +1,4 @@
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 
 /** Ends a run or a test file because of errors that the user must see. */
 export class TestFailure extends Error {
@@ -9,7 +9,7 @@ export class TestFailure extends Error {
 
 /** Throws a {@link TestFailure} if there are errors among the diagnostics. */
 export function throwIfFailed(diagnostics: readonly Diagnostic[]): void {
-  if (diagnostics.some(({ severity }) => severity === "error")) throw new TestFailure(diagnostics);
+  if (hasErrors(diagnostics)) throw new TestFailure(diagnostics);
 }
 
 /** Returns the diagnostics of a {@link TestFailure}, and throws any other error again. */

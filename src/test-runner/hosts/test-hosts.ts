@@ -9,11 +9,10 @@ import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from 
 import { dynamicType } from "../../values/type.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { type Line, printValue } from "../generated-root.ts";
-import type { KeptHost } from "../results.ts";
 import { TestFailure, throwIfFailed } from "../test-failure.ts";
 import type { HostBlock } from "../test-file.ts";
 import { evaluateKnown } from "../test-scope.ts";
-import { startContainers } from "./containers.ts";
+import { type Containers, startContainers } from "./containers.ts";
 import type { HostSpecification } from "./host-specification.ts";
 import { checkMockHost } from "./mock-facts.ts";
 
@@ -22,12 +21,8 @@ export type TestHost = HostSpecification & {
   readonly entry: Value;
 };
 
-export interface StartedHosts {
+export interface StartedHosts extends Pick<Containers, "remove" | "keep"> {
   readonly hosts: readonly TestHost[];
-  /** Removes the containers, and returns the errors. */
-  remove(): Promise<readonly Diagnostic[]>;
-  /** Leaves the containers running. */
-  keep(): readonly KeptHost[];
 }
 
 /** @throws TestFailure if a host is invalid, is not allowed, or cannot be started. No container is left then. */
@@ -45,24 +40,20 @@ export async function startHosts(
   const all = declared.map(({ host }) => host);
   throwIfFailed(all.flatMap((host) => (host.type === "mock" ? checkMockHost(host) : checkTrust(host))));
   const containerHosts = all.filter((host) => host.type === "container");
-  const containers = containerHosts.length > 0 ? await startContainers(containerHosts, signal) : undefined;
-  if (containers !== undefined && "problems" in containers) throw new TestFailure(containers.problems);
+  const containers = await startContainers(containerHosts, signal);
+  if ("problems" in containers) throw new TestFailure(containers.problems);
   const hosts = declared.map(({ host, entry }, index): TestHost => {
     // RFC 5737 reserves these addresses for documentation.
     const login =
       host.type === "mock"
         ? { address: `192.0.2.${index + 1}`, user: "root" }
-        : containers?.logins.get(host.name);
+        : containers.logins.get(host.name);
     const settings = Object.entries(login ?? {}).map(
       ([name, plain]) => [name, fromPlain(plain, dynamicType)] as const,
     );
     return { ...host, entry: objectValue(new Map([...settings, ...entry])) };
   });
-  return {
-    hosts,
-    remove: async () => (await containers?.remove()) ?? [],
-    keep: () => containers?.keep() ?? [],
-  };
+  return { hosts, remove: containers.remove, keep: containers.keep };
 }
 
 function specifyHost({ name, type, settings, range }: HostBlock, scope: Scope): HostSpecification {
