@@ -10,6 +10,7 @@ import type { CommandContext, ExitCode } from "../command.ts";
 import { type AnalyzerOption, getSelectedAnalyzers } from "../command-line/analyzer-options.ts";
 import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
+import { formatCount } from "../render/format-count.ts";
 
 type LintOption =
   | AnalyzerOption
@@ -41,8 +42,9 @@ export async function runLint(context: CommandContext<LintOption>): Promise<Exit
 
 function formatSummary(analysis: PlanAnalysisResult): string {
   const { error_count: errors, warning_count: warnings, allowed_count: allowed } = countFindings(analysis);
-  const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
   const found =
-    errors + warnings === 0 ? "no findings" : `${counted(errors, "error")}, ${counted(warnings, "warning")}`;
-  return `Checked ${counted(analysis.rules.length, "rule")}: ${found}${allowed === 0 ? "" : `; ${allowed} allowed`}.`;
+    errors + warnings === 0
+      ? "no findings"
+      : `${formatCount(errors, "error")}, ${formatCount(warnings, "warning")}`;
+  return `Checked ${formatCount(analysis.rules.length, "rule")}: ${found}${allowed === 0 ? "" : `; ${allowed} allowed`}.`;
 }

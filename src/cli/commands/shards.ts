@@ -26,6 +26,7 @@ import {
 } from "../configuration/configuration.ts";
 import { getLockTimeout } from "../engine-requests.ts";
 import { openMaintenanceStore } from "../history/open-maintenance-store.ts";
+import { formatCount } from "../render/format-count.ts";
 
 /** Prints one line for each shard. With `-json`, the output includes the workspaces and all host names. */
 export const runShardsList = (context: CommandContext<BooleanOptionSpec<"json">>): Promise<ExitCode> =>
@@ -127,8 +128,6 @@ const missingDestinationError = errorDiagnostic(
 );
 
 const notSharded = "The state is not sharded.\n";
-
-const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 function formatShards(shards: readonly Shard[]): string {
   const rows = [

@@ -11,6 +11,7 @@ import { createUrnResolver } from "../../values/urn.ts";
 import { createLineFormatter, type JsonLineFormatter } from "../json/ui-line.ts";
 import { formatDiagnosticLine, formatVersionLine } from "../json/ui-lines.ts";
 import { formatPlanLines } from "../json/ui-plan-lines.ts";
+import { formatCount } from "../render/format-count.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { countRuns, formatSummary, getStatusWord, type TestView } from "./test-view.ts";
 
@@ -23,8 +24,6 @@ function withFields(fields: Readonly<Record<string, string>>): JsonLineFormatter
   );
   return (level, message, type, rest) => line(level, message, type, { ...serialized, ...rest });
 }
-
-const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Prints the version line, and returns the view. With `isVerbose`, the view prints the plan of each run. */
 export function openJsonView(terminal: Terminal, isVerbose: boolean): TestView {

@@ -17,6 +17,7 @@ import {
   type InstanceDisplayDetails,
 } from "./circuits/row-grouping.ts";
 import { describeCoverage } from "./circuits/targeting-and-rollout-lines.ts";
+import { formatCount } from "./format-count.ts";
 import {
   collectHosts,
   describeUnreadHosts,
@@ -111,5 +112,3 @@ export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], co
     `${colors.bold(colors.green("No drift"))} found in ${formatCount(read.length, "instance")}${formatOnHosts(collectHosts(read).size)}.`;
   return text + describeUnreadHosts(findUnreadHosts(changes), all) + describeCoverage(plan);
 }
-
-const formatCount = (number: number, noun: string): string => `${number} ${noun}${number === 1 ? "" : "s"}`;

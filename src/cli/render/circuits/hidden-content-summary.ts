@@ -5,6 +5,7 @@
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
 import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
+import { formatCount } from "../format-count.ts";
 import { textDiff } from "../text-diff.ts";
 import { knownAfterApply } from "../value-lines.ts";
 
@@ -34,5 +35,3 @@ export function describeSensitiveChange(before: Value | undefined, after: Value 
   const [added, removed] = ["+", "-"].map((mark) => lines.filter((each) => each.mark === mark).length);
   return `(sensitive): ${formatContentSize(old)} -> ${formatContentSize(now)}, ${added} added, ${removed} removed`;
 }
-
-const formatCount = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
