@@ -66,7 +66,7 @@ export class TestState {
       ]),
     );
     // A provider remembers the changes of one plan, whereas the connections last for the whole file.
-    const provider = createTestProvider(createProvider({ sessions }), byAddress);
+    const provider = createTestProvider(createProvider({ sessions }), byAddress, command === "plan");
     const recorder = new ApplyEventRecorder();
     const mode = command === "destroy" ? "destroy" : "normal";
     try {

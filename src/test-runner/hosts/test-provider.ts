@@ -36,10 +36,12 @@ const addressPath = at("ssh", "address");
  * Wraps a provider for a test. Instances on mock hosts can only be planned, and only from an empty state.
  *
  * @param hosts the hosts of the test by address. Mock hosts must have passed `checkMockHost`.
+ * @param isPlanOnly whether no apply follows the plan
  */
 export function createTestProvider(
   provider: Provider,
   hosts: ReadonlyMap<string, MockHost | "real">,
+  isPlanOnly: boolean,
 ): Provider {
   const mocks = new Map<string | undefined, PlacedMock>();
   for (const [address, host] of hosts)
@@ -59,7 +61,12 @@ export function createTestProvider(
       const error = checkDeclared(request.config);
       if (error !== undefined) return refusePlan(request, error);
       const mock = findMock(request.config);
-      return mock === undefined ? provider.planResource(request) : planOnMock(provider, mock, request);
+      const response = await (mock === undefined
+        ? provider.planResource(request)
+        : planOnMock(provider, mock, request));
+      return isPlanOnly
+        ? { ...response, diagnostics: response.diagnostics.map(failOnFalseAssertion) }
+        : response;
     },
     async readData(request) {
       const error = checkDeclared(request.config);
@@ -76,23 +83,22 @@ async function planOnMock(provider: Provider, mock: PlacedMock, request: PlanReq
   // The core skips everything that needs the host while the address is unknown.
   const config = setPath(request.config, addressPath, unknownValue(stringType));
   const response = await provider.planResource({ ...request, config });
-  const diagnostics = response.diagnostics.map(failOnFalseAssertion);
-  if (hasErrors(response.diagnostics)) return { ...response, diagnostics };
+  if (hasErrors(response.diagnostics)) return response;
   // The review of the plan compares the steps that have the same address.
   const planned = setPath(response.planned, addressPath, stringValue(mock.address));
   const results = isSkippedByCondition(getFields(config)!) === false ? findResults(mock, request) : undefined;
-  if (results === undefined) return { ...response, planned, diagnostics };
+  if (results === undefined) return { ...response, planned };
   const errors = results.problems.map((detail) =>
     errorDiagnostic("invalid-mock-host", "Invalid mock host", detail, { range: mock.host.range }),
   );
   return {
     ...response,
     planned: withAttributes(kinds.get(request.type)!.schema, planned, results.object),
-    diagnostics: [...diagnostics, ...errors],
+    diagnostics: [...response.diagnostics, ...errors],
   };
 }
 
-/** A plan only warns about a false `assert` step, because the apply fails. A mock host has no apply. */
+/** A plan only warns about a false `assert` step, because the apply reports the error. */
 const failOnFalseAssertion = (diagnostic: Diagnostic): Diagnostic =>
   diagnostic.code === "assertion-will-fail"
     ? { ...diagnostic, severity: "error", code: "assertion-failed", summary: "Assertion failed" }
