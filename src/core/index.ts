@@ -113,3 +113,4 @@ export {
   listWrittenFiles,
   secretContentFlag,
 } from "../resources/framework/text/file-content.ts";
+export { isLoginFailure } from "./login/forget-gone-host.ts";

@@ -2,6 +2,7 @@
  * @module Compares the errors of a run with its `expect_failures`. An error belongs to the block that it points into,
  * and to the step or handler that it names, because errors such as a failed validation have no source range.
  */
+import { isLoginFailure } from "../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { subjectFromAddress } from "../engine/index.ts";
 import type { Block } from "../lang/hcl/syntax-tree.ts";
@@ -37,6 +38,8 @@ export function compareFailures(
     const errors = diagnostics.filter(
       (one) =>
         one.severity === "error" &&
+        // A failed connection names the step that needed it, but does not test that step.
+        !isLoginFailure(one) &&
         (own.some((block) => pointsInto(one, block)) || isAbout(one, root, `${module.name}/${name}`)),
     );
     for (const error of errors) matched.add(error);

@@ -36,7 +36,7 @@ export async function findGoneHost(
 /** Adds the ways to forget a host to the error of a destroy that could not connect to it. */
 export function withGoneHostAdvice(response: ApplyResponse): ApplyResponse {
   const advise = (one: Diagnostic): Diagnostic =>
-    one.severity === "error" && connectionCodes.has(one.code) ? appendDetail(one, goneHostAdvice) : one;
+    one.severity === "error" && isLoginFailure(one) ? appendDetail(one, goneHostAdvice) : one;
   return { ...response, diagnostics: response.diagnostics.map(advise) };
 }
 
@@ -47,6 +47,9 @@ const connectionCodes: ReadonlySet<string> = new Set([
   "host-key-unknown",
   "invalid-login-settings",
 ]);
+
+/** Checks whether a diagnostic reports a failure to connect or log in to a host. */
+export const isLoginFailure = ({ code }: Diagnostic): boolean => connectionCodes.has(code);
 
 /** The next steps after a destroy has failed to connect. */
 export const goneHostAdvice =
