@@ -6,7 +6,7 @@ export const testCommand: CommandDefinition = command({
   name: "test",
   summary: "Run the tests of a module on mock hosts or in containers",
   description:
-    "This command runs the *.circuittest.hcl files in the working directory and in its tests directory. After each apply, it checks that the next plan is empty. It never reads or writes the state, the history or the backend. With -untrusted or -no-exec, only mock hosts are allowed. The exit code is 1 if a test fails or if there are no tests.",
+    "This command runs the *.circuittest.hcl files in the working directory and in its tests directory. After each apply, it checks that the next plan is empty. It never reads or writes the state, the history or the backend. With -untrusted, only mock hosts are allowed. The exit code is 1 if a test fails or if there are no tests.",
   options: [
     {
       kind: "list",
