@@ -95,7 +95,12 @@ export const testsByFolder = {
   "src/sdk": ["contract/template", "integration/compiler/constructs-equal", "e2e/constructs"],
   "src/secrets": ["engines/decryption"],
   "src/secrets/vault": ["engines/ephemeral"],
-  "src/test-runner": ["e2e/test-runner"],
+  "src/test-runner": [
+    "integration/cli/module-test-runs",
+    "integration/cli/test-command",
+    "integration/cli/circuits",
+    "e2e/test-runner",
+  ],
   "src/values": ["differential", "contract/wire"],
   templates: ["contract/template", "e2e/plugins"],
   "test/bench": ["repo", "e2e/bench"],
