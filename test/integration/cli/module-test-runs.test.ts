@@ -212,6 +212,14 @@ variable "root" {}
   expect(output).toMatch(/"config"\.\.\. pass.*"other"\.\.\. fail.*File validation failed/);
 });
 
+test("fails a plan with a false assert step", async () => {
+  const guarded = 'circuit "guarded" {\nstep "guard" {\nassert { condition = false }\n}\n}\n';
+  const { status, output } = await runTest('run "a" {\ncommand = plan\nmodule { source = "./guarded" }\n}', {
+    "guarded/main.circuit.hcl": guarded,
+  });
+  expect([status, output]).toEqual([1, expect.stringContaining("Error: Assertion failed")]);
+});
+
 test("leaves the other hosts alone in a run for some hosts, and keeps a state for each module", async () => {
   const { status, output, root } = await runTest(
     `${host("b", "127.0.0.1")}
