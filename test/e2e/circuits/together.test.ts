@@ -13,10 +13,11 @@ import { startTimeServer } from "./time-server.ts";
 const scenarios = { ...systemScenarios, ...webScenarios, ...backendScenarios };
 
 test("every ready-made circuit has a scenario", () => {
+  // The lab's repository lacks logrotate, so only the module's own tests run it.
   // The patch module belongs in a procedure, and patch.test.ts runs it.
   // The release module needs an application to deploy, and release.test.ts runs it.
   // The worker module needs Temporal and a backend, and worker.test.ts runs it.
-  const others = ["README.md", "patch", "release", "worker"];
+  const others = ["README.md", "logrotate", "patch", "release", "worker"];
   const circuits = readdirSync(join(repositoryRoot, "circuits")).filter((name) => !others.includes(name));
   expect(Object.keys(scenarios).sort()).toEqual(circuits.sort());
 });

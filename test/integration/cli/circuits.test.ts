@@ -214,6 +214,7 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["firewall", "ssh_from = []", "ssh_from list must contain"],
     ["haproxy", 'services = { a = { port = 80, servers = { b = "b" } } }', "ADDRESS:PORT"],
     ["kernel", 'arguments = ["$(reboot)"]', "NAME=VALUE"],
+    ["logrotate", 'logs = { a = { paths = ["a.log"] } }', "Each path must be absolute"],
     ["nginx", "sites = { a = {} }", "exactly one of root"],
     ["node_exporter", "port = 80", "does not run as root"],
     ["patch", 'services = ["a\'; reboot"]', "name of a systemd unit"],

@@ -10,6 +10,7 @@ const exampleArguments: Readonly<Record<string, string>> = {
   firewall: 'allow = {\nweb = { ports = [80, 443], from = ["anywhere"] }\n}',
   haproxy: 'services = {\nshop = { port = 80, servers = { app1 = "10.0.2.5:80", app2 = "10.0.2.6:80" } }\n}',
   kernel: 'sysctl = { "net.core.somaxconn" = 8192 }',
+  logrotate: 'logs = {\nshop = { paths = ["/var/log/shop/*.log"], frequency = "daily", count = 14 }\n}',
   nginx: 'sites = {\nblog = { root = "/var/www/html" }\n}',
   node_exporter: 'labels = { team = "shop" }',
   patch: 'services = ["cron"]',
