@@ -7,6 +7,8 @@
 export const testsByFolder = {
   circuits: [
     "integration/cli/circuits",
+    "e2e/circuits/access",
+    "e2e/circuits/upkeep",
     "e2e/circuits/system",
     "e2e/circuits/web-services",
     "e2e/circuits/backend-services",
@@ -17,6 +19,8 @@ export const testsByFolder = {
     "e2e/circuits/backup-and-release",
   ],
   "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
+  "circuits/logrotate": ["integration/cli/circuits", "e2e/circuits/logrotate"],
+  "circuits/patch": ["e2e/circuits/patch"],
   "circuits/release": [
     "integration/cli/circuits",
     "e2e/circuits/backup-and-release",

@@ -41,9 +41,6 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
       "runuser -u bob -- crontab -l": /not allowed/,
       "runuser -u bob -- su alice </dev/null": "su: Permission denied",
     },
-    drift: "echo bob >>/etc/cron.allow",
-    upgrade: { '"deploy"': '"alice"' },
-    upgraded: { "runuser -u alice -- crontab -l": "no crontab for alice" },
     keepsSettings: true,
     removed: { "runuser -l plain -c 'umask; crontab -l'": "0022\nno crontab for plain" },
   },
@@ -54,9 +51,6 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
       [login("bob", "groups; sudo -n true")]: /^bob developers\n.*password is required/s,
       [login("alice", "true", "bob")]: refused,
     },
-    drift: "cat /root/bob.pub >>/home/alice/.ssh/authorized_keys",
-    upgrade: { 'on = ["web"]': 'on = ["database"]', '"passwordless"': '"none"' },
-    upgraded: { "id bob": /no such user/, [login("alice", "sudo -n true")]: /password is required/ },
     removed: { "id alice; ls -d /home/alice": /no such user\n\/home\/alice$/ },
   },
   firewall: {
@@ -71,15 +65,6 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
   sshd: {
     packages: ["openssh"],
     works: { [login("root", "true", "alice")]: refused, "sshd -T | grep -c '^macs.*sha1'": "0" },
-    drift: "rm /etc/ssh/sshd_config.d/00-hardening.conf; systemctl restart ssh",
-    upgrade: {
-      "names)":
-        'names)\nmatches = { jump = { match = "User alice", settings = { AllowTcpForwarding = true } } }',
-    },
-    upgraded: {
-      "for user in alice deploy; do sshd -T -C user=$user | grep allowtcp; done":
-        "allowtcpforwarding yes\nallowtcpforwarding no",
-    },
     keepsSettings: true,
     removed: { [login("root", "whoami", "alice")]: "root" },
   },
@@ -100,9 +85,6 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
   chrony: {
     packages: ["chrony"],
     works: { "chronyc -n tracking": /Stratum +: 2\n.*Leap status +: Normal/s, "pgrep -ao chronyd": / -x$/ },
-    drift: "sed -i /^server/d /etc/chrony/chrony.conf; systemctl restart chrony",
-    upgrade: { servers: 'allow = ["192.0.2.0/24"]\nservers' },
-    upgraded: { "chronyc accheck 192.0.2.1; chronyc accheck 192.0.3.1": /allowed\n.*denied/ },
     removed: { "systemctl is-active chrony": "active" },
   },
   unattended_upgrades: {
@@ -113,9 +95,6 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
       [calendar]: /OnCalendar=Thu /,
       [upgradedVersion]: "conn3x-lib\t1.0",
     },
-    drift: "systemctl disable --now apt-daily-upgrade.timer",
-    upgrade: { exclude: 'origins = ["origin=*"]\nexclude', canary: "web" },
-    upgraded: { [calendar]: /OnCalendar=Tue /, [upgradedVersion]: "conn3x-lib\t2.0" },
     keepsSettings: true,
     removed: { [calendar]: "", "apt-config dump | grep postgresql-": "" },
   },
