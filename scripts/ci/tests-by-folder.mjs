@@ -11,6 +11,7 @@ export const testsByFolder = {
     "e2e/circuits/upkeep",
     "e2e/circuits/system",
     "e2e/circuits/web-services",
+    "e2e/circuits/web-containers",
     "e2e/circuits/backend-services",
   ],
   "circuits/backup": [
@@ -20,7 +21,6 @@ export const testsByFolder = {
   ],
   "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
   "circuits/logrotate": ["integration/cli/circuits", "e2e/circuits/logrotate"],
-  "circuits/patch": ["e2e/circuits/patch"],
   "circuits/release": [
     "integration/cli/circuits",
     "e2e/circuits/backup-and-release",

@@ -12,7 +12,7 @@ const stopped = (unit: string) => ({
   [`systemctl is-active ${unit}; systemctl is-enabled ${unit}`]: "inactive\ndisabled",
 });
 /** A command that prints the certificate that nginx serves. */
-export const servedCertificate =
+const servedCertificate =
   "openssl s_client -connect localhost:443 -servername localhost </dev/null 2>/dev/null | openssl x509";
 const servesItsFile = { [`${servedCertificate} | cmp - /etc/ssl/internal/web.crt`]: "" };
 
@@ -24,9 +24,6 @@ export const webScenarios: Readonly<Record<string, CircuitScenario>> = {
       "openssl verify -verify_hostname web1.example.org /etc/ssl/internal/web.crt": /OK$/,
       ...servesItsFile,
     },
-    drift: "rm /etc/ssl/internal/web.key",
-    upgrade: { '"localhost"': '"localhost", "shop.example.org"' },
-    upgraded: { "curl -sS --connect-to ::localhost https://shop.example.org/health": "fine" },
     removed: {
       "openssl verify /var/lib/internal-ca/ca.crt": /self-signed/,
       "find /etc/ssl -name 'web.*'": "",
@@ -39,20 +36,6 @@ export const webScenarios: Readonly<Record<string, CircuitScenario>> = {
       "curl -sS -H 'Host: other' localhost": /Empty reply/,
       "echo page | tee /var/www/html/.env >/var/www/html/page; curl -fsS localhost:8080/page localhost:8080/.env":
         /page.*404|404.*page/s,
-    },
-    drift: "echo broken >/etc/nginx/nginx.conf; systemctl stop nginx",
-    upgrade: {
-      '200 ok;"': '200 fine;", "= /host" = "return 200 $http_host;"',
-      locations: `ordered_locations = [
-  { match = "~ ^/order/z", directives = "return 200 first;" },
-  { match = "~ ^/order", directives = "return 200 second;" },
-]
-locations`,
-    },
-    upgraded: {
-      "curl -sS localhost:8080/health": "fine",
-      "curl -sS https://localhost/order/z https://localhost/order/a": "firstsecond",
-      "curl -sS -H 'Host: localhost:4443' https://localhost/host": "localhost:4443",
     },
     removed: stopped("nginx"),
   },

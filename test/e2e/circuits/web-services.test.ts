@@ -7,7 +7,7 @@ import {
   defineUpgradeAndRemovalTests,
   setUpCircuitScenarios,
 } from "./circuit-scenarios.ts";
-import { installCurl, servedCertificate, webScenarios } from "./service-scenarios.ts";
+import { installCurl, webScenarios } from "./service-scenarios.ts";
 
 describeLab("ready-made circuits for web services", { timeout: 600_000 }, () => {
   const stage = setUpCircuitScenarios(labHosts(1), webScenarios);
@@ -16,15 +16,6 @@ describeLab("ready-made circuits for web services", { timeout: 600_000 }, () => 
   beforeAll(() => installCurl(host()));
 
   defineApplyAndRepairTests(stage);
-
-  test("a certificate that expires tomorrow is renewed and served", async () => {
-    await host().must(`set -e; cd /var/lib/internal-ca
-      openssl x509 -x509toreq -copy_extensions copy -in issued/web1/web.crt -key /etc/ssl/internal/web.key |
-        openssl x509 -req -copy_extensions copy -CA ca.crt -CAkey ca.key -days 1 -out /etc/ssl/internal/web.crt
-      cp /etc/ssl/internal/web.crt issued/web1; systemctl restart nginx`);
-    await configure().apply("-step=certificates");
-    await check({ [`${servedCertificate} -noout -checkend ${89 * 86_400}`]: "Certificate will not expire" });
-  });
 
   test("listen = host.address makes HAProxy listen only on the host's address", async () => {
     await configure({ haproxy: { check_path: "listen = host.address\ncheck_path" } }).apply("-step=haproxy");
@@ -54,10 +45,7 @@ describeLab("ready-made circuits for web services", { timeout: 600_000 }, () => 
     await check({ "haproxy-server status | grep -c UP$": "2" });
   });
 
-  defineRejectionTests(stage, [
-    ["nginx", { return: "retrun" }, 'unknown directive "retrun"'],
-    ["haproxy", { "8000": '8000\nbalance = "fair"' }, "balance only supports"],
-  ]);
+  defineRejectionTests(stage, [["haproxy", { "8000": '8000\nbalance = "fair"' }, "balance only supports"]]);
 
   defineUpgradeAndRemovalTests(stage);
 });
