@@ -3,7 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import { quote } from "../../lang/hcl/print/quote.ts";
-import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { isExecutionForbidden } from "../../platform/process/start.ts";
 import { isStringArray } from "../../values/json/json-tree.ts";
 import { fromPlain, isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { dynamicType } from "../../values/type.ts";
@@ -100,12 +100,12 @@ function specifyHost({ name, type, settings, range }: HostBlock, scope: Scope): 
 }
 
 const checkTrust = ({ type, range }: HostSpecification): readonly Diagnostic[] =>
-  isCheckoutUntrusted()
+  isExecutionForbidden()
     ? [
         errorDiagnostic(
           "untrusted-test-host",
-          "Host not allowed with -untrusted",
-          `A test would run the checkout's commands on this ${type} host. Select the files with mock hosts with -filter, or review the checkout and run without -untrusted.`,
+          "Host not allowed with -untrusted or -no-exec",
+          `A test would run the checkout's commands on this ${type} host. Select the files with mock hosts with -filter, or review the checkout and run without that option.`,
           { range },
         ),
       ]
