@@ -11,8 +11,6 @@ import {
 } from "../engine/index.ts";
 import { ApplyEventRecorder, type ChangeEffect, classifyEffect } from "../engine/json/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
-import { getStringAt } from "../values/nested-values.ts";
-import { at } from "../values/path.ts";
 import { isNull, type Value } from "../values/value.ts";
 import type { GeneratedRoot } from "./generated-root.ts";
 import type { TestHost } from "./hosts/test-hosts.ts";
@@ -59,14 +57,8 @@ export class TestState {
   ): Promise<Execution> {
     // With `run_on`, an apply could otherwise try to connect to a mock host.
     const usable = hosts.filter(({ type }) => command === "plan" || type !== "mock");
-    const byAddress = new Map(
-      usable.map((host) => [
-        getStringAt(host.entry, at("address"))!,
-        host.type === "mock" ? host : ("real" as const),
-      ]),
-    );
     // A provider remembers the changes of one plan, whereas the connections last for the whole file.
-    const provider = createTestProvider(createProvider({ sessions }), byAddress, command === "plan");
+    const provider = createTestProvider(createProvider({ sessions }), usable, command === "plan");
     const recorder = new ApplyEventRecorder();
     const mode = command === "destroy" ? "destroy" : "normal";
     try {

@@ -8,6 +8,7 @@ import type {
   Provider,
 } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { mergeLoginSettings } from "../../host/login/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { customFactsKind, factsData, factsKind, kinds } from "../../resources/index.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -22,6 +23,7 @@ import { nullValue, objectValue, stringValue, unknownValue, type Value } from ".
 import type { MockHost } from "./host-specification.ts";
 import { buildMockFacts } from "./mock-facts.ts";
 import { type CompletedObject, completeObject, listResultTypes } from "./mock-values.ts";
+import type { TestHost } from "./test-hosts.ts";
 
 /** A mock host with the address that the test has assigned to it. */
 interface PlacedMock {
@@ -35,23 +37,29 @@ const addressPath = at("ssh", "address");
 /**
  * Wraps a provider for a test. Instances on mock hosts can only be planned, and only from an empty state.
  *
- * @param hosts the hosts of the test by address. Mock hosts must have passed `checkMockHost`.
+ * @param hosts the hosts of the test. Mock hosts must have passed `checkMockHost`.
  * @param isPlanOnly whether no apply follows the plan
  */
 export function createTestProvider(
   provider: Provider,
-  hosts: ReadonlyMap<string, MockHost | "real">,
+  hosts: readonly TestHost[],
   isPlanOnly: boolean,
 ): Provider {
   const mocks = new Map<string | undefined, PlacedMock>();
-  for (const [address, host] of hosts)
-    if (host !== "real") mocks.set(address, { host, address, facts: buildMockFacts(host, address).object });
+  const routes = new Set<string | undefined>();
+  for (const host of hosts) {
+    const address = getStringAt(host.entry, at("address"))!;
+    if (host.type !== "mock") routes.add(identifyRoute(host.entry));
+    else mocks.set(address, { host, address, facts: buildMockFacts(host, address).object });
+  }
   const findMock = (object: Value) => mocks.get(getStringAt(object, addressPath));
 
-  /** An unknown address is checked when the apply plans the instance again. */
+  /** An unknown login is checked when the apply plans the instance again. */
   const checkDeclared = (config: Value): Diagnostic | undefined => {
     const address = getPath(config, addressPath)?.data;
-    if (typeof address !== "string" || hosts.has(address)) return undefined;
+    if (typeof address !== "string" || mocks.has(address)) return undefined;
+    const route = identifyRoute(getPath(config, at("ssh")));
+    if (route === undefined || routes.has(route)) return undefined;
     return isSkippedByCondition(getFields(config)!) === true ? undefined : undeclaredHostError(address);
   };
 
@@ -77,6 +85,18 @@ export function createTestProvider(
     listDeliveredFiles: async (type, planned) =>
       findMock(planned) === undefined ? provider.listDeliveredFiles?.(type, planned) : undefined,
   };
+}
+
+/**
+ * Returns a key for the settings that select the machine, or undefined if the login cannot be used yet. The address is
+ * not enough: `localhost` may be a virtual machine on one port, and the controller on another.
+ */
+function identifyRoute(ssh: Value | undefined): string | undefined {
+  const login = mergeLoginSettings(ssh);
+  if ("problem" in login) return undefined;
+  const { transport, execCommand, proxyCommand, proxyJump, sshConfigFile, bastions = [] } = login;
+  const hops = [...bastions, login].map(({ address, port }) => [address, port ?? 22]);
+  return JSON.stringify([hops, transport === "local", execCommand, proxyCommand, proxyJump, sshConfigFile]);
 }
 
 async function planOnMock(provider: Provider, mock: PlacedMock, request: PlanRequest): Promise<PlanResponse> {
@@ -164,6 +184,6 @@ const undeclaredHostError = (address: string): Diagnostic =>
   errorDiagnostic(
     "undeclared-test-host",
     "Host is not part of the test",
-    `This would run on ${JSON.stringify(address)}, but a test touches only the hosts that it declares. Add a host block and pass hosts.NAME.address to the module, or disable the step with a variable.`,
+    `This would run on ${JSON.stringify(address)}, but the test declares no host with that address, port and connection method. Add such a host block and pass the host to the module, or disable the step with a variable.`,
     { attribute: addressPath },
   );

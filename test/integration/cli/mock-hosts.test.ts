@@ -178,7 +178,7 @@ ${run("unexpected", 'hosts = ["small"]')}`;
       step("q", "query", `run = "touch ${marker}"`, local),
       run("local"),
     );
-    expect(output).toContain('"localhost", but a test touches only the hosts that it declares.');
+    expect(output).toContain('"localhost", but the test declares no host with that address');
     expect(existsSync(marker)).toBe(false);
     expect(status).toBe(1);
   });
