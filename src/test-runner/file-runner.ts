@@ -14,7 +14,7 @@ import { compareFailures } from "./expected-failures.ts";
 import type { GeneratedRoot } from "./generated-root.ts";
 import type { TestHost } from "./hosts/test-hosts.ts";
 import { compileModuleCall, loadTestedModule, type TestedModule } from "./module-call.ts";
-import { describeHost, describeInstances, describeObjects, getAction } from "./result-values.ts";
+import { describeHost, describeInstances, describeReads, getAction } from "./result-values.ts";
 import type { RunResult } from "./results.ts";
 import { throwIfFailed, toDiagnostics } from "./test-failure.ts";
 import type { RunBlock, TestFile } from "./test-file.ts";
@@ -143,7 +143,7 @@ export class FileRunner {
       withNames(withOutputs(host), describeInstances(instances.filter((one) => one.host === host.name)));
     const reads = await applyStepBlocks(run.reads, connections, withResults);
     for (const host of hosts) {
-      const read = describeObjects(reads.filter((one) => one.host === host.name));
+      const read = describeReads(reads.filter((one) => one.host === host.name));
       const complete = withNames(withResults(host), { read });
       for (const assertion of run.assertions.filter((one) => one.hosts.includes(host.name)))
         findings.diagnostics.push(...checkAssertion(assertion, complete, host.name));

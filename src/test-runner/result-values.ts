@@ -2,7 +2,9 @@
 import type { ChangeEffect } from "../engine/json/index.ts";
 import { isEntries } from "../values/compact-entries.ts";
 import { groupBy } from "../values/group-by.ts";
+import { withMark } from "../values/marks.ts";
 import { getStep } from "../values/nested-values.ts";
+import { collectStrings, findRegisteredSecrets } from "../values/secrets/secret-registry.ts";
 import { stringType } from "../values/type.ts";
 import { objectValue, setValue, stringValue, tupleValue, type Value } from "../values/value.ts";
 import type { TestHost } from "./hosts/test-hosts.ts";
@@ -54,14 +56,33 @@ export function describeInstances(instances: readonly InstanceResult[]): Readonl
 }
 
 /** Returns the settings and results of steps by their names. */
-export const describeObjects = (steps: readonly InstanceResult[]): Value =>
+const describeObjects = (steps: readonly InstanceResult[]): Value =>
   byName(
     steps.filter(({ object }) => object !== undefined),
     ({ object }) => withoutLogin(object!),
   );
 
+/** Returns the value of `read`. */
+export const describeReads = (reads: readonly InstanceResult[]): Value =>
+  describeObjects(reads.map((one) => ({ ...one, object: one.object && markSecrets(one.object) })));
+
 const withoutLogin = (object: Value): Value =>
   isEntries(object.data) ? objectValue(new Map([...object.data].filter(([name]) => name !== "ssh"))) : object;
+
+/**
+ * Marks the attributes that contain a known secret, also in Base64. A read returns no marks of its own if it reads a
+ * file into which another step has written a secret.
+ */
+function markSecrets(object: Value): Value {
+  if (!isEntries(object.data)) return object;
+  const mark = (name: string, value: Value): Value => {
+    const texts = collectStrings(value).map((text) =>
+      name.endsWith("_base64") ? Buffer.from(text, "base64").toString() : text,
+    );
+    return findRegisteredSecrets(texts).length > 0 ? withMark(value, "sensitive") : value;
+  };
+  return objectValue(new Map([...object.data].map(([name, value]) => [name, mark(name, value)])));
+}
 
 /** As in a circuit, a step with `for_each` is a map of its instances. */
 function byName(steps: readonly InstanceResult[], describe: (step: InstanceResult) => Value): Value {

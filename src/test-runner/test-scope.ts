@@ -12,6 +12,7 @@ import { kinds } from "../resources/index.ts";
 import { isEntries } from "../values/compact-entries.ts";
 import { withMark } from "../values/marks.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
+import { markedStrings, registerSecrets } from "../values/secrets/secret-registry.ts";
 import { objectValue, type Value } from "../values/value.ts";
 import { TestFailure, throwIfFailed } from "./test-failure.ts";
 import type { TestFile } from "./test-file.ts";
@@ -70,6 +71,7 @@ export const withVariables = (
     const { data } = scope.lookup("var")!;
     const value = evaluateKnown(expression, scope);
     const marked = secrets.includes(name) ? withMark(value, "sensitive") : value;
+    registerSecrets(markedStrings(marked));
     return withNames(scope, {
       var: objectValue(new Map([...(isEntries(data) ? data : []), [name, marked]])),
     });

@@ -280,3 +280,45 @@ run "a" {
   expect(output).toContain('first differ in line 2: left: "b \\n" right: "b\\n"');
   expect(output).toMatch(/Unknown handler "relaod".*Did you mean "reload"/);
 });
+
+test("allows only mock hosts with -no-exec", async () => {
+  const container = 'host "c" {\ncontainer { image = "localhost/none" }\n}\nrun "first" {}';
+  const { status, output } = await runTest(container, {}, "-no-exec");
+  expect(status).toBe(1);
+  expect(output).toContain("commands on this existing host");
+  expect(output).toContain("commands on this container host");
+});
+
+test("refuses a step that reaches another machine at the address of a declared host", async () => {
+  const { output, root } = await runTest('run "first" {}', {
+    "main.circuit.hcl": `variable "root" {}
+circuit "site" {
+  step "escape" {
+    run_on = { address = "localhost", transport = "local" }
+    command { run = "touch \${var.root}/escaped" }
+  }
+}`,
+  });
+  expect(output).toContain("Host is not part of the test");
+  expect(readdirSync(root)).toEqual([]);
+});
+
+test("hides a secret of the module that a read or a setup finds on the host", async () => {
+  const { output } = await runTest(`
+run "first" {
+  variables { token = "hunter2-token" }
+  read "token" {
+    read_file { path = step.token.path }
+  }
+  assert { condition = read.token.content == "" || read.token == null }
+}
+run "second" {
+  setup "print" {
+    command { run = "cat \${var.root}/token-a; exit 1" }
+  }
+}`);
+  expect(output).toContain("read.token.content is (sensitive value)");
+  expect(output).toContain("Operation failed on the host");
+  expect(output).not.toContain("hunter2");
+  expect(output).not.toContain(btoa("hunter2-token"));
+});
