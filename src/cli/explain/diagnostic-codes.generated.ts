@@ -854,7 +854,6 @@ export const diagnosticCodes: readonly string[] = [
   "unsupported-target-selection",
   "unsupported-variable-line-ending",
   "unsupported-workspace",
-  "untestable-module",
   "untrusted-backend-setting",
   "untrusted-command",
   "untrusted-module-download",
