@@ -13,6 +13,7 @@ export const testsByFolder = {
     "e2e/circuits/web-services",
     "e2e/circuits/web-containers",
     "e2e/circuits/backend-services",
+    "e2e/circuits/backend-containers",
   ],
   "circuits/backup": [
     "integration/cli/circuits",

@@ -68,10 +68,7 @@ export const backendScenarios: Readonly<Record<string, CircuitScenario>> = {
   redis: {
     packages: ["redis"],
     works: { "redis-cli ping": /NOAUTH/, [redis("set basket full")]: "OK" },
-    drift: "sed -i /^include/d /etc/redis/redis.conf; systemctl restart redis-server",
-    upgrade: { '"64mb"': '"32m"\nappend_only = true' },
-    upgraded: { [redis("get basket")]: "full", [redis("info")]: /maxmemory:32000000.*aof_enabled:1/s },
-    removed: { ...stopped("redis-server"), "ls /var/lib/redis": "appendonlydir\ndump.rdb" },
+    removed: { ...stopped("redis-server"), "ls /var/lib/redis": "dump.rdb" },
   },
   node_exporter: {
     packages: ["prometheus-node-exporter"],

@@ -1,0 +1,4 @@
+/** Runs the container tests of the ready-made circuits for backend services. */
+import { testCircuits } from "./test-circuits.ts";
+
+testCircuits("redis");
