@@ -20,8 +20,8 @@ export const testsByFolder = {
     "e2e/circuits/backend-services",
     "e2e/circuits/backup-and-release",
   ],
-  "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
   "circuits/logrotate": ["integration/cli/circuits", "e2e/circuits/logrotate"],
+  "circuits/patch": ["integration/cli/circuits", "e2e/circuits/patch"],
   "circuits/release": [
     "integration/cli/circuits",
     "e2e/circuits/backup-and-release",
