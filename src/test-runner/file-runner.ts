@@ -88,7 +88,7 @@ export class FileRunner {
       run: objectValue(this.#outputs),
       hosts: objectValue(new Map(connections.hosts.map((host) => [host.name, describeHost(host)]))),
     });
-    const scope = withVariables(outer, [...test.variables, ...run.variables], secrets);
+    const scope = withVariables(outer, [...test.variables, ...run.variables], module.configuration.variables);
     const hosts = connections.hosts.filter(({ name }) => run.hosts.includes(name));
     const state =
       (hosts[0]!.type === "mock" ? undefined : this.#applied.get(run.source)?.state) ?? new TestState();
@@ -139,8 +139,11 @@ export class FileRunner {
       findings.diagnostics.push(...run.assertions.flatMap((one) => checkHandlerNames(one, handlers)));
 
     const withOutputs = onHost(withNames(scope, { output: objectValue(execution.outputs) }));
+    // After a failed plan, an empty set of handlers would satisfy assertions that have checked nothing.
     const withResults = (host: TestHost) =>
-      withNames(withOutputs(host), describeInstances(instances.filter((one) => one.host === host.name)));
+      execution.plan === undefined
+        ? withOutputs(host)
+        : withNames(withOutputs(host), describeInstances(instances.filter((one) => one.host === host.name)));
     const reads = await applyStepBlocks(run.reads, connections, withResults);
     for (const host of hosts) {
       const read = describeReads(reads.filter((one) => one.host === host.name));

@@ -1,12 +1,13 @@
 /** @module Converts the results of a run to the values that assertions use. */
 import type { ChangeEffect } from "../engine/json/index.ts";
+import { hasUnknownCondition } from "../revision/skipped-instances.ts";
 import { isEntries } from "../values/compact-entries.ts";
 import { groupBy } from "../values/group-by.ts";
 import { withMark } from "../values/marks.ts";
 import { getStep } from "../values/nested-values.ts";
 import { collectStrings, findRegisteredSecrets } from "../values/secrets/secret-registry.ts";
 import { stringType } from "../values/type.ts";
-import { objectValue, setValue, stringValue, tupleValue, type Value } from "../values/value.ts";
+import { objectValue, setValue, stringValue, tupleValue, unknownValue, type Value } from "../values/value.ts";
 import type { TestHost } from "./hosts/test-hosts.ts";
 import type { InstanceResult } from "./test-state.ts";
 
@@ -47,13 +48,17 @@ export function describeInstances(instances: readonly InstanceResult[]): Readonl
   const ran = instances.filter((one) => one.role === "handler" && getAction(one) === "run");
   return {
     step: describeObjects(steps),
-    action: byName(steps, (one) => stringValue(getAction(one))),
+    action: byName(steps, (one) => ifCertain(one, getAction(one))),
     handlers: setValue(
       stringType,
-      ran.map(({ member }) => stringValue(member)),
+      ran.map((one) => ifCertain(one, one.member)),
     ),
   };
 }
+
+/** A plan shows an instance with an unknown `when` as if it were enabled, but an assertion must not rely on that. */
+const ifCertain = ({ object }: InstanceResult, text: string): Value =>
+  object !== undefined && hasUnknownCondition(object) ? unknownValue(stringType) : stringValue(text);
 
 /** Returns the settings and results of steps by their names. */
 const describeObjects = (steps: readonly InstanceResult[]): Value =>

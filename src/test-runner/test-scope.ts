@@ -1,15 +1,18 @@
 /** @module Evaluates the expressions of a test file. */
-import { loadParsedFile } from "../compiler/index.ts";
+import { type Configuration, loadParsedFile } from "../compiler/index.ts";
 import { providerSchema } from "../core/index.ts";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { SourceFile } from "../diagnostics/source.ts";
 import { createFunctions, createRootEvaluator, embeddedEngine, type VariableInput } from "../engine/index.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
+import { applyDefaults } from "../lang/eval/optional-attribute-defaults.ts";
 import { createInnerScope, createScope, type Scope } from "../lang/eval/scope.ts";
+import { parseTypeConstraint } from "../lang/eval/type-constraint.ts";
 import { parseExpression } from "../lang/hcl/parse/parse.ts";
 import type { Attribute, Expression } from "../lang/hcl/syntax-tree.ts";
 import { kinds } from "../resources/index.ts";
 import { isEntries } from "../values/compact-entries.ts";
+import { convert, isConversionError } from "../values/convert.ts";
 import { withMark } from "../values/marks.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { markedStrings, registerSecrets } from "../values/secrets/secret-registry.ts";
@@ -60,22 +63,31 @@ export const withNames = (scope: Scope, names: Readonly<Record<string, Value>>):
 /**
  * Returns a scope whose `var` also has these variables. Each can refer to the earlier ones.
  *
- * @param secrets the names of the variables whose values are sensitive
+ * @param declared the variables of the module, which determine the type and the sensitivity of the values
  */
 export const withVariables = (
   outer: Scope,
   variables: readonly Attribute[],
-  secrets: readonly string[],
+  declared: Configuration["variables"],
 ): Scope =>
   variables.reduce((scope, { name, expression }) => {
     const { data } = scope.lookup("var")!;
-    const value = evaluateKnown(expression, scope);
-    const marked = secrets.includes(name) ? withMark(value, "sensitive") : value;
+    const { type, sensitive, ephemeral } = declared.get(name) ?? {};
+    const value = convertToConstraint(evaluateKnown(expression, scope), type);
+    const marked = sensitive || ephemeral ? withMark(value, "sensitive") : value;
     registerSecrets(markedStrings(marked));
     return withNames(scope, {
       var: objectValue(new Map([...(isEntries(data) ? data : []), [name, marked]])),
     });
   }, outer);
+
+/** Returns the value that the module sees. An unsuitable value stays as it is, because the module reports it. */
+function convertToConstraint(value: Value, constraint: Expression | undefined): Value {
+  if (constraint === undefined) return value;
+  const { type, defaults } = parseTypeConstraint(constraint);
+  const converted = convert(applyDefaults(value, defaults), type);
+  return isConversionError(converted) ? value : converted.value;
+}
 
 /** @throws TestFailure if the evaluation fails or the value is not known */
 export function evaluateKnown(expression: Expression, scope: Scope): Value {

@@ -1,6 +1,7 @@
 /** @module Plans and applies generated root modules against a state that exists only in memory. */
+import type { Configuration } from "../compiler/index.ts";
 import { createProvider } from "../core/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import {
   createMemoryStore,
   decodeStoredInstance,
@@ -11,7 +12,8 @@ import {
 } from "../engine/index.ts";
 import { ApplyEventRecorder, type ChangeEffect, classifyEffect } from "../engine/json/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
-import { isNull, type Value } from "../values/value.ts";
+import { dynamicType } from "../values/type.ts";
+import { isNull, nullValue, type Value } from "../values/value.ts";
 import type { GeneratedRoot } from "./generated-root.ts";
 import type { TestHost } from "./hosts/test-hosts.ts";
 import { createTestProvider } from "./hosts/test-provider.ts";
@@ -83,8 +85,10 @@ export class TestState {
           instances: (plan?.changes ?? []).flatMap((change) =>
             toResult(change, classifyEffect(change), change.after),
           ),
-          outputs: new Map(
-            plan?.outputs.flatMap(({ name, after }) => (after ? [[name, after] as const] : [])),
+          outputs: withNullOutputs(
+            plan?.outputs.flatMap(({ name, after }) => (after ? [[name, after] as const] : [])) ?? [],
+            configuration,
+            diagnostics,
           ),
           diagnostics: relocate(diagnostics),
         };
@@ -95,7 +99,7 @@ export class TestState {
         instances: recorder
           .results(plan, outcome)
           .flatMap(({ change, effect }) => toResult(change, effect, objects.get(change.address))),
-        outputs: outcome.outputs,
+        outputs: withNullOutputs(outcome.outputs, configuration, outcome.diagnostics),
         // The apply evaluates the checks again, so only its own results count.
         diagnostics: relocate([
           ...diagnostics.filter(({ code }) => code !== failedCheckCode),
@@ -126,6 +130,19 @@ export class TestState {
 
 /** The code of the warning about a `check` block whose assertion is false. */
 export const failedCheckCode = "check-assertion-failed";
+
+/** Adds the null outputs, which plans and states omit. After an error, a missing output may not have been evaluated. */
+function withNullOutputs(
+  outputs: Iterable<readonly [string, Value]>,
+  configuration: Configuration,
+  diagnostics: readonly Diagnostic[],
+): ReadonlyMap<string, Value> {
+  const declared = hasErrors(diagnostics) ? [] : [...configuration.outputs.values()];
+  const nulls = declared
+    .filter(({ isGenerated }) => !isGenerated)
+    .map(({ name }) => [name, nullValue(dynamicType)] as const);
+  return new Map([...nulls, ...outputs]);
+}
 
 const toResult = (
   { member, role, host, ownKey }: Plan["changes"][number],

@@ -322,3 +322,86 @@ run "second" {
   expect(output).not.toContain("hunter2");
   expect(output).not.toContain(btoa("hunter2-token"));
 });
+
+const valuesModule = `variable "port" {
+  type    = number
+  default = 80
+  validation {
+    condition     = var.port > 0
+    error_message = "The port must be positive."
+  }
+}
+variable "site" {
+  type    = object({ name = string, scheme = optional(string, "https") })
+  default = null
+}
+circuit "values" {
+  step "version" {
+    query { run = "echo 1" }
+  }
+  step "upgrade" {
+    when = step.version.stdout == "2"
+    command { run = "true" }
+    notify = [handler.doubtful, handler.certain]
+  }
+  step "always" {
+    command { run = ":" }
+    notify = [handler.certain]
+  }
+  handler "doubtful" {
+    command { run = "true" }
+  }
+  handler "certain" {
+    command { run = ":" }
+  }
+}
+output "port" { value = var.port }
+output "site" { value = var.site }
+`;
+
+// See opentofu/opentofu#257 for null outputs, and opentofu/opentofu#2244 for the types of variables.
+test("gives assertions the null outputs, and the variables as the module sees them", async () => {
+  const { status, output } = await runTest(
+    `run "applied" {
+  assert { condition = output.site == null }
+}
+run "unchanged" {
+  command = plan
+  variables { site = run.applied.site }
+  assert { condition = output.site == null && output.port == 80 }
+}
+run "converted" {
+  command = plan
+  variables {
+    port = "8080"
+    site = { name = "shop" }
+  }
+  assert { condition = var.port == 8080 && var.site.scheme == "https" && output.site == var.site }
+}`,
+    { "main.circuit.hcl": valuesModule },
+  );
+  expect([status, output]).toEqual([0, expect.stringContaining("3 passed, 0 failed")]);
+});
+
+test("fails an assertion about an action or a handler that the plan cannot determine", async () => {
+  const run = (name: string, condition: string, more = "") =>
+    `run "${name}" {\n${more}\nassert { condition = ${condition} }\n}\n`;
+  const { output } = await runTest("", {
+    "main.circuit.hcl": valuesModule,
+    "tests/a.circuittest.hcl": [
+      run("certain", 'action.always == "run" && contains(handlers, "certain")'),
+      run("action", 'action.upgrade == "run"'),
+      run("present", 'contains(handlers, "doubtful")'),
+      run("absent", '!contains(handlers, "doubtful")'),
+      run("no_plan", "length(handlers) == 0", "variables { port = 0 }\nexpect_failures = [var.port]"),
+    ].join(""),
+  });
+  expect(output.match(/(?<=run )"\w+"\.\.\. \w+/g)).toEqual([
+    '"certain"... pass',
+    '"action"... fail',
+    '"present"... fail',
+    '"absent"... fail',
+    '"no_plan"... fail',
+  ]);
+  expect(output.match(/Unknown condition/g)).toHaveLength(3);
+});
