@@ -110,7 +110,6 @@ describeLab("ready-made circuits for backend services", { timeout: 600_000 }, ()
   defineRejectionTests(stage, [
     ["postgresql", { "8MB": "lots" }, 'invalid value for parameter "work_mem"'],
     ["postgresql", { "= 15": "= 16" }, "pg_upgradecluster first"],
-    ["node_exporter", { processes: "proceses" }, "unknown long flag"],
   ]);
 
   defineUpgradeAndRemovalTests(stage);

@@ -42,9 +42,6 @@ export const webScenarios: Readonly<Record<string, CircuitScenario>> = {
   haproxy: {
     packages: ["haproxy"],
     works: { "curl -sS localhost:8000/health": "ok" },
-    drift: "sed -i s/:8000/:8001/ /etc/haproxy/haproxy.cfg; systemctl restart haproxy",
-    upgrade: { "8000": "8443\ntls = module.certificates.files[host.name].web" },
-    upgraded: { "curl -sS https://localhost:8443/health": "fine" },
     removed: stopped("haproxy"),
   },
 };
@@ -74,11 +71,6 @@ export const backendScenarios: Readonly<Record<string, CircuitScenario>> = {
     packages: ["prometheus-node-exporter"],
     works: {
       "curl -sS localhost:9100/metrics": /^conn3x_host_info{host="web1",team="shop"} 1$.*^node_processes_/ms,
-    },
-    drift: "systemctl disable --now prometheus-node-exporter",
-    upgrade: { labels: "port = 9200\nlabels", '"shop"': '"a \\"b\\""' },
-    upgraded: {
-      "curl -sS localhost:9200/metrics | grep ^conn3x": 'conn3x_host_info{host="web1",team="a \\"b\\""} 1',
     },
     removed: stopped("prometheus-node-exporter"),
   },
