@@ -97,6 +97,13 @@ const separateMigrateBundle = {
     })),
 };
 
+/** Keeps the language server out of the CLI's main bundle. Only `lsp` loads it. */
+const separateLspBundle = {
+  name: "lsp-apart",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/lsp\/index\.ts$/ }, () => ({ path: "./conn3x-lsp.cjs", external: true })),
+};
+
 /** Embeds the bundle of the plug-in worker thread in a program as a string. */
 const withPluginThread = {
   name: "with-plugin-thread",
@@ -241,6 +248,7 @@ export async function buildCli(directory, version, plugins = []) {
         separateCertificateBundle,
         separateTarBundle,
         separateMigrateBundle,
+        separateLspBundle,
       ],
       outfile: join(directory, "conn3x-commands.cjs"),
     }),
@@ -248,6 +256,11 @@ export async function buildCli(directory, version, plugins = []) {
       ...programOptions("src/migrate/index.ts", version),
       plugins: [separateAgeBundle, ...commands.plugins],
       outfile: join(directory, "conn3x-migrate.cjs"),
+    }),
+    build({
+      ...programOptions("src/cli/lsp/index.ts", version),
+      plugins: [separateAgeBundle, ...commands.plugins, separateProtobufBundle, separateCertificateBundle],
+      outfile: join(directory, "conn3x-lsp.cjs"),
     }),
     build({
       stdin: { contents: `module.exports = ${await bundleAgeLibrary()};` },

@@ -317,6 +317,20 @@ const otherCommands: readonly CommandDefinition[] = [
     load: async () => (await import("./commands/completion.ts")).runCompletion,
   }),
   command({
+    name: "lsp",
+    summary: "Run the language server for editors",
+    description:
+      "Serves the Language Server Protocol on standard input and output. The server connects to no host or backend, decrypts nothing, starts no program and writes no file.",
+    options: [
+      flag(
+        "stdio",
+        "Use standard input and output, which is the only transport. Some editors always pass this option",
+      ),
+    ],
+    isWithoutConfiguration: true,
+    load: async () => (await import("./lsp/index.ts")).runLanguageServer,
+  }),
+  command({
     name: "version",
     summary: "Show the version",
     options: [json],

@@ -32,7 +32,7 @@ export {
   providerSource,
   qualifyProviderSource,
 } from "./source/provider-requirement.ts";
-export { checkReadyMade, readyMadeDirectory, readyMadeNames } from "./source/module-source.ts";
+export { checkReadyMade, readyMadeDirectory, readyMadeName, readyMadeNames } from "./source/module-source.ts";
 
 // The module packages that `conn3x init` downloads.
 export { computePackageChecksum } from "./packages/package-checksum.ts";
@@ -113,7 +113,7 @@ export { duplicateAttributeError, parseJsonBlockBody } from "./json/block-body.t
 export { toNativeSyntax } from "./json/tree.ts";
 export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";
-export { getShadowedName, isOverride } from "./source/configuration-files.ts";
+export { getShadowedName, isOverride, selectSourceNames } from "./source/configuration-files.ts";
 export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
 export { maintenanceRecordType } from "../resources/index.ts";
 export { mayDecryptFiles } from "./emit/decryption-calls.ts";

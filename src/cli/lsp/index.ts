@@ -1,0 +1,33 @@
+/** @module Implements `conn3x lsp`, the language server. Only that command loads this bundle. */
+import { fileURLToPath } from "node:url";
+import { createConnection, TextDocumentSyncKind } from "vscode-languageserver/node";
+import { confineFiles } from "../../platform/files/file-access-boundary.ts";
+import { disableProgramExecution } from "../../platform/process/start.ts";
+import type { ExitCode } from "../command.ts";
+import type { Feature } from "./feature.ts";
+import { Workspace } from "./workspace.ts";
+
+const features: readonly Feature[] = [];
+
+/** Serves the Language Server Protocol on standard input and output. The connection ends the process. */
+export function runLanguageServer(): Promise<ExitCode> {
+  // Editors start the server for any repository that the user opens, so it always has the limits of `-untrusted`.
+  disableProgramExecution();
+  const connection = createConnection(process.stdin, process.stdout);
+  const workspace = new Workspace(connection);
+  connection.onInitialize(({ workspaceFolders, rootUri }) => {
+    const root = workspaceFolders?.[0]?.uri ?? rootUri;
+    if (root?.startsWith("file:")) process.chdir(fileURLToPath(root));
+    confineFiles({ isUntrusted: true, writesInCheckout: false });
+    return {
+      serverInfo: { name: "conn3x" },
+      capabilities: Object.assign(
+        { textDocumentSync: { openClose: true, change: TextDocumentSyncKind.Incremental, save: true } },
+        ...features.map(({ capabilities }) => capabilities),
+      ),
+    };
+  });
+  for (const { register } of features) register(connection, workspace);
+  connection.listen();
+  return new Promise(() => {});
+}

@@ -1,0 +1,107 @@
+/** @module The files that the language server sees: the editor's text of open files, and the disk for the others. */
+import { readdirSync } from "node:fs";
+import { basename, dirname, join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { type Connection, type TextDocumentPositionParams, TextDocuments } from "vscode-languageserver";
+import { TextDocument } from "vscode-languageserver-textdocument";
+import { readyMadeDirectory, readyMadeName, selectSourceNames } from "../../compiler/index.ts";
+import { checkAccess, grantAccess } from "../../platform/files/file-access-boundary.ts";
+import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { type Document, parseDocument, toOffset } from "./document.ts";
+
+/** A place in a document. */
+export interface Cursor {
+  readonly document: Document;
+  readonly offset: number;
+}
+
+/** All paths are absolute. A file that is missing or that `-untrusted` forbids is treated as absent. */
+export class Workspace {
+  /** The text of the open files by path. */
+  readonly openFiles = new Map<string, string>();
+  readonly #parsed = new Map<string, Document>();
+  readonly #listeners: ((path: string) => void)[] = [];
+
+  /** @param connection the editor whose open files the workspace follows */
+  constructor(connection?: Connection) {
+    if (connection === undefined) return;
+    const documents = new TextDocuments(TextDocument);
+    documents.onDidChangeContent(({ document }) => this.setText(toPath(document.uri), document.getText()));
+    documents.onDidSave(({ document }) => this.setText(toPath(document.uri), document.getText()));
+    documents.onDidClose(({ document }) => this.setText(toPath(document.uri), undefined));
+    documents.listen(connection);
+  }
+
+  /** Records the text of an open file, or with undefined that it was closed. */
+  setText(path: string | undefined, text: string | undefined): void {
+    if (path === undefined) return;
+    if (text === undefined) this.openFiles.delete(path);
+    else this.openFiles.set(path, text);
+    for (const listener of this.#listeners) listener(path);
+  }
+
+  /** Registers a function that is called when a file is opened, edited, saved or closed. */
+  onChange(listener: (path: string) => void): void {
+    this.#listeners.push(listener);
+  }
+
+  readText(path: string): string | undefined {
+    return this.openFiles.get(path) ?? attempt(() => new TextDecoder().decode(readRegularSync(path)));
+  }
+
+  /** Parses a file in HCL's native syntax. The result is the same object as long as the text is unchanged. */
+  getDocument(path: string): Document | undefined {
+    const text = this.readText(path);
+    if (text === undefined) return undefined;
+    if (this.#parsed.get(path)?.file.text !== text) this.#parsed.set(path, parseDocument(path, text));
+    return this.#parsed.get(path);
+  }
+
+  /** Returns the document that a request names. */
+  findDocument({ textDocument }: { readonly textDocument: { readonly uri: string } }): Document | undefined {
+    const path = toPath(textDocument.uri);
+    return path === undefined ? undefined : this.getDocument(path);
+  }
+
+  /** Returns the place that a request names. */
+  findCursor(request: TextDocumentPositionParams): Cursor | undefined {
+    const document = this.findDocument(request);
+    return document && { document, offset: toOffset(document.file, request.position) };
+  }
+
+  /** Returns the sorted names in a directory, including unsaved files. Those of directories end in a slash. */
+  listDirectory(directory: string): readonly string[] {
+    const entries = attempt(() => {
+      checkAccess(directory, "read");
+      return readdirSync(directory, { withFileTypes: true });
+    });
+    const stored = (entries ?? []).map((entry) => `${entry.name}${entry.isDirectory() ? "/" : ""}`);
+    const open = [...this.openFiles.keys()].filter((path) => dirname(path) === directory);
+    return [...new Set([...stored, ...open.map((path) => basename(path))])].sort();
+  }
+
+  /** Returns the configuration files of the module in a directory, except those in JSON syntax. */
+  listModuleDocuments(directory: string): readonly Document[] {
+    return selectSourceNames(this.listDirectory(directory).filter((name) => !name.endsWith("/")))
+      .filter((name) => !name.endsWith(".json"))
+      .flatMap((name) => this.getDocument(join(directory, name)) ?? []);
+  }
+
+  /** Returns the directory of a local or ready-made module that the module in `caller` calls. */
+  resolveModuleSource(caller: string, source: string): string | undefined {
+    const name = readyMadeName(source);
+    if (name === undefined) return /^\.\.?(\/|$)/.test(source) ? resolve(caller, source) : undefined;
+    grantAccess(readyMadeDirectory("."), "read", "directory");
+    return readyMadeDirectory(name);
+  }
+}
+
+const toPath = (uri: string): string | undefined => attempt(() => fileURLToPath(uri));
+
+function attempt<T>(read: () => T): T | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
