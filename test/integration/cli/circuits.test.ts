@@ -2,7 +2,7 @@
  * Tests `conn3x circuits` and `source = "conn3x//NAME"`. The tests in test/e2e/circuits apply these circuits to real
  * hosts.
  */
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
@@ -47,19 +47,14 @@ test("ready-made circuits are formatted and contain only circuit files, tests an
   expect(files.filter((file) => !/^(README\.md|tests|.*\.circuit\.hcl)$/.test(file))).toEqual([]);
 });
 
-const planTests = "tests/plan.circuittest.hcl";
-
-test.each(names.filter((name) => existsSync(join(circuits, name, planTests))))(
-  "a copy of %s passes its tests on mock hosts",
-  async (name) => {
-    await conn3x("circuits", "copy", name, "copy");
-    const { status, stdout, stderr } = await program.run(["test", "-filter", planTests], {
-      cwd: join(cwd, "copy"),
-    });
-    expect(status, stdout + stderr).toBe(0);
-    expect(stdout).toMatch(/Success! [1-9]\d* passed/);
-  },
-);
+test.each(names)("a copy of %s passes its tests on mock hosts", async (name) => {
+  await conn3x("circuits", "copy", name, "copy");
+  const { status, stdout, stderr } = await program.run(["test", "-filter", "tests/plan.circuittest.hcl"], {
+    cwd: join(cwd, "copy"),
+  });
+  expect(status, stdout + stderr).toBe(0);
+  expect(stdout).toMatch(/Success! [1-9]\d* passed/);
+});
 
 test.each(names)("%s has a transcript, an output, and variables with types and descriptions", (name) => {
   const read = (file: string) => readFileSync(join(circuits, name, file), "utf8");
