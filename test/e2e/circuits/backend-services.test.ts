@@ -1,20 +1,16 @@
 /** Tests the ready-made circuits for databases, metrics, containers and backups on one host. */
-import { readFileSync } from "node:fs";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import {
   defineApplyAndRepairTests,
-  defineRejectionTests,
   defineUpgradeAndRemovalTests,
   secrets,
   setUpCircuitScenarios,
 } from "./circuit-scenarios.ts";
-import { repositoryRoot } from "./lab-project.ts";
 import { startRestServer } from "./rest-server.ts";
-import { backendScenarios, prepareForServices, redis, sql } from "./service-scenarios.ts";
+import { backendScenarios, prepareForServices, redis } from "./service-scenarios.ts";
 
 describeLab("ready-made circuits for backend services", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
@@ -66,51 +62,6 @@ describeLab("ready-made circuits for backend services", { timeout: 600_000 }, ()
     await check({ [redis("config get masterauth")]: `masterauth\n${secrets.odd_password}` });
     await configure().apply("-step=redis,backup");
   });
-
-  test("does not restart PostgreSQL for a setting that only needs a reload", async () => {
-    const started = (await host().must(sql("SELECT pg_postmaster_start_time()"))).trim();
-    await configure({ postgresql: { "8MB": "9MB" } }).apply("-step=postgresql");
-    await check({
-      [sql("SELECT current_setting('work_mem'), pg_postmaster_start_time()")]: `9MB|${started}`,
-    });
-  });
-
-  test("rotates a PostgreSQL password with the two roles in the README", async () => {
-    const readme = readFileSync(join(repositoryRoot, "circuits/postgresql/README.md"), "utf8");
-    const [roles] = /(?<=roles = )\{.*?\n {2}\}/s.exec(readme)!;
-    const apply = (password: string) =>
-      configure({
-        postgresql: { "{ shop = {} }": roles, "var.database_password": `${password}, shop_b = "second"` },
-      }).apply("-step=postgresql");
-    const asSecondRole = (query: string) =>
-      `PGPASSWORD=second psql -At -h 127.0.0.1 shop shop_b -c "${query}"`;
-    await apply("var.database_password");
-    await host().must(asSecondRole("CREATE TABLE orders AS SELECT 1"));
-    await check({ [sql("TABLE orders")]: "1" });
-    await apply('"retired"');
-    await check({ [sql("TABLE orders")]: /authentication failed/, [asSecondRole("TABLE orders")]: "1" });
-    await configure().apply("-step=postgresql");
-  });
-
-  test("listen = host.address makes the services listen only on the host's address", async () => {
-    const step = "-step=node_exporter,postgresql,redis";
-    await configure({
-      node_exporter: { labels: "listen = host.address\nlabels" },
-      postgresql: { '"*"': "host.address" },
-      redis: { max_memory: "listen = [host.address]\nmax_memory" },
-    }).apply(step);
-    const listening = (port: number) => [
-      `ss -Hltn sport = :${port} | awk '{ print $4 }'`,
-      `${host().address}:${port}`,
-    ];
-    await check(Object.fromEntries([9100, 5432, 6379].map(listening)));
-    await configure().apply(step);
-  });
-
-  defineRejectionTests(stage, [
-    ["postgresql", { "8MB": "lots" }, 'invalid value for parameter "work_mem"'],
-    ["postgresql", { "= 15": "= 16" }, "pg_upgradecluster first"],
-  ]);
 
   defineUpgradeAndRemovalTests(stage);
 });

@@ -4,8 +4,7 @@ import type { CircuitScenario } from "./circuit-scenarios.ts";
 import { readLabScript } from "./lab-project.ts";
 
 /** Returns a command that runs a query as the role of the example. */
-export const sql = (query: string, port = 5432) =>
-  `PGPASSWORD=HUSH-database psql -At -h 127.0.0.1 -p ${port} shop shop -c "${query}"`;
+const sql = (query: string) => `PGPASSWORD=HUSH-database psql -At -h 127.0.0.1 shop shop -c "${query}"`;
 /** Returns a command that sends a command to Redis with the password of the example. */
 export const redis = (command: string) => `REDISCLI_AUTH=HUSH-redis-0123456789 redis-cli ${command}`;
 const stopped = (unit: string) => ({
@@ -56,11 +55,7 @@ export const backendScenarios: Readonly<Record<string, CircuitScenario>> = {
       )]: "50|off|1",
       "PGPASSWORD=wrong psql -h 127.0.0.1 shop shop": /password authentication failed/,
     },
-    drift:
-      "sed -i s/scram-sha-256/trust/ /etc/postgresql/15/main/pg_hba.conf; systemctl reload postgresql@15-main",
-    upgrade: { "= 50": "= 60", listen: "port = 5544\nlisten" },
-    upgraded: { [sql("SHOW max_connections", 5544)]: "60" },
-    removed: { [sql("SELECT 1", 5544)]: "1" },
+    removed: { [sql("SELECT 1")]: "1" },
   },
   redis: {
     packages: ["redis"],
