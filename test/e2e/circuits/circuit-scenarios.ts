@@ -157,18 +157,6 @@ export function defineApplyAndRepairTests({
   });
 }
 
-/** Registers a test for each invalid call. The apply must fail with the given reason, and the service must keep working. */
-export function defineRejectionTests(
-  { stories, configure, check }: ScenarioFixture,
-  cases: readonly [circuit: string, edits: CallEdits, reason: string][],
-): void {
-  test.each(cases)("%s rejects %j and keeps running", async (name, edits, reason) => {
-    const output = await configure({ [name]: edits }).run(1, "apply", "-auto-approve", `-step=${name}`);
-    expect(output.replace(/[\s│]+/g, " ")).toContain(reason);
-    await check(stories[name]!.works);
-  });
-}
-
 export function defineUpgradeAndRemovalTests({ stories, configure, checkAll, place }: ScenarioFixture): void {
   if (Object.values(stories).some(({ upgrade }) => upgrade !== undefined))
     test("changed variables take effect", async () => {
