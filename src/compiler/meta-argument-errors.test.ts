@@ -160,7 +160,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "lists the valid choices for an unknown ssh argument": {
     text: inCircuit("  ssh {\n    «nonsense» = 1\n  }"),
     summary: 'Unknown argument "nonsense"',
-    detail: "connect_timeout, host_id, host_key,",
+    detail: "connect_timeout, exec_command, host_id, host_key,",
   },
   "rejects null as for_each": {
     text: step("    for_each = «null»"),
