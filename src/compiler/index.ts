@@ -124,3 +124,8 @@ export type { FleetBlock } from "./fleet-model.ts";
 export { isGuardedStep } from "./model.ts";
 export { unknownFeatureType } from "./source/unknown-features.ts";
 export { remoteStateSchema, remoteStateType } from "./declare/opentofu-blocks/remote-state-schema.ts";
+
+// The names that each block accepts, for the language server.
+export { kindByAnsibleModule } from "./declare/ansible-keywords.ts";
+export { blockContents } from "./declare/block-contents.ts";
+export { executionKeywords } from "./declare/host-execution-settings.ts";

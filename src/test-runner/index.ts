@@ -7,3 +7,4 @@ export type {
   TestStatus,
 } from "./results.ts";
 export { runTests } from "./run-tests.ts";
+export { type TestBodySchema, testBodySchemas } from "./parse-test-file.ts";

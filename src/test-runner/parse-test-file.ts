@@ -31,7 +31,7 @@ import {
 } from "./test-file.ts";
 
 /** The arguments and blocks that a body may contain. */
-interface BodySchema {
+export interface TestBodySchema {
   readonly arguments?: readonly string[];
   readonly required?: readonly string[];
   /** The block types that take a name, which must be unique. */
@@ -39,11 +39,21 @@ interface BodySchema {
   readonly unnamed?: readonly string[];
 }
 
-const hostSchemas: Readonly<Record<HostBlock["type"], BodySchema>> = {
+/** The schemas of a test file and of its blocks, by block type. */
+export const testBodySchemas = {
+  file: { named: ["variable", "host", "run"], unnamed: ["variables"] },
+  host: { arguments: ["vars", "groups"], unnamed: hostTypes },
   mock: { arguments: ["system", "facts", "reads"] },
   container: { arguments: ["image", "options"], required: ["image"] },
   existing: { arguments: ["address", ...sharedSshSettings], required: ["address"] },
-};
+  run: {
+    arguments: ["command", "hosts", "expect_failures", "idempotent"],
+    named: ["setup", "read"],
+    unnamed: ["variables", "module", "assert"],
+  },
+  module: { arguments: ["source"], required: ["source"] },
+  assert: { arguments: ["condition", "error_message", "hosts"], required: ["condition"] },
+} satisfies Readonly<Record<string, TestBodySchema>>;
 
 /** Parses a test file. The result must not be run if there are diagnostics. */
 export function parseTestFile(file: SourceFile): {
@@ -68,7 +78,7 @@ class TestFileReader {
 
   readFile(file: SourceFile, body: HclBody): TestFile {
     const start = { file, start: 0, end: 0 };
-    const blocks = this.#check(body, start, { named: ["variable", "host", "run"], unnamed: ["variables"] });
+    const blocks = this.#check(body, start, testBodySchemas.file);
     const declared = blocks("host").flatMap((block) => this.#readHost(block) ?? []);
     const hosts: readonly HostBlock[] =
       blocks("host").length > 0
@@ -86,28 +96,21 @@ class TestFileReader {
   }
 
   #readHost(block: Block): HostBlock | undefined {
-    const blocks = this.#check(block.body, block.header, {
-      arguments: ["vars", "groups"],
-      unnamed: hostTypes,
-    });
+    const blocks = this.#check(block.body, block.header, testBodySchemas.host);
     const [first, second] = hostTypes.flatMap(blocks);
     if (first === undefined || second !== undefined) {
       const detail = "A host must have exactly one of the blocks mock, container and existing.";
       return this.#report((second ?? block).header, "Invalid host", detail);
     }
     const type = first.type as HostBlock["type"];
-    this.#check(first.body, first.header, hostSchemas[type]);
+    this.#check(first.body, first.header, testBodySchemas[type]);
     const [settings, properties] = [listArguments(first.body), listArguments(block.body)];
     return { name: getName(block), type, settings, properties, range: block.header };
   }
 
   #readRun(block: Block, declared: readonly HostBlock[]): RunBlock {
     const { body, header: range } = block;
-    const blocks = this.#check(body, range, {
-      arguments: ["command", "hosts", "expect_failures", "idempotent"],
-      named: ["setup", "read"],
-      unnamed: ["variables", "module", "assert"],
-    });
+    const blocks = this.#check(body, range, testBodySchemas.run);
     const real = declared.filter(({ type }) => type !== "mock").map(({ name }) => name);
     const all = declared.map(({ name }) => name);
     const hosts = this.#readHostNames(body, all, real.length > 0 ? real : all);
@@ -155,8 +158,7 @@ class TestFileReader {
 
   #readSource(blocks: readonly Block[]): string {
     const block = readSingleBlock(blocks, "a run", this.#add);
-    if (block !== undefined)
-      this.#check(block.body, block.header, { arguments: ["source"], required: ["source"] });
+    if (block !== undefined) this.#check(block.body, block.header, testBodySchemas.module);
     const source = readLiteralString(findAttribute(block?.body, "source"), this.#add);
     return source === "" || source === "." ? "./" : source;
   }
@@ -170,10 +172,7 @@ class TestFileReader {
   }
 
   #readAssertion({ body, header }: Block, hosts: readonly string[]): Assertion | undefined {
-    this.#check(body, header, {
-      arguments: ["condition", "error_message", "hosts"],
-      required: ["condition"],
-    });
+    this.#check(body, header, testBodySchemas.assert);
     const [condition, message] = ["condition", "error_message"].map(
       (name) => findAttribute(body, name)?.expression,
     );
@@ -213,7 +212,7 @@ class TestFileReader {
   }
 
   /** Checks a body against its schema, and returns a function that lists the valid blocks of a type. */
-  #check(body: HclBody, header: SourceRange, schema: BodySchema): (type: string) => readonly Block[] {
+  #check(body: HclBody, header: SourceRange, schema: TestBodySchema): (type: string) => readonly Block[] {
     const { arguments: names = [], required = [], named = [], unnamed = [] } = schema;
     const where = header.end === 0 ? "a test file" : "this block";
     const { blocks } = readBody(

@@ -31,7 +31,7 @@ const optionalArguments = [
   ...trustSettings,
 ];
 
-const rules: BlockBodySchema = {
+export const circuitRules: BlockBodySchema = {
   where: "a circuit",
   attributes: ["hosts", ...optionalArguments],
   nullable: optionalArguments,
@@ -53,7 +53,7 @@ export function declareCircuit(
 ): CircuitDeclaration | undefined {
   const name = readNameLabel(block, "circuit", report);
   if (name === undefined) return undefined;
-  const content = readBody(block.body, rules, report);
+  const content = readBody(block.body, circuitRules, report);
   const { attributes, blocks } = content;
   const ofType = (type: string) => blocks.filter((candidate) => candidate.type === type);
   const hosts = attributes.get("hosts")?.expression;

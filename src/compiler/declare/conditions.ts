@@ -18,7 +18,7 @@ export function declareCondition(
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
-    { where, isOpenTofu: true, attributes: ["condition", "error_message"], blocks: [] },
+    { where, isOpenTofu: true, attributes: conditionArguments, blocks: [] },
     report,
   );
   const condition = requireArgument(content, "condition", block, report);
@@ -64,7 +64,8 @@ export function requireArgument(
   return found;
 }
 
-const lifecycleArguments = [
+export const conditionArguments = ["condition", "error_message"];
+export const lifecycleArguments = [
   "create_before_destroy",
   "prevent_destroy",
   "destroy",
@@ -72,7 +73,7 @@ const lifecycleArguments = [
   "ignore_changes",
   "replace_triggered_by",
 ];
-const lifecycleBlocks = ["precondition", "postcondition"];
+export const lifecycleBlocks = ["precondition", "postcondition"];
 
 /**
  * Validates a `lifecycle` block. Reports unknown arguments, unknown nested blocks, and malformed preconditions and

@@ -9,6 +9,9 @@ import type { BackendBlock } from "../model.ts";
 import { readBody, readSingleBlock } from "./body-reader.ts";
 import { readLiteralString } from "./literal-arguments.ts";
 
+export const fleetRules = { where: "a fleet block", attributes: ["shard_size"], blocks: ["temporal"] };
+export const temporalRules = { where: "a temporal block", attributes: ["address", "namespace"], blocks: [] };
+
 const defaultShardSize = 250;
 
 /** Matches a host name, an IPv4 address or a bracketed IPv6 address, followed by a port. */
@@ -41,8 +44,7 @@ export function declareFleet(
       errorDiagnostic("fleet-backend-unsupported", "Unsupported backend for a fleet", detail, { range }),
     );
   }
-  const schema = { where: "a fleet block", attributes: ["shard_size"], blocks: ["temporal"] };
-  const content = readBody(block.body, schema, report);
+  const content = readBody(block.body, fleetRules, report);
   const temporal = readSingleBlock(content.blocks, "a fleet block", report);
   return {
     range,
@@ -61,8 +63,7 @@ function readShardSize(attribute: Attribute | undefined, report: DiagnosticCallb
 }
 
 function readTemporal(block: Block, report: DiagnosticCallback): NonNullable<FleetBlock["temporal"]> {
-  const schema = { where: "a temporal block", attributes: ["address", "namespace"], blocks: [] };
-  const { attributes } = readBody(block.body, schema, report);
+  const { attributes } = readBody(block.body, temporalRules, report);
   const read = (name: string, isValid: (text: string) => boolean, expected: string): string => {
     const attribute = attributes.get(name);
     const text = attribute && literalString(attribute.expression);

@@ -15,7 +15,8 @@ import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareVerification, isVerifyBlock } from "./verify.ts";
 
-const attributeNames = ["when", "run_on", "expose", "ssh", "allow_findings", ...trustSettings];
+export const handlerArguments = ["when", "run_on", "expose", "ssh", "allow_findings", ...trustSettings];
+export const handlerBlocks = ["ssh", "verify"];
 
 /** Reads a `handler` block. Returns undefined if the block has no valid name. */
 export function declareHandler(
@@ -29,9 +30,9 @@ export function declareHandler(
     block.body,
     {
       where: "a handler",
-      attributes: attributeNames,
-      nullable: attributeNames,
-      blocks: ["ssh", "verify"],
+      attributes: handlerArguments,
+      nullable: handlerArguments,
+      blocks: handlerBlocks,
       otherBlocks: true,
       advice: getArgumentAdvice,
     },

@@ -12,14 +12,17 @@ import type { Rollout } from "../model.ts";
 import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
 import type { HostExecutionSettings } from "./declaration.ts";
 
-const rolloutSettings = ["batch", "max_failures", "pause", "first"];
+export const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 
-export const fleetAttributes: readonly string[] = [
-  "order",
-  "on_failure",
-  "on_host_removed",
-  "on_unreachable",
-];
+/** The allowed values of the arguments that control the execution on several hosts. */
+export const executionKeywords = {
+  order: ["step", "host"],
+  on_failure: ["host", "stop"],
+  on_host_removed: ["destroy", "forget"],
+  on_unreachable: ["fail", "skip"],
+} as const;
+
+export const fleetAttributes: readonly string[] = Object.keys(executionKeywords);
 
 export function declareFleet(
   { attributes, blocks }: BlockBodyContent,
@@ -32,13 +35,15 @@ export function declareFleet(
   );
   return {
     rollout: rollout === undefined ? undefined : declareRollout(rollout, report),
-    order: readKeyword(attributes.get("order"), ["step", "host"], report) ?? "step",
-    onFailure: readKeyword(attributes.get("on_failure"), ["host", "stop"], report) ?? "host",
+    order: readKeyword(attributes.get("order"), executionKeywords.order, report) ?? "step",
+    onFailure: readKeyword(attributes.get("on_failure"), executionKeywords.on_failure, report) ?? "host",
     ...(attributes.has("on_host_removed") && {
       forgetsRemovedHosts:
-        readKeyword(attributes.get("on_host_removed"), ["destroy", "forget"], report) === "forget",
+        readKeyword(attributes.get("on_host_removed"), executionKeywords.on_host_removed, report) ===
+        "forget",
     }),
-    ...(readKeyword(attributes.get("on_unreachable"), ["fail", "skip"], report) === "skip" && {
+    ...(readKeyword(attributes.get("on_unreachable"), executionKeywords.on_unreachable, report) ===
+      "skip" && {
       skipsUnreachable: true,
     }),
   };

@@ -17,7 +17,7 @@ import { readReferenceList } from "./reference-list.ts";
 import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
 
-const blockRules: BlockBodySchema = {
+export const maintenanceRules: BlockBodySchema = {
   where: "a maintenance block",
   attributes: ["watch"],
   nullable: ["watch"],
@@ -28,7 +28,7 @@ const blockRules: BlockBodySchema = {
 
 const actionArguments = ["run_on", "when", "ssh", "allow_findings", ...trustSettings];
 
-const actionRules: BlockBodySchema = {
+export const actionRules: BlockBodySchema = {
   where: "a maintenance action",
   attributes: actionArguments,
   nullable: actionArguments,
@@ -64,7 +64,7 @@ function declareMaintenance(
 ): MaintenanceDeclaration | undefined {
   const name = readNameLabel(block, "maintenance", report);
   if (name === undefined) return undefined;
-  const { attributes, blocks } = readBody(block.body, blockRules, report);
+  const { attributes, blocks } = readBody(block.body, maintenanceRules, report);
   const actions = removeDuplicateNames(
     blocks.flatMap((action) => declareAction(action, name.value, kinds, report) ?? []),
     "action",

@@ -36,10 +36,10 @@ export function listProcedures(
   return [];
 }
 
-const cleanupPhases = ["on_error", "finally"] as const;
+export const cleanupPhases = ["on_error", "finally"] as const;
 
 /** The members of a circuit that a procedure does not support, each with the reason. */
-const unsupportedMembers: ReadonlyMap<string, string> = new Map([
+export const unsupportedMembers: ReadonlyMap<string, string> = new Map([
   ["depends_on", "A procedure runs on its own, without the circuits and resources of the configuration."],
   ["moved", "A procedure has no state, so there is nothing to rename."],
   ["on_host_removed", "A procedure has no state, so it never removes a host."],

@@ -21,7 +21,7 @@ import { declareKind } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
 import { declareTags } from "./tags.ts";
 
-const attributeNames = [
+export const stepArguments = [
   "for_each",
   "when",
   "sequential",
@@ -36,8 +36,8 @@ const attributeNames = [
   "ssh",
   ...trustSettings,
 ];
-const retrySettings = ["attempts", "interval"];
-const blockTypes = ["ssh", "drift", "retries", "lifecycle"];
+export const retrySettings = ["attempts", "interval"];
+export const stepBlocks = ["ssh", "drift", "retries", "lifecycle"];
 
 /** Reads a `step` block. Returns undefined if the block has no valid name. */
 export function declareStep(
@@ -59,7 +59,7 @@ export function declareStep(
   const action = declareKind(
     block,
     "step",
-    blocks.filter((candidate) => !blockTypes.includes(candidate.type)),
+    blocks.filter((candidate) => !stepBlocks.includes(candidate.type)),
     kinds,
     report,
   );
@@ -105,10 +105,10 @@ function createStepRules(kinds: KindRegistry): BlockBodySchema {
   }
   return {
     where: "a step",
-    attributes: attributeNames,
+    attributes: stepArguments,
     // A null `for_each` is an error, not the same as omitting the argument.
-    nullable: attributeNames.filter((name) => name !== "for_each"),
-    blocks: blockTypes,
+    nullable: stepArguments.filter((name) => name !== "for_each"),
+    blocks: stepBlocks,
     otherBlocks: true,
     advice: (name) => {
       if (stepKinds.includes(name))

@@ -33,7 +33,7 @@ export function declareLocals(block: Block, report: DiagnosticCallback): readonl
   return locals;
 }
 
-const outputRules = {
+export const outputRules = {
   where: "an output",
   isOpenTofu: true,
   attributes: ["value", "description", "sensitive", "depends_on", "ephemeral", "deprecated"],

@@ -14,7 +14,7 @@ import { readModuleSource, readyMadeName } from "../../source/module-source.ts";
 import { readIdentifierLabel } from "../labels.ts";
 import { readDependencyAddresses } from "./resource.ts";
 
-const metaArguments: readonly string[] = [
+export const moduleMetaArguments: readonly string[] = [
   "source",
   "version",
   "for_each",
@@ -56,7 +56,9 @@ export function declareModule(
   checkSource(attributes.get("source")?.expression, report);
   const source = readModuleSource(block);
   const dependsOn = attributes.get("depends_on");
-  const inputs = [...attributes.values()].filter((attribute) => !metaArguments.includes(attribute.name));
+  const inputs = [...attributes.values()].filter(
+    (attribute) => !moduleMetaArguments.includes(attribute.name),
+  );
   const configuration = source === undefined ? undefined : known.get(source);
   if (configuration !== undefined) checkInputs(name, block, inputs, configuration, report);
   return {

@@ -9,11 +9,20 @@ import { type BlockBodyContent, readBody, readSingleBlock } from "../body-reader
 import { requireArgument } from "../conditions.ts";
 import { checkNoLabels } from "../labels.ts";
 
+export const movedArguments = ["from", "to"];
+export const importArguments = ["to", "id", "for_each", "provider", "identity"];
+export const removedRules = {
+  where: "a removed block",
+  isOpenTofu: true,
+  attributes: ["from"],
+  blocks: ["lifecycle"],
+};
+
 export function declareMoved(block: Block, report: DiagnosticCallback): MovedBlock | undefined {
   checkNoLabels(block, report);
   const content = readBody(
     block.body,
-    { where: "a moved block", isOpenTofu: true, attributes: ["from", "to"], blocks: [] },
+    { where: "a moved block", isOpenTofu: true, attributes: movedArguments, blocks: [] },
     report,
   );
   const [from, to] = ["from", "to"].map((name) => readAddressArgument(content, name, block, report));
@@ -22,11 +31,7 @@ export function declareMoved(block: Block, report: DiagnosticCallback): MovedBlo
 
 export function declareRemoved(block: Block, report: DiagnosticCallback): RemovedBlock | undefined {
   checkNoLabels(block, report);
-  const content = readBody(
-    block.body,
-    { where: "a removed block", isOpenTofu: true, attributes: ["from"], blocks: ["lifecycle"] },
-    report,
-  );
+  const content = readBody(block.body, removedRules, report);
   const from = readAddressArgument(content, "from", block, report);
   const lifecycle = readSingleBlock(
     content.blocks.filter((inner) => inner.type === "lifecycle"),
@@ -68,7 +73,7 @@ export function declareImport(block: Block, report: DiagnosticCallback): ImportB
     {
       where: "an import block",
       isOpenTofu: true,
-      attributes: ["to", "id", "for_each", "provider", "identity"],
+      attributes: importArguments,
       blocks: [],
     },
     report,

@@ -24,7 +24,7 @@ import { getReferencePath, readReferenceList } from "../reference-list.ts";
 import { readLoginArgument } from "./login-argument.ts";
 import { remoteStateSchema, remoteStateType } from "./remote-state-schema.ts";
 
-const metaArguments: readonly string[] = ["for_each", "count", "depends_on"];
+export const resourceMetaArguments: readonly string[] = ["for_each", "count", "depends_on"];
 
 /** Reads a `resource` or `data` block. Returns undefined after reporting invalid labels or an unknown type. */
 export function declareResource(
@@ -103,7 +103,7 @@ function splitResourceBody({ body }: Block, report: DiagnosticCallback) {
   const lifecycles: Block[] = [];
   const items: (Attribute | Block)[] = [];
   for (const item of body.items) {
-    if (item.kind === "attribute" && metaArguments.includes(item.name)) meta.set(item.name, item);
+    if (item.kind === "attribute" && resourceMetaArguments.includes(item.name)) meta.set(item.name, item);
     else if (item.kind === "block" && item.type === "lifecycle") lifecycles.push(item);
     else items.push(item);
   }

@@ -12,7 +12,7 @@ import { declareCondition } from "../conditions.ts";
 import { readIdentifierLabel } from "../labels.ts";
 import { readLiteralBoolean, readLiteralString } from "../literal-arguments.ts";
 
-const variableRules = {
+export const variableRules = {
   where: "a variable",
   isOpenTofu: true,
   attributes: ["type", "default", "description", "sensitive", "nullable", "ephemeral", "deprecated"],
