@@ -218,6 +218,8 @@ describe("layers", () => {
     const forbidden = findImports(({ file, target }) => {
       const [from, to] = [findLayer(file), findLayer(target)];
       if (file === engineSelection.file && target === engineSelection.target) return false;
+      // The language server shows the text of the reference pages.
+      if (file.startsWith("src/cli/lsp/") && target.startsWith("docs/reference/")) return false;
       return from !== to && !layers.get(from)?.includes(to);
     });
     expect(forbidden).toEqual([]);

@@ -4,10 +4,12 @@ import { createConnection, TextDocumentSyncKind } from "vscode-languageserver/no
 import { confineFiles } from "../../platform/files/file-access-boundary.ts";
 import { disableProgramExecution } from "../../platform/process/start.ts";
 import type { ExitCode } from "../command.ts";
+import { completion } from "./completion/index.ts";
 import type { Feature } from "./feature.ts";
+import { hover } from "./hover/index.ts";
 import { Workspace } from "./workspace.ts";
 
-const features: readonly Feature[] = [];
+const features: readonly Feature[] = [completion, hover];
 
 /** Serves the Language Server Protocol on standard input and output. The connection ends the process. */
 export function runLanguageServer(): Promise<ExitCode> {

@@ -1,0 +1,92 @@
+/** @module Describes the variables, outputs and other blocks that a module declares. */
+import { basename, dirname } from "node:path";
+import { isOverride, literalString } from "../../../compiler/index.ts";
+import { parseTypeConstraint } from "../../../lang/eval/type-constraint.ts";
+import { type Block, findAttribute, type HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import { dynamicType } from "../../../values/type.ts";
+import type { Document } from "../document.ts";
+import type { Workspace } from "../workspace.ts";
+import type { Entry } from "./entry.ts";
+
+export const listBlocks = (body: HclBody | undefined, type?: string): readonly Block[] =>
+  body?.items.filter((item): item is Block => item.kind === "block" && (type ?? item.type) === item.type) ??
+  [];
+
+export const getName = ({ labels }: Block): string => labels.at(-1)?.value ?? "";
+
+export function readString(block: Block | undefined, name: string): string | undefined {
+  const expression = findAttribute(block?.body, name)?.expression;
+  return expression && literalString(expression);
+}
+
+/** Checks whether a block has an argument whose value is anything but a literal `false`. */
+export function mayBeTrue(block: Block, name: string): boolean {
+  const expression = findAttribute(block.body, name)?.expression;
+  return expression !== undefined && !(expression.kind === "keyword" && expression.value === false);
+}
+
+export const isTestFile = ({ file }: Document): boolean => file.name.endsWith(".circuittest.hcl");
+
+/** Returns the directory of the module that a file belongs to or tests. */
+export function getModuleDirectory(document: Document): string {
+  const directory = dirname(document.file.name);
+  return isTestFile(document) && basename(directory) === "tests" ? dirname(directory) : directory;
+}
+
+/** Returns the directory of the module that a `module` block calls. */
+export function findCalledDirectory(workspace: Workspace, caller: string, call?: Block): string | undefined {
+  const source = readString(call, "source");
+  return source === undefined ? undefined : workspace.resolveModuleSource(caller, source);
+}
+
+export const listModuleBlocks = (workspace: Workspace, directory: string | undefined, type: string) =>
+  directory === undefined
+    ? []
+    : workspace.listModuleDocuments(directory).flatMap(({ body }) => listBlocks(body, type));
+
+/** Describes the variables of a module, either as its inputs or as the attributes of `var`. */
+export function listVariables(workspace: Workspace, directory: string | undefined, role: Entry["role"]) {
+  if (directory === undefined) return [];
+  const hasJsonOverride = workspace
+    .listDirectory(directory)
+    .some((name) => name.endsWith(".json") && isOverride(name));
+  return describeVariables(workspace.listModuleDocuments(directory), role, hasJsonOverride);
+}
+
+/** @param hasUnreadOverride whether a file that is not among the documents could mark a variable as sensitive */
+export function describeVariables(
+  documents: readonly Document[],
+  role: Entry["role"],
+  hasUnreadOverride = false,
+): readonly Entry[] {
+  // The parser may have skipped `sensitive = true` in a file with a syntax error.
+  const damaged = documents.filter(({ syntaxErrors }) => syntaxErrors.length > 0).map(({ file }) => file);
+  const isUncertain = hasUnreadOverride || damaged.some(({ text }) => /\b(sensitive|ephemeral)\b/.test(text));
+  const declared = documents.flatMap(({ body }) => listBlocks(body, "variable"));
+  return [...groupBy(declared, getName)].map(([name, blocks]) => {
+    const [type, value] = ["type", "default"].map(
+      (argument) => blocks.map(({ body }) => findAttribute(body, argument)).find(Boolean)?.expression,
+    );
+    const notes = ["sensitive", "ephemeral"].filter((flag) => blocks.some((block) => mayBeTrue(block, flag)));
+    const showsDefault = notes.length === 0 && !isUncertain && blocks.length === 1;
+    return {
+      name,
+      role,
+      description: readString(blocks[0], "description"),
+      // The source of the type is not shown, because `optional` can contain defaults.
+      type: type === undefined ? dynamicType : parseTypeConstraint(type).type,
+      isRequired: value === undefined,
+      notes,
+      default: showsDefault ? value?.file.text.slice(value.start, value.end) : undefined,
+    };
+  });
+}
+
+export const listOutputs = (workspace: Workspace, directory: string | undefined): readonly Entry[] =>
+  listModuleBlocks(workspace, directory, "output").map((block) => ({
+    name: getName(block),
+    role: "value",
+    description: readString(block, "description"),
+    notes: mayBeTrue(block, "sensitive") ? ["output", "sensitive"] : ["output"],
+  }));

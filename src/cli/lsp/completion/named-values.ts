@@ -1,0 +1,207 @@
+/** @module Lists the named values, such as `var` and `host`, that an expression at a cursor can use. */
+import { literalKey } from "../../../compiler/index.ts";
+import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
+import { factsKind, kinds } from "../../../resources/index.ts";
+import { groupBy } from "../../../values/group-by.ts";
+import { isConfigurable } from "../../../values/schema/schema.ts";
+import { dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
+import { compilerSettings } from "../../reference/resource-type-page.ts";
+import type { Document } from "../document.ts";
+import type { Workspace } from "../workspace.ts";
+import { resourceTypes } from "./block-members.ts";
+import { anyElement, type CursorContext } from "./cursor-context.ts";
+import {
+  describeVariables,
+  findCalledDirectory,
+  getModuleDirectory,
+  getName,
+  isTestFile,
+  listBlocks,
+  listModuleBlocks,
+  listOutputs,
+  listVariables,
+  mayBeTrue,
+} from "./declarations.ts";
+import { type Entry, listAttributes } from "./entry.ts";
+import { findKind, type KindRole } from "./kinds.ts";
+import { findReferenceText } from "./reference-text.ts";
+
+export function listNamedValues(
+  workspace: Workspace,
+  document: Document,
+  context: CursorContext,
+): readonly Entry[] {
+  const [heading, values] = isTestFile(document)
+    ? ["Assertions", listTestValues(workspace, document)]
+    : ["Named values", listModuleValues(workspace, document, context)];
+  return [
+    ...context.loopVariables.map((name): Entry => ({ name, role: "value", notes: ["loop variable"] })),
+    ...values.map((one) => ({
+      ...one,
+      description: findReferenceText([heading], one.name) ?? one.description,
+    })),
+  ];
+}
+
+const object = (name: string, listMembers: () => readonly Entry[]): Entry => ({
+  name,
+  role: "value",
+  listMembers,
+});
+
+const describeMembers = (parent: string, types: Readonly<Record<string, Type>>): readonly Entry[] =>
+  Object.entries(types).map(([name, type]) => ({
+    name,
+    role: "value",
+    type,
+    description: findReferenceText(["Named values"], `${parent}.${name}`),
+  }));
+
+const listHostProperties = (): readonly Entry[] =>
+  describeMembers("host", {
+    name: stringType,
+    address: stringType,
+    port: numberType,
+    vars: dynamicType,
+    groups: listOf(stringType),
+  });
+
+const listFacts = (): readonly Entry[] =>
+  listAttributes(factsKind.schema).filter(({ name }) => !isConfigurable(factsKind.schema.attributes[name]!));
+
+const listHostMembers = (): readonly Entry[] => [
+  ...listHostProperties(),
+  { ...object("facts", listFacts), description: findReferenceText(["Named values"], "host.facts") },
+];
+
+const isRepeated = ({ body }: Block): boolean =>
+  findAttribute(body, "for_each") !== undefined || findAttribute(body, "count") !== undefined;
+
+/** Describes a block as a value, which is a collection if the block has several instances. */
+const describeInstances = (block: Block, listMembers: () => readonly Entry[]): Entry =>
+  object(getName(block), isRepeated(block) ? () => [object(anyElement, listMembers)] : listMembers);
+
+function describeStep(block: Block, role: KindRole = "step"): Entry {
+  const kind = findKind(role, block);
+  // A template has the attributes of the file that it compiles to.
+  const schema = kind && kinds.get(kind.type)?.schema;
+  const listMembers = () =>
+    (schema ? listAttributes(schema) : []).filter(({ name }) => !compilerSettings.includes(name));
+  return {
+    ...(role === "step" ? describeInstances(block, listMembers) : { name: getName(block), role: "value" }),
+    notes: kind ? [`${kind.name} ${block.type}`] : [],
+    description: kind?.schema.description,
+  };
+}
+
+const describeHandler = (block: Block): Entry => describeStep(block, "action");
+
+/** Describes a local value by its keys. Its source is never shown, because it could contain a secret. */
+const describeLocal = (name: string, value: Expression): Entry => ({
+  ...object(name, () =>
+    (value.kind === "object" ? value.items : []).flatMap((item) => {
+      const key = literalKey(item.key);
+      return key === undefined ? [] : describeLocal(key, item.value);
+    }),
+  ),
+  notes: ["local value"],
+});
+
+function describeCall(workspace: Workspace, caller: string, call: Block): Entry {
+  const directory = findCalledDirectory(workspace, caller, call);
+  const listMembers = () => {
+    const exposed = listModuleBlocks(workspace, directory, "circuit")
+      .flatMap(({ body }) => listBlocks(body, "handler"))
+      .filter((handler) => mayBeTrue(handler, "expose"));
+    const handlers = exposed.length === 0 ? [] : [object("handler", () => exposed.map(describeHandler))];
+    return [...listOutputs(workspace, directory), ...handlers];
+  };
+  return { ...describeInstances(call, listMembers), notes: ["module"] };
+}
+
+function listModuleValues(
+  workspace: Workspace,
+  document: Document,
+  { blocks }: CursorContext,
+): readonly Entry[] {
+  const directory = getModuleDirectory(document);
+  const documents = workspace.listModuleDocuments(directory);
+  const listDeclared = (type: string) => documents.flatMap(({ body }) => listBlocks(body, type));
+  const [outer, member] = blocks;
+  const isInCircuit = outer?.type === "circuit" || outer?.type === "procedure";
+  const circuit = isInCircuit ? outer.block?.body : undefined;
+  // A step or module can refer only to earlier ones.
+  const limit = member?.type === "step" || member?.type === "module" ? member.block?.start : undefined;
+  const listEarlier = (type: string) =>
+    listBlocks(circuit, type).filter(({ start }) => start < (limit ?? Infinity));
+  const listResources = (type: string) =>
+    [...groupBy(listDeclared(type), ({ labels }) => labels[0]?.value ?? "")].map(([name, declared]) => {
+      const schema = resourceTypes[type]!.get(name)?.schema;
+      return object(name, () =>
+        declared.map((one) => describeInstances(one, () => (schema ? listAttributes(schema) : []))),
+      );
+    });
+  const owner = (isInCircuit ? member : outer)?.block;
+  const hasForEach = findAttribute(owner?.body, "for_each") !== undefined;
+  const listEach = () =>
+    describeMembers("each", { key: stringType, value: dynamicType }).map((one) =>
+      one.name === "value" && !hasForEach ? { ...one, listMembers: listHostProperties } : one,
+    );
+  const hosts = object("hosts", () => [object(anyElement, listHostMembers)]);
+  return [
+    object("var", () => listVariables(workspace, directory, "value")),
+    object("local", () =>
+      [...listBlocks(circuit, "locals"), ...listDeclared("locals")]
+        .flatMap(({ body }) => body.items)
+        .flatMap((item) => (item.kind === "attribute" ? describeLocal(item.name, item.expression) : [])),
+    ),
+    object("module", () =>
+      [...listEarlier("module"), ...listDeclared("module")].map((call) =>
+        describeCall(workspace, directory, call),
+      ),
+    ),
+    ...(isInCircuit
+      ? [
+          { ...object("host", listHostMembers), description: "The current host." },
+          object("step", () => listEarlier("step").map((step) => describeStep(step))),
+          object("handler", () => listBlocks(circuit, "handler").map(describeHandler)),
+        ]
+      : []),
+    ...(isInCircuit || hasForEach ? [object("each", listEach)] : []),
+    object("circuit", () => listDeclared("circuit").map((one) => object(getName(one), () => [hosts]))),
+    object("path", () => describeMembers("path", { module: stringType, root: stringType, cwd: stringType })),
+    object("terraform", () => describeMembers("terraform", { workspace: stringType })),
+    object("data", () => listResources("data")),
+    object("ephemeral", () => listResources("ephemeral")),
+    ...listResources("resource"),
+  ];
+}
+
+function listTestValues(workspace: Workspace, document: Document): readonly Entry[] {
+  const directory = getModuleDirectory(document);
+  const runs = listBlocks(document.body, "run");
+  const listInRuns = (type: string) => runs.flatMap(({ body }) => listBlocks(body, type));
+  const listInCircuits = (type: string) =>
+    listModuleBlocks(workspace, directory, "circuit").flatMap(({ body }) => listBlocks(body, type));
+  const listModuleOutputs = () => listOutputs(workspace, directory);
+  const listProperties = () => listHostProperties().filter(({ name }) => name !== "port");
+  return [
+    object("var", () => [
+      ...describeVariables([document], "value"),
+      ...[...listBlocks(document.body, "variables"), ...listInRuns("variables")]
+        .flatMap(({ body }) => body.items)
+        .flatMap((item): Entry[] => (item.kind === "attribute" ? [{ name: item.name, role: "value" }] : [])),
+    ]),
+    object("output", listModuleOutputs),
+    object("run", () => runs.map((run) => object(getName(run), listModuleOutputs))),
+    object("host", listProperties),
+    object("hosts", () =>
+      listBlocks(document.body, "host").map((host) => object(getName(host), listProperties)),
+    ),
+    object("step", () => listInCircuits("step").map((step) => describeStep(step))),
+    object("handler", () => listInCircuits("handler").map(describeHandler)),
+    object("action", () => listInCircuits("step").map((step) => object(getName(step), () => []))),
+    object("handlers", () => []),
+    object("read", () => listInRuns("read").map((read) => describeStep(read))),
+  ];
+}
