@@ -35,7 +35,12 @@ export interface AnalyzerSelection {
   readonly allowsOverrides?: boolean;
   /** The built-in analyzers that run by default. The configuration may waive their findings or lower their severity. */
   readonly defaults?: readonly string[];
+  /** Whether to skip the `analyzer` blocks of CEL policies, scripts and executables. */
+  readonly onlyBuiltIn?: boolean;
 }
+
+export const isBuiltInBlock = ({ name, source }: AnalyzerBlock): boolean =>
+  source === undefined && builtInAnalyzers.has(name);
 
 /**
  * Returns the analyzers to run: first those with an `analyzer` block in the configuration, then the default analyzers
@@ -43,9 +48,10 @@ export interface AnalyzerSelection {
  */
 export function chooseAnalyzers(
   blocks: readonly AnalyzerBlock[],
-  { names, allowsOverrides = false, defaults = [] }: AnalyzerSelection,
+  { names, allowsOverrides = false, defaults = [], onlyBuiltIn = false }: AnalyzerSelection,
 ): readonly SelectedAnalyzer[] {
-  const chosen: SelectedAnalyzer[] = blocks.map((block) => ({
+  const usable = onlyBuiltIn ? blocks.filter(isBuiltInBlock) : blocks;
+  const chosen: SelectedAnalyzer[] = usable.map((block) => ({
     name: block.name,
     source: block.source,
     block,

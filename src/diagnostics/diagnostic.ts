@@ -35,6 +35,11 @@ export interface Diagnostic {
   readonly shortReason?: string;
   /** The location of the problem in the configuration. */
   readonly range?: SourceRange;
+  /**
+   * The source text that corrects the problem if it replaces `range`. Editors offer it as a quick fix. It is not needed
+   * if the detail has a "Did you mean …?" suggestion. It may contain a secret, so it never appears in output.
+   */
+  readonly replacement?: string;
   /** The path of the affected attribute, if the diagnostic is about a resource's settings. */
   readonly attribute?: Path;
   /** The address of the resource instance, such as `conn3x_file.web__config["web1"]`. */
@@ -66,8 +71,11 @@ export interface Diagnostic {
 /** The code and summary of a diagnostic. The function that detects the problem adds the detail text. */
 export type DiagnosticCodeAndSummary = Pick<Diagnostic, "code" | "summary">;
 
-/** The fields of a diagnostic that identify where the problem occurred. */
-export type DiagnosticLocation = Pick<Diagnostic, "range" | "attribute" | "address" | "stepName" | "host">;
+/** The fields of a diagnostic that identify where the problem occurred, and which text belongs there. */
+export type DiagnosticLocation = Pick<
+  Diagnostic,
+  "range" | "replacement" | "attribute" | "address" | "stepName" | "host"
+>;
 
 export const errorDiagnostic = (
   code: string,

@@ -36,6 +36,10 @@ export function didYouMean(name: string, candidates: Iterable<string>): string {
   return near === undefined ? "" : ` ${suggestName(near)}`;
 }
 
+/** Returns the correction in the "Did you mean …?" suggestion of a message, without quotes. */
+export const readSuggestion = (text: string): string | undefined =>
+  new RegExp(String.raw`${suggestionPrefix} ("?)([^"\\\s]+)\1\?`).exec(text)?.[2];
+
 /**
  * Removes "Did you mean …?" suggestions from a message. If the misspelled input is a secret, suggesting a similar name
  * would give it away.

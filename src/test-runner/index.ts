@@ -7,4 +7,5 @@ export type {
   TestStatus,
 } from "./results.ts";
 export { runTests } from "./run-tests.ts";
-export { type TestBodySchema, testBodySchemas } from "./parse-test-file.ts";
+export { parseTestFile, type TestBodySchema, testBodySchemas } from "./parse-test-file.ts";
+export { testFileSuffix } from "./test-file.ts";

@@ -6,6 +6,7 @@
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withUnsavedNames } from "../../platform/files/unsaved-files.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { RepeatableOptionValues } from "../command-line/option.ts";
 import type { DeclaredVariables } from "./encrypted-variables.ts";
@@ -99,7 +100,7 @@ function findAutoLoadedFiles(directory: string): string[] {
  */
 function listDirectory(directory: string): readonly string[] {
   try {
-    return readdirSync(directory).sort(compareText);
+    return withUnsavedNames(directory, readdirSync(directory)).sort(compareText);
   } catch {
     return [];
   }

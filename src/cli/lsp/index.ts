@@ -5,11 +5,12 @@ import { confineFiles } from "../../platform/files/file-access-boundary.ts";
 import { disableProgramExecution } from "../../platform/process/start.ts";
 import type { ExitCode } from "../command.ts";
 import { completion } from "./completion/index.ts";
+import { diagnosticsFeature } from "./diagnostics/index.ts";
 import type { Feature } from "./feature.ts";
 import { hover } from "./hover/index.ts";
 import { Workspace } from "./workspace.ts";
 
-const features: readonly Feature[] = [completion, hover];
+const features: readonly Feature[] = [completion, diagnosticsFeature, hover];
 
 /** Serves the Language Server Protocol on standard input and output. The connection ends the process. */
 export function runLanguageServer(): Promise<ExitCode> {

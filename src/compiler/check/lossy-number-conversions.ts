@@ -36,6 +36,7 @@ export function checkNumberStrings(
   report(
     warningDiagnostic("number-loses-digits", "Number loses digits as a string", detail, {
       range: expression,
+      replacement: `"${text}"`,
     }),
   );
 }

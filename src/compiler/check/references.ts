@@ -131,7 +131,7 @@ function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
     "undeclared-reference",
     "Unknown variable",
     `There is no variable named "${name}". ${advice}`,
-    { range },
+    { range, ...(near === undefined && { replacement: `"${name}"` }) },
   );
 }
 

@@ -20,6 +20,7 @@ export function readReferenceList(attribute: Attribute, report: DiagnosticCallba
         `Put the references in square brackets: ${name} = [ … ].`,
         {
           range: expression,
+          replacement: `[${expression.file.text.slice(expression.start, expression.end)}]`,
         },
       ),
     );

@@ -93,16 +93,16 @@ function reportUnknownKind(
   report: DiagnosticCallback,
 ): void {
   const equivalent = kindByAnsibleModule.get(block.type);
-  const advice =
-    equivalent !== undefined && known.includes(equivalent)
-      ? `The equivalent of Ansible's ${block.type} module is "${equivalent}".`
-      : suggestOrListChoices(block.type, known);
+  const hasEquivalent = equivalent !== undefined && known.includes(equivalent);
+  const advice = hasEquivalent
+    ? `The equivalent of Ansible's ${block.type} module is "${equivalent}".`
+    : suggestOrListChoices(block.type, known);
   report(
     errorDiagnostic(
       "unknown-kind",
       `Unknown ${role} kind ${quoted(block.type)}`,
       `No ${role} kind with this name exists. ${block.type === "facts" ? "Facts are gathered automatically, so you can refer to host.facts without adding a step." : advice}`,
-      { range: block.typeRange },
+      { range: block.typeRange, ...(hasEquivalent && { replacement: equivalent }) },
     ),
   );
 }

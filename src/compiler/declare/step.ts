@@ -158,15 +158,15 @@ export function readNotifications(
 ): readonly HandlerNotification[] {
   const { expression } = notify;
   if (expression.kind !== "tuple") {
+    const intended = readHandlerName(expression);
     report(
       errorDiagnostic(
         "invalid-notify",
         '"notify" must be a list',
         "Put the handlers in square brackets: notify = [handler.reload].",
-        { range: expression },
+        { range: expression, ...(intended !== undefined && { replacement: `[handler.${intended}]` }) },
       ),
     );
-    const intended = readHandlerName(expression);
     return intended === undefined ? [] : [{ handler: intended, range: expression, duplicates: [] }];
   }
   const found = new Map<string, HandlerNotification>();

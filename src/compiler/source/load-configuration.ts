@@ -12,6 +12,7 @@ import { suggestName } from "../../diagnostics/suggestions.ts";
 import type { Block, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { checkConfiguredPath, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
+import { withUnsavedNames } from "../../platform/files/unsaved-files.ts";
 import { compileSources } from "../compile.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration, ParsedFile } from "../model.ts";
@@ -370,7 +371,8 @@ async function readSources(directory: string, mayBeEmpty: boolean): Promise<Dire
 async function readSourceNames(directory: string, diagnostics: Diagnostic[]): Promise<readonly string[]> {
   try {
     const entries = await readdir(directory, { withFileTypes: true });
-    return selectSourceNames(entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name));
+    const names = entries.filter((entry) => !entry.isDirectory()).map((entry) => entry.name);
+    return selectSourceNames(withUnsavedNames(directory, names));
   } catch (error) {
     diagnostics.push(unreadableFileError(directory, error));
     return [];

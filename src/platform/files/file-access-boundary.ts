@@ -45,8 +45,10 @@ let boundary: FileAccessBoundary | undefined;
  * Restricts file access to the configuration directory or its repository for the lifetime of this process. Call it
  * after changing to the configuration directory.
  */
-export function confineFiles({ isUntrusted, writesInCheckout }: FileConfinementOptions): void {
-  const directory = process.cwd();
+export function confineFiles(
+  { isUntrusted, writesInCheckout }: FileConfinementOptions,
+  directory = process.cwd(),
+): void {
   const checkout = findWorkingTree(directory) ?? directory;
   const roots = { read: isUntrusted ? checkout : undefined, write: writesInCheckout ? checkout : directory };
   boundary = { checkout, roots, grants: new Map() };

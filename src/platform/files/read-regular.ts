@@ -17,6 +17,7 @@ import {
 import { open, stat } from "node:fs/promises";
 import { devNull } from "node:os";
 import { applyReadFilter, checkAccess } from "./file-access-boundary.ts";
+import { readUnsavedFile } from "./unsaved-files.ts";
 
 /** The flags for opening a file. `O_NONBLOCK` prevents `open` from waiting for a writer if the path is a pipe. */
 const flags = constants.O_RDONLY | (constants.O_NONBLOCK ?? 0);
@@ -35,7 +36,7 @@ export interface ReadRegularOptions {
  */
 export async function readRegular(path: string): Promise<Buffer> {
   checkAccess(path, "read");
-  return readLoginFile(path);
+  return readUnsavedFile(path) ?? readLoginFile(path);
 }
 
 /**
@@ -71,7 +72,7 @@ export function streamFile(path: string): ReadStream {
 /** Like {@link readRegular}, but synchronous. */
 export function readRegularSync(path: string, options: ReadRegularOptions = {}): Buffer {
   checkAccess(path, "read");
-  return readLoginFileSync(path, options);
+  return readUnsavedFile(path) ?? readLoginFileSync(path, options);
 }
 
 /**

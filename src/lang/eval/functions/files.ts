@@ -7,6 +7,7 @@ import { posix, resolve } from "node:path";
 import { expandHome } from "../../../platform/files/expand-home.ts";
 import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { readUnsavedFile } from "../../../platform/files/unsaved-files.ts";
 import { boolType, setOf, stringType } from "../../../values/type.ts";
 import { boolValue, setValue, stringValue } from "../../../values/value.ts";
 import {
@@ -74,8 +75,9 @@ export function readText(baseDirectory: string, path: string): string | Function
 }
 
 function exists(baseDirectory: string, path: string): boolean | FunctionError {
-  const status = statSync(resolveReadablePath(baseDirectory, path), { throwIfNoEntry: false });
-  if (status === undefined) return false;
+  const absolute = resolveReadablePath(baseDirectory, path);
+  const status = statSync(absolute, { throwIfNoEntry: false });
+  if (status === undefined) return readUnsavedFile(absolute) !== undefined;
   return status.isFile() || functionError(`${JSON.stringify(path)} is a directory, not a file`, 0);
 }
 

@@ -1,0 +1,84 @@
+/** @module Checks directories in a worker thread, so that a slow or endless check delays no request. */
+import { parentPort, Worker, workerData } from "node:worker_threads";
+import { checkAccess, confineFiles } from "../../../platform/files/file-access-boundary.ts";
+import { setUnsavedFiles } from "../../../platform/files/unsaved-files.ts";
+import { disableProgramExecution } from "../../../platform/process/start.ts";
+import { checkWorkingDirectory, type DirectoryProblems } from "./check-directory.ts";
+
+const timeoutMs = 30_000;
+
+/** How long a superseded check may continue. Restarting the thread would cost more than finishing most checks. */
+const graceMs = 3_000;
+
+/** Runs one check at a time. Create it while the working directory is still the root of the workspace. */
+export class CheckThread {
+  readonly #root = process.cwd();
+  #worker: Worker | undefined;
+
+  /**
+   * @param openFiles the editor's texts by path
+   * @param superseded signals that the result is no longer needed
+   * @returns no problems for a directory that is missing or outside the checkout
+   * @throws an error if the check fails, takes too long or runs out of memory
+   */
+  async check(
+    directory: string,
+    openFiles: ReadonlyMap<string, string>,
+    superseded: AbortSignal,
+  ): Promise<DirectoryProblems> {
+    try {
+      checkAccess(directory, "read");
+      // The commands work in the configuration's directory, and only the main thread can change it.
+      process.chdir(directory);
+    } catch {
+      return new Map();
+    }
+    this.#worker ??= this.#start();
+    const worker = this.#worker;
+    const timers: NodeJS.Timeout[] = [];
+    try {
+      return await new Promise((resolve, reject) => {
+        const limit = (ms: number) => timers.push(setTimeout(reject, ms, new Error("it took too long")));
+        limit(timeoutMs);
+        superseded.addEventListener("abort", () => timers.length > 0 && limit(graceMs));
+        // The message of an unexpected error could contain a secret.
+        worker
+          .once("message", resolve)
+          .once("exit", () => reject(new Error("it failed or ran out of memory")));
+        worker.postMessage(openFiles);
+      });
+    } catch (error) {
+      this.#worker = undefined;
+      void worker.terminate();
+      throw error;
+    } finally {
+      for (const timer of timers.splice(0)) clearTimeout(timer);
+      worker.removeAllListeners("message").removeAllListeners("exit");
+      process.chdir(this.#root);
+    }
+  }
+
+  #start(): Worker {
+    const worker = new Worker(__filename, {
+      workerData: { checkedRoot: this.#root },
+      // These variables often hold secrets, and they would make the result depend on how the editor was started.
+      env: Object.fromEntries(Object.entries(process.env).filter(([name]) => !name.startsWith("TF_VAR_"))),
+      // Standard output belongs to the protocol.
+      stdout: true,
+      resourceLimits: { maxOldGenerationSizeMb: 1024 },
+    });
+    return worker.on("error", () => {
+      if (this.#worker === worker) this.#worker = undefined;
+    });
+  }
+}
+
+// The thread loads the same bundle as the server. It has its own copy of each module, and so of the limits.
+if (typeof workerData?.checkedRoot === "string") {
+  disableProgramExecution();
+  confineFiles({ isUntrusted: true, writesInCheckout: false }, workerData.checkedRoot);
+  parentPort!.on("message", async (openFiles: ReadonlyMap<string, string>) => {
+    setUnsavedFiles(openFiles);
+    parentPort!.postMessage(await checkWorkingDirectory());
+  });
+}
