@@ -102,6 +102,12 @@ export {
   splitResourceName,
 } from "./generated-names.ts";
 
+// The rules for names, which a rename must follow.
+export { circuitCallArguments } from "./calls/check-module-calls.ts";
+export { reservedVariableNames } from "./declare/opentofu-blocks/variable.ts";
+export { validateName } from "./generated-names.ts";
+export { generatedModulesDirectory } from "./source/module-source.ts";
+
 // Helpers for programs that write configurations in the JSON syntax.
 export { BlockTree } from "./emit/json-body.ts";
 export { expressionToJson, referenceToJson } from "./emit/json-expression.ts";

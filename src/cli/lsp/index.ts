@@ -8,9 +8,10 @@ import { completion } from "./completion/index.ts";
 import { diagnosticsFeature } from "./diagnostics/index.ts";
 import type { Feature } from "./feature.ts";
 import { hover } from "./hover/index.ts";
+import { navigation } from "./navigation/index.ts";
 import { Workspace } from "./workspace.ts";
 
-const features: readonly Feature[] = [completion, diagnosticsFeature, hover];
+const features: readonly Feature[] = [completion, diagnosticsFeature, hover, navigation];
 
 /** Serves the Language Server Protocol on standard input and output. The connection ends the process. */
 export function runLanguageServer(): Promise<ExitCode> {

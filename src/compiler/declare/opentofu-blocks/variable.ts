@@ -23,7 +23,7 @@ export function declareVariable(block: Block, report: DiagnosticCallback): Varia
   const name = readIdentifierLabel(block, report);
   if (name === undefined) return undefined;
   const { attributes, blocks } = readBody(block.body, variableRules, report);
-  if (reservedNames.includes(name)) report(reservedNameError(name, block.labels[0]!));
+  if (reservedVariableNames.includes(name)) report(reservedNameError(name, block.labels[0]!));
   const defaultValue = attributes.get("default")?.expression;
   if (defaultValue !== undefined) checkDefault(defaultValue, report);
   return {
@@ -73,7 +73,7 @@ const isRoot = (expression: Expression, name: string): boolean =>
   expression.kind === "variable" && expression.name === name;
 
 /** The variable names that are reserved because they have a special meaning in a `module` block. */
-const reservedNames: readonly string[] = [
+export const reservedVariableNames: readonly string[] = [
   "source",
   "version",
   "providers",
