@@ -3,7 +3,7 @@ import { blockContents, executionKeywords } from "../../../compiler/index.ts";
 import { hostSettings, providerBlock, sharedSshSettings, sshBlock } from "../../../host/login/index.ts";
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import { driftBlock, onRemove } from "../../../resources/framework/settings.ts";
-import { dataSources, factsKind, kinds, sampleSystems } from "../../../resources/index.ts";
+import { dataSources, kinds, sampleSystems } from "../../../resources/index.ts";
 import { ephemeralResourceTypes } from "../../../secrets/index.ts";
 import { type TestBodySchema, testBodySchemas } from "../../../test-runner/index.ts";
 import { ignorableSettings } from "../../../values/schema/attribute-flags.ts";
@@ -19,15 +19,8 @@ import {
   listBlocks,
   listVariables,
 } from "./declarations.ts";
-import {
-  describeBlockSchema,
-  type Entry,
-  listAttributes,
-  listMembers,
-  listSettings,
-  quoteAll,
-} from "./entry.ts";
-import { findKind, type KindRole, listKinds } from "./kinds.ts";
+import { describeBlockSchema, type Entry, listMembers, listSettings, quoteAll } from "./entry.ts";
+import { findKind, type KindRole, listFacts, listKinds } from "./kinds.ts";
 import { findReferenceText } from "./reference-text.ts";
 
 /** The module that a file belongs to. */
@@ -255,9 +248,7 @@ function listTestFileMembers(module: Module): readonly Entry[] {
       describeTestBody(host, "hosts", {
         mock: hostType(mock, {
           system: { choices: quoteAll([...sampleSystems.keys()]) },
-          facts: {
-            listMembers: () => listAttributes(factsKind.schema).map((one) => ({ ...one, role: "argument" })),
-          },
+          facts: { listMembers: () => listFacts("argument") },
         }),
         container: hostType(container),
         existing: hostType(

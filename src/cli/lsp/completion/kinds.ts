@@ -1,7 +1,7 @@
 /** @module Describes the built-in kinds of steps and handlers. */
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import type { KindReference } from "../../../resources/framework/kind.ts";
-import { documentedKinds, templateStep } from "../../../resources/index.ts";
+import { documentedKinds, factsKind, templateStep } from "../../../resources/index.ts";
 import { once } from "../../../values/memoize.ts";
 import {
   getHandlerBlockName,
@@ -10,7 +10,7 @@ import {
   splitSettings,
 } from "../../reference/resource-type-page.ts";
 import { listBlocks } from "./declarations.ts";
-import { type Entry, listSettings } from "./entry.ts";
+import { describeAttribute, type Entry, listSettings } from "./entry.ts";
 
 export type KindRole = KindReference["role"];
 
@@ -42,3 +42,9 @@ export const listKinds = (role: KindRole): readonly Entry[] =>
           kind === templateStep && setting.name === "source" ? { ...setting, refersTo: "file" } : setting,
         ),
     }));
+
+/** Describes the facts, without the attributes that every resource has. */
+export const listFacts = (role: Entry["role"]): readonly Entry[] =>
+  Object.entries(factsKind.schema.attributes)
+    .filter(([, { computed, observed }]) => computed && observed)
+    .map(([name, schema]) => describeAttribute(name, schema, role));

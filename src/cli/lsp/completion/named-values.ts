@@ -1,9 +1,8 @@
 /** @module Lists the named values, such as `var` and `host`, that an expression at a cursor can use. */
 import { literalKey } from "../../../compiler/index.ts";
 import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
-import { factsKind, kinds } from "../../../resources/index.ts";
+import { kinds } from "../../../resources/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { isConfigurable } from "../../../values/schema/schema.ts";
 import { dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { compilerSettings } from "../../reference/resource-type-page.ts";
 import type { Document } from "../document.ts";
@@ -23,7 +22,7 @@ import {
   mayBeTrue,
 } from "./declarations.ts";
 import { type Entry, listAttributes } from "./entry.ts";
-import { findKind, type KindRole } from "./kinds.ts";
+import { findKind, type KindRole, listFacts } from "./kinds.ts";
 import { findReferenceText } from "./reference-text.ts";
 
 export function listNamedValues(
@@ -66,12 +65,12 @@ const listHostProperties = (): readonly Entry[] =>
     groups: listOf(stringType),
   });
 
-const listFacts = (): readonly Entry[] =>
-  listAttributes(factsKind.schema).filter(({ name }) => !isConfigurable(factsKind.schema.attributes[name]!));
-
 const listHostMembers = (): readonly Entry[] => [
   ...listHostProperties(),
-  { ...object("facts", listFacts), description: findReferenceText(["Named values"], "host.facts") },
+  {
+    ...object("facts", () => listFacts("value")),
+    description: findReferenceText(["Named values"], "host.facts"),
+  },
 ];
 
 const isRepeated = ({ body }: Block): boolean =>
