@@ -33,7 +33,7 @@ test("describes the login's settings only in the provider's schema, and keeps th
   const described = fromBinary(BlockSchema, block!.block).attributes;
   expect(described.filter(({ description }) => description === "")).toEqual([]);
   const login = fromBinary(BlockSchema, toWireSchema(file).block!).attributes.at(-1)!;
-  // The provider's block has no `image`, because hooks see only the login of their own instance.
+  // The provider's block has no `image`, because each instance must store it.
   const expected = described.flatMap((one) => [
     ...(one.name === "transport" ? [expect.objectContaining({ name: "image", optional: true })] : []),
     { ...one, description: "" },
