@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { benchmarks } from "./benchmarks.ts";
 import { type EngineWork, runEngine } from "./engine.ts";
 import { hostileServersBench } from "./hostile-servers.ts";
+import { lspBench } from "./lsp-bench.ts";
 import { type Candidate, formatTimingTable, measure } from "./measure.ts";
 import { peersBench } from "./peers/peers-bench.ts";
 import { runBenchmarks } from "./run-benchmarks.ts";
@@ -29,6 +30,8 @@ async function main(argv: string[]): Promise<void> {
       return peersBench(args);
     case "ssh":
       return sshBench();
+    case "lsp":
+      return lspBench();
     case "hostile":
       return hostileServersBench();
     // The benchmarks above start the following commands as child processes.
@@ -38,7 +41,7 @@ async function main(argv: string[]): Promise<void> {
       return runSshBenchHost();
     default:
       throw new Error(
-        `Unknown benchmark "${name}". Valid names are ${Object.keys(benchmarks).join(", ")}, start, peers, ssh and hostile.`,
+        `Unknown benchmark "${name}". Valid names are ${Object.keys(benchmarks).join(", ")}, start, peers, ssh, lsp and hostile.`,
       );
   }
 }
