@@ -22,6 +22,7 @@ export function runLanguageServer(): Promise<ExitCode> {
   connection.onInitialize(({ workspaceFolders, rootUri }) => {
     const root = workspaceFolders?.[0]?.uri ?? rootUri;
     if (root?.startsWith("file:")) process.chdir(fileURLToPath(root));
+    workspace.root = process.cwd();
     confineFiles({ isUntrusted: true, writesInCheckout: false });
     return {
       serverInfo: { name: "conn3x" },

@@ -17,6 +17,8 @@ export interface Cursor {
 
 /** All paths are absolute. A file that is missing or that `-untrusted` forbids is treated as absent. */
 export class Workspace {
+  /** The folder that the editor has opened. The working directory differs while a directory is being checked. */
+  root = process.cwd();
   /** The text of the open files by path. */
   readonly openFiles = new Map<string, string>();
   readonly #parsed = new Map<string, Document>();

@@ -16,16 +16,15 @@ export const navigation: Feature = {
     documentSymbolProvider: true,
     renameProvider: { prepareProvider: true },
   },
-  // The working directory is the folder that the editor has opened.
   register(connection, workspace) {
     connection.onDefinition((request) => {
       const cursor = workspace.findCursor(request);
-      return cursor && findDefinitions(workspace, process.cwd(), cursor).map(toLocation);
+      return cursor && findDefinitions(workspace, workspace.root, cursor).map(toLocation);
     });
     connection.onReferences((request) => {
       const cursor = workspace.findCursor(request);
       const { includeDeclaration } = request.context;
-      return cursor && findReferences(workspace, process.cwd(), cursor, includeDeclaration).map(toLocation);
+      return cursor && findReferences(workspace, workspace.root, cursor, includeDeclaration).map(toLocation);
     });
     connection.onDocumentSymbol((request) => {
       const document = workspace.findDocument(request);
@@ -33,13 +32,13 @@ export const navigation: Feature = {
     });
     connection.onPrepareRename((request) => {
       const cursor = workspace.findCursor(request);
-      return cursor && reportRefusal(() => toRange(prepareRename(workspace, process.cwd(), cursor).range));
+      return cursor && reportRefusal(() => toRange(prepareRename(workspace, workspace.root, cursor).range));
     });
     connection.onRenameRequest((request) => {
       const cursor = workspace.findCursor(request);
       return (
         cursor &&
-        reportRefusal(() => toWorkspaceEdit(rename(workspace, process.cwd(), cursor, request.newName)))
+        reportRefusal(() => toWorkspaceEdit(rename(workspace, workspace.root, cursor, request.newName)))
       );
     });
   },
