@@ -54,7 +54,7 @@ export {
 } from "./static-evaluation.ts";
 export { createHostNameLookup, type SelectedHosts, selectHosts, type TargetHost } from "./hosts.ts";
 export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts";
-export { maskConfiguredSecrets, validateHosts } from "./validate.ts";
+export { maskConfiguredSecrets, validateHosts, withUnreadVariables } from "./validate.ts";
 
 // Types and functions for reading and formatting the state.
 export { selectedWorkspace } from "./state/backend/workspace.ts";

@@ -2,7 +2,7 @@
 import { type Configuration, collectConfigurations, loadConfiguration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors, sortByLocation } from "../../diagnostics/diagnostic.ts";
-import { buildStaticPlan, type Engine } from "../../engine/index.ts";
+import { buildStaticPlan, type Engine, withUnreadVariables } from "../../engine/index.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
 import { kinds } from "../../resources/index.ts";
 import type { RepeatableOptionValues } from "../command-line/option.ts";
@@ -26,7 +26,11 @@ export async function validateWorkingDirectory(
 ): Promise<ConfigurationWithVariables> {
   const configuration = await loadConfiguration(directory, { kinds });
   const collected = collectVariables(directory, process.env, lists, configuration.variables);
-  const variables = { ...collected, diagnostics: tolerateUndecrypted(collected.diagnostics) };
+  // A module's caller may set any variable, so its defaults do not have to be valid on their own.
+  const inputs = isModule(configuration)
+    ? withUnreadVariables(collected.inputs, configuration)
+    : collected.inputs;
+  const variables = { ...collected, inputs, diagnostics: tolerateUndecrypted(collected.diagnostics) };
   const found = await engine.validate({ configuration, variables, connect });
   const files = collectConfigurations(configuration).flatMap((one) => one.files);
   const all = [...configuration.diagnostics, ...variables.diagnostics, ...found];
@@ -46,8 +50,11 @@ export async function validateWorkingDirectory(
   return { ...root, diagnostics: sortByLocation(relevant, files) };
 }
 
-/** A directory in which no circuit has hosts is a module, so it is valid without a caller. A plan still warns. */
-const isAboutUncalledModule = ({ code, range }: Diagnostic, { circuits }: Configuration): boolean =>
+const isModule = ({ circuits }: Configuration): boolean =>
+  circuits.length > 0 && circuits.every(({ isCalled }) => isCalled);
+
+/** A module is valid without a caller. A plan still warns. */
+const isAboutUncalledModule = ({ code, range }: Diagnostic, root: Configuration): boolean =>
   code === "circuit-without-hosts" &&
-  circuits.every(({ isCalled }) => isCalled) &&
-  circuits.some((circuit) => circuit.range === range);
+  isModule(root) &&
+  root.circuits.some((circuit) => circuit.range === range);

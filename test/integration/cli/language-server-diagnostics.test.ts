@@ -80,7 +80,8 @@ test("reports the problems of unsaved files and templates, links them, and clear
 });
 
 test("accepts a module without hosts, and shows its problems at the call", async () => {
-  const module = (content: string) => `variable "text" {}\n${circuit(motd(content, "mode = 0644"), "")}`;
+  const module = (content: string) =>
+    `variable "text" {\ndefault = null\n}\n${circuit(motd(content, "mode = 0644"), "")}`;
   add({ [`motd/${main}`]: module("content = var.text") });
   expect((await run(["-chdir=motd", "validate"])).output).not.toContain("has no hosts");
   const { edit, expectCodes, list } = await startServer();

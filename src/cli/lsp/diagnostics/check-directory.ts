@@ -16,10 +16,15 @@ import { type FileProblems, type Problem, toProblem } from "./problem.ts";
 /** The problems of a directory by the names of its files. */
 export type DirectoryProblems = ReadonlyMap<string, FileProblems>;
 
-/** Checks the configuration in the working directory. The caller must have applied the limits of `-untrusted`. */
-export async function checkWorkingDirectory(): Promise<DirectoryProblems> {
+/**
+ * Checks the configuration in the working directory. The caller must have applied the limits of `-untrusted`.
+ *
+ * @param isSuperseded returns whether the result will be discarded, in which case the lint rules are skipped
+ */
+export async function checkWorkingDirectory(isSuperseded: () => boolean): Promise<DirectoryProblems> {
   const validated = await validateWorkingDirectory(embeddedEngine, refuseConnection, []);
-  const findings = hasErrors(validated.diagnostics) ? [] : await lintWithBuiltInRules(validated);
+  const findings =
+    hasErrors(validated.diagnostics) || isSuperseded() ? [] : await lintWithBuiltInRules(validated);
   const ignored = ["variables-file-not-decrypted"];
   if (mayUsePluginKinds(process.cwd())) ignored.push("unknown-kind", "unknown-resource-type");
   const result = new Map<string, { readonly text: string; readonly problems: Problem[] }>();

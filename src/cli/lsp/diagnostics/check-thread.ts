@@ -10,6 +10,12 @@ const timeoutMs = 30_000;
 /** How long a superseded check may continue. Restarting the thread would cost more than finishing most checks. */
 const graceMs = 3_000;
 
+interface CheckJob {
+  readonly openFiles: ReadonlyMap<string, string>;
+  /** A flag in shared memory, because a busy thread receives no messages. */
+  readonly isSuperseded: Int32Array;
+}
+
 /** Runs one check at a time. Create it while the working directory is still the root of the workspace. */
 export class CheckThread {
   readonly #root = process.cwd();
@@ -36,23 +42,30 @@ export class CheckThread {
     this.#worker ??= this.#start();
     const worker = this.#worker;
     const timers: NodeJS.Timeout[] = [];
+    const finished = new AbortController();
+    const job: CheckJob = { openFiles, isSuperseded: new Int32Array(new SharedArrayBuffer(4)) };
     try {
       return await new Promise((resolve, reject) => {
         const limit = (ms: number) => timers.push(setTimeout(reject, ms, new Error("it took too long")));
         limit(timeoutMs);
-        superseded.addEventListener("abort", () => timers.length > 0 && limit(graceMs));
+        const supersede = () => {
+          Atomics.store(job.isSuperseded, 0, 1);
+          limit(graceMs);
+        };
+        superseded.addEventListener("abort", supersede, { signal: finished.signal });
         // The message of an unexpected error could contain a secret.
         worker
           .once("message", resolve)
           .once("exit", () => reject(new Error("it failed or ran out of memory")));
-        worker.postMessage(openFiles);
+        worker.postMessage(job);
       });
     } catch (error) {
       this.#worker = undefined;
       void worker.terminate();
       throw error;
     } finally {
-      for (const timer of timers.splice(0)) clearTimeout(timer);
+      finished.abort();
+      for (const timer of timers) clearTimeout(timer);
       worker.removeAllListeners("message").removeAllListeners("exit");
       process.chdir(this.#root);
     }
@@ -77,8 +90,8 @@ export class CheckThread {
 if (typeof workerData?.checkedRoot === "string") {
   disableProgramExecution();
   confineFiles({ isUntrusted: true, writesInCheckout: false }, workerData.checkedRoot);
-  parentPort!.on("message", async (openFiles: ReadonlyMap<string, string>) => {
+  parentPort!.on("message", async ({ openFiles, isSuperseded }: CheckJob) => {
     setUnsavedFiles(openFiles);
-    parentPort!.postMessage(await checkWorkingDirectory());
+    parentPort!.postMessage(await checkWorkingDirectory(() => Atomics.load(isSuperseded, 0) === 1));
   });
 }
