@@ -10,15 +10,11 @@ import { ignorableSettings } from "../../../values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../../../values/schema/schema.ts";
 import { boolType } from "../../../values/type.ts";
 import type { Document } from "../document.ts";
+import { findCalledDirectory, listBlocks } from "../navigation/declarations.ts";
+import { isTestFile } from "../navigation/search.ts";
 import type { Workspace } from "../workspace.ts";
 import { anyElement, type EnclosingBlock } from "./cursor-context.ts";
-import {
-  findCalledDirectory,
-  getModuleDirectory,
-  isTestFile,
-  listBlocks,
-  listVariables,
-} from "./declarations.ts";
+import { getModuleDirectory, listVariables } from "./declarations.ts";
 import { describeBlockSchema, type Entry, listMembers, listSettings, quoteAll } from "./entry.ts";
 import { findKind, type KindRole, listFacts, listKinds } from "./kinds.ts";
 import { findReferenceText } from "./reference-text.ts";
@@ -37,8 +33,8 @@ export function listBodyMembers(
   document: Document,
   blocks: readonly EnclosingBlock[],
 ): readonly Entry[] {
-  const module = { workspace, directory: getModuleDirectory(document) };
-  let members = isTestFile(document) ? listTestFileMembers(module) : listFileMembers(module);
+  const module = { workspace, directory: getModuleDirectory(workspace, document) };
+  let members = isTestFile(document.file.name) ? listTestFileMembers(module) : listFileMembers(module);
   for (const { type, block } of blocks) {
     const entry = members.find(({ name, role }) => name === type && role !== "argument");
     members = listMembers(entry, block);
@@ -176,7 +172,7 @@ const describeResourceBlock = (types: (typeof resourceTypes)[string]): Partial<E
 });
 
 const listInputs = ({ workspace, directory }: Module, call: Block | undefined): readonly Entry[] =>
-  listVariables(workspace, findCalledDirectory(workspace, directory, call), "argument");
+  listVariables(workspace, call && findCalledDirectory(workspace, directory, call), "argument");
 
 function listCircuitMembers(module: Module, type: "circuit" | "procedure"): readonly Entry[] {
   const step = named((block) => listStepMembers("step", "step", block));
@@ -232,7 +228,7 @@ function listTestFileMembers(module: Module): readonly Entry[] {
   const { file, host, mock, container, existing, run, assert } = testBodySchemas;
   const variables = (run?: Block) => ({
     listMembers() {
-      const [call] = listBlocks(run?.body, "module");
+      const [call] = run ? listBlocks(run.body, "module") : [];
       const inputs = call ? listInputs(module, call) : listVariables(workspace, directory, "argument");
       return inputs.map((one) => ({ ...one, isRequired: false }));
     },

@@ -43,7 +43,7 @@ export function complete(workspace: Workspace, cursor: Cursor): CompletionItem[]
       word,
       proposeExpressions(listNamedValues(workspace, document, context), context, argument),
     );
-  const names = listPathNames(workspace, getModuleDirectory(document), context, argument);
+  const names = listPathNames(workspace, getModuleDirectory(workspace, document), context, argument);
   if (names === undefined) {
     const strings = (argument?.choices ?? []).filter((choice) => choice.startsWith('"'));
     return replace(

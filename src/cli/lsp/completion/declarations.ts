@@ -1,24 +1,24 @@
 /** @module Describes the variables, outputs and other blocks that a module declares. */
-import { basename, dirname } from "node:path";
-import { isOverride, literalString } from "../../../compiler/index.ts";
+import { dirname } from "node:path";
+import { isOverride } from "../../../compiler/index.ts";
 import { parseTypeConstraint } from "../../../lang/eval/type-constraint.ts";
-import { type Block, findAttribute, type HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { dynamicType } from "../../../values/type.ts";
 import type { Document } from "../document.ts";
+import {
+  isGenerated,
+  listBlocks,
+  listModuleDeclarations,
+  readStringArgument,
+} from "../navigation/declarations.ts";
+import { ModuleIndex } from "../navigation/module-index.ts";
+import { isTestFile } from "../navigation/search.ts";
+import { findTestedDirectory } from "../navigation/test-occurrences.ts";
 import type { Workspace } from "../workspace.ts";
 import type { Entry } from "./entry.ts";
 
-export const listBlocks = (body: HclBody | undefined, type?: string): readonly Block[] =>
-  body?.items.filter((item): item is Block => item.kind === "block" && (type ?? item.type) === item.type) ??
-  [];
-
 export const getName = ({ labels }: Block): string => labels.at(-1)?.value ?? "";
-
-export function readString(block: Block | undefined, name: string): string | undefined {
-  const expression = findAttribute(block?.body, name)?.expression;
-  return expression && literalString(expression);
-}
 
 /** Checks whether a block has an argument whose value is anything but a literal `false`. */
 export function mayBeTrue(block: Block, name: string): boolean {
@@ -26,24 +26,18 @@ export function mayBeTrue(block: Block, name: string): boolean {
   return expression !== undefined && !(expression.kind === "keyword" && expression.value === false);
 }
 
-export const isTestFile = ({ file }: Document): boolean => file.name.endsWith(".circuittest.hcl");
-
 /** Returns the directory of the module that a file belongs to or tests. */
-export function getModuleDirectory(document: Document): string {
-  const directory = dirname(document.file.name);
-  return isTestFile(document) && basename(directory) === "tests" ? dirname(directory) : directory;
-}
+export const getModuleDirectory = (workspace: Workspace, { file: { name } }: Document): string =>
+  isTestFile(name) ? findTestedDirectory(new ModuleIndex(workspace), name) : dirname(name);
 
-/** Returns the directory of the module that a `module` block calls. */
-export function findCalledDirectory(workspace: Workspace, caller: string, call?: Block): string | undefined {
-  const source = readString(call, "source");
-  return source === undefined ? undefined : workspace.resolveModuleSource(caller, source);
-}
-
-export const listModuleBlocks = (workspace: Workspace, directory: string | undefined, type: string) =>
-  directory === undefined
-    ? []
-    : workspace.listModuleDocuments(directory).flatMap(({ body }) => listBlocks(body, type));
+/** Returns the top-level blocks of one type in a module. */
+export const listModuleBlocks = (workspace: Workspace, directory: string | undefined, type: string) => [
+  ...new Set(
+    (directory === undefined ? [] : listModuleDeclarations(workspace, directory))
+      .filter(({ block, circuit }) => circuit === undefined && block.type === type)
+      .map(({ block }) => block),
+  ),
+];
 
 /** Describes the variables of a module, either as its inputs or as the attributes of `var`. */
 export function listVariables(workspace: Workspace, directory: string | undefined, role: Entry["role"]) {
@@ -51,7 +45,8 @@ export function listVariables(workspace: Workspace, directory: string | undefine
   const hasJsonOverride = workspace
     .listDirectory(directory)
     .some((name) => name.endsWith(".json") && isOverride(name));
-  return describeVariables(workspace.listModuleDocuments(directory), role, hasJsonOverride);
+  const documents = workspace.listModuleDocuments(directory).filter(({ file }) => !isGenerated(file.text));
+  return describeVariables(documents, role, hasJsonOverride);
 }
 
 /** @param hasUnreadOverride whether a file that is not among the documents could mark a variable as sensitive */
@@ -73,7 +68,7 @@ export function describeVariables(
     return {
       name,
       role,
-      description: readString(blocks[0], "description"),
+      description: readStringArgument(blocks[0]!, "description"),
       // The source of the type is not shown, because `optional` can contain defaults.
       type: type === undefined ? dynamicType : parseTypeConstraint(type).type,
       isRequired: value === undefined,
@@ -87,6 +82,6 @@ export const listOutputs = (workspace: Workspace, directory: string | undefined)
   listModuleBlocks(workspace, directory, "output").map((block) => ({
     name: getName(block),
     role: "value",
-    description: readString(block, "description"),
+    description: readStringArgument(block, "description"),
     notes: mayBeTrue(block, "sensitive") ? ["output", "sensitive"] : ["output"],
   }));

@@ -9,7 +9,7 @@ import {
   isMaintenanceRecord,
   splitSettings,
 } from "../../reference/resource-type-page.ts";
-import { listBlocks } from "./declarations.ts";
+import { listBlocks } from "../navigation/declarations.ts";
 import { describeAttribute, type Entry, listSettings } from "./entry.ts";
 
 export type KindRole = KindReference["role"];
@@ -23,7 +23,7 @@ const listWritableKinds = once(() =>
 
 /** Returns the kind that a step or handler selects. */
 export function findKind(role: KindRole, member: Block | undefined): KindReference | undefined {
-  const types = listBlocks(member?.body).map(({ type }) => type);
+  const types = (member ? listBlocks(member.body) : []).map(({ type }) => type);
   return listWritableKinds().find((kind) => kind.role === role && types.includes(getBlockType(kind)));
 }
 

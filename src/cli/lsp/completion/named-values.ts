@@ -6,16 +6,15 @@ import { groupBy } from "../../../values/group-by.ts";
 import { dynamicType, listOf, numberType, stringType, type Type } from "../../../values/type.ts";
 import { compilerSettings } from "../../reference/resource-type-page.ts";
 import type { Document } from "../document.ts";
+import { findCalledDirectory, listBlocks } from "../navigation/declarations.ts";
+import { isTestFile } from "../navigation/search.ts";
 import type { Workspace } from "../workspace.ts";
 import { resourceTypes } from "./block-members.ts";
 import { anyElement, type CursorContext } from "./cursor-context.ts";
 import {
   describeVariables,
-  findCalledDirectory,
   getModuleDirectory,
   getName,
-  isTestFile,
-  listBlocks,
   listModuleBlocks,
   listOutputs,
   listVariables,
@@ -30,7 +29,7 @@ export function listNamedValues(
   document: Document,
   context: CursorContext,
 ): readonly Entry[] {
-  const [heading, values] = isTestFile(document)
+  const [heading, values] = isTestFile(document.file.name)
     ? ["Assertions", listTestValues(workspace, document)]
     : ["Named values", listModuleValues(workspace, document, context)];
   return [
@@ -123,16 +122,16 @@ function listModuleValues(
   document: Document,
   { blocks }: CursorContext,
 ): readonly Entry[] {
-  const directory = getModuleDirectory(document);
-  const documents = workspace.listModuleDocuments(directory);
-  const listDeclared = (type: string) => documents.flatMap(({ body }) => listBlocks(body, type));
+  const directory = getModuleDirectory(workspace, document);
+  const listDeclared = (type: string) => listModuleBlocks(workspace, directory, type);
   const [outer, member] = blocks;
   const isInCircuit = outer?.type === "circuit" || outer?.type === "procedure";
-  const circuit = isInCircuit ? outer.block?.body : undefined;
+  const listInCircuit = (type: string) =>
+    isInCircuit && outer.block ? listBlocks(outer.block.body, type) : [];
   // A step or module can refer only to earlier ones.
   const limit = member?.type === "step" || member?.type === "module" ? member.block?.start : undefined;
   const listEarlier = (type: string) =>
-    listBlocks(circuit, type).filter(({ start }) => start < (limit ?? Infinity));
+    listInCircuit(type).filter(({ start }) => start < (limit ?? Infinity));
   const listResources = (type: string) =>
     [...groupBy(listDeclared(type), ({ labels }) => labels[0]?.value ?? "")].map(([name, declared]) => {
       const schema = resourceTypes[type]!.get(name)?.schema;
@@ -150,7 +149,7 @@ function listModuleValues(
   return [
     object("var", () => listVariables(workspace, directory, "value")),
     object("local", () =>
-      [...listBlocks(circuit, "locals"), ...listDeclared("locals")]
+      [...listInCircuit("locals"), ...listDeclared("locals")]
         .flatMap(({ body }) => body.items)
         .flatMap((item) => (item.kind === "attribute" ? describeLocal(item.name, item.expression) : [])),
     ),
@@ -163,7 +162,7 @@ function listModuleValues(
       ? [
           { ...object("host", listHostMembers), description: "The current host." },
           object("step", () => listEarlier("step").map((step) => describeStep(step))),
-          object("handler", () => listBlocks(circuit, "handler").map(describeHandler)),
+          object("handler", () => listInCircuit("handler").map(describeHandler)),
         ]
       : []),
     ...(isInCircuit || hasForEach ? [object("each", listEach)] : []),
@@ -177,7 +176,7 @@ function listModuleValues(
 }
 
 function listTestValues(workspace: Workspace, document: Document): readonly Entry[] {
-  const directory = getModuleDirectory(document);
+  const directory = getModuleDirectory(workspace, document);
   const runs = listBlocks(document.body, "run");
   const listInRuns = (type: string) => runs.flatMap(({ body }) => listBlocks(body, type));
   const listInCircuits = (type: string) =>
