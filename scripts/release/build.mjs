@@ -2,10 +2,10 @@
  * Builds the release files described in docs/guides/install.md from `dist/`, for the platform of the running Node.js. It
  * does not publish them.
  *
- *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--allow-unsupported-node] [DIRECTORY]
+ *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--allow-unsupported-node] [DIRECTORY]
  *
  * `--runtime` builds the provider for the platforms of the given Node.js distributions instead. `--sign` signs the
- * provider's checksums with a GnuPG key.
+ * provider's checksums with a GnuPG key. `--vscode` also packages the VS Code extension, which downloads its dependencies.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -21,6 +21,7 @@ import { writeModuleRelease } from "./modules.mjs";
 import { bundledLicences, nodeLicence, workerLicences } from "./notices.mjs";
 import { signChecksums, writeProviderRelease } from "./provider.mjs";
 import { checkRuntimeSupport, readRuntime } from "./runtime.mjs";
+import { writeExtensionRelease } from "./vscode.mjs";
 
 const root = join(import.meta.dirname, "../..");
 const manifest = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
@@ -46,6 +47,7 @@ try {
     options: {
       runtime: { type: "string", multiple: true },
       sign: { type: "string" },
+      vscode: { type: "boolean" },
       "allow-unsupported-node": { type: "boolean" },
     },
     allowPositionals: true,
@@ -71,6 +73,7 @@ try {
     writeModuleRelease(target, manifest.version, await buildModulePackage(manifest.version)),
     ...workerPackages(await workerLicences()),
   ];
+  if (values.vscode) names.push(await writeExtensionRelease(join(stage, "vscode"), target, manifest.version));
   const sums = names.map((name) => `${sha256(readFileSync(join(target, name)))}  ${name}\n`).join("");
   writeFileSync(join(target, "SHA256SUMS"), sums);
   process.stdout.write(sums);

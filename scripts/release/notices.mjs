@@ -26,7 +26,8 @@ export async function bundledLicences() {
 export const workerLicences = () =>
   collectLicences([{ ...temporalBundleOptions(""), entryPoints: workerEntryPoints }]);
 
-async function collectLicences(builds) {
+/** Returns the licence texts of the packages that builds with the given esbuild options include. */
+export async function collectLicences(builds) {
   const results = await Promise.all(
     builds.map((options) => build({ ...options, outdir: "unused", write: false, metafile: true })),
   );
