@@ -10,6 +10,7 @@ export type TestProgram =
   | "ansible-inventory"
   | "ansible-playbook"
   | "ansible-vault"
+  | "nvim"
   | "packer"
   | "sops"
   | "temporal"
@@ -20,7 +21,7 @@ export type TestProgram =
 export const programCache = process.env.CONN3X_CACHE || join(homedir(), ".cache/conn3x");
 
 /** These directories are not on the PATH, because some contain a Python. */
-const installed = ["ansible-2.22.0", "packer", "test-programs", "temporal"].map((name) =>
+const installed = ["ansible-2.22.0", "neovim", "packer", "test-programs", "temporal"].map((name) =>
   join(programCache, name, "bin"),
 );
 
