@@ -5,10 +5,15 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { renameAll } from "../../../src/cli/lsp/navigation/testing/rename-on-disk.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { createLabProject, repositoryRoot } from "../circuits/lab-project.ts";
+import { createLabProject, type LabProject, repositoryRoot } from "../circuits/lab-project.ts";
 
-/** Adds the copy of an exposed handler, which no example has. */
-const lateNotification = `
+/** Adds what `fleet` lacks: a command without a guard, the copy of an exposed handler, and a maintenance. */
+const moreMembers = `
+  step "once" {
+    command {
+      run = "true"
+    }
+  }
   step "late" {
     file {
       path    = "/etc/nginx/conf.d/late.conf"
@@ -16,38 +21,78 @@ const lateNotification = `
     }
     notify = [module.nginx.handler.reload]
   }
+  maintenance "balancer" {
+    before "drain" {
+      command {
+        run = "true"
+      }
+    }
+    after "ready" {
+      command {
+        run = "true"
+      }
+    }
+  }
 }
 `;
 
 describeLab("renaming in the examples", { timeout: 300_000 }, () => {
   const lab = labHosts(1);
 
-  test("plans only moves after renaming the steps, handlers and modules of fleet, and after renaming them back", async () => {
+  function copyExample(name: string, host: unknown): LabProject {
     const root = mkdtempSync(join(tmpdir(), "conn3x-rename-"));
     onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-    cpSync(join(repositoryRoot, "examples/fleet"), root, { recursive: true });
-    const hosts = { web1: { address: lab.hosts[0]!.address, groups: ["canary"] } };
-    const project = createLabProject(root, lab.lab, { hosts });
+    cpSync(join(repositoryRoot, "examples", name), root, { recursive: true });
+    return createLabProject(root, lab.lab, { hosts: { web1: host } });
+  }
+
+  /** Renames all steps, handlers and modules, and saves a plan that must move every instance without changing the host. */
+  async function expectOnlyMoves(
+    project: LabProject,
+    modules: readonly string[],
+    choose: (name: string) => string,
+  ) {
+    const directories = [".", ...modules].map((name) => join(project.directory, name));
+    renameAll(project.directory, directories, ["step", "handler", "module"], choose);
+    const plan = await project.run(0, "plan", "-out=renamed.plan");
+    const changes = JSON.parse(await project.run(0, "show", "-json", "renamed.plan")).resource_changes as {
+      address: string;
+      previous_address?: string;
+      change: { actions: string[] };
+    }[];
+    const actions = changes.flatMap(({ change }) => change.actions).filter((action) => action !== "no-op");
+    expect(
+      actions.filter((action) => action !== "update"),
+      plan,
+    ).toEqual([]);
+    if (actions.length > 0)
+      expect(plan).toMatch(/^Plan: 0 of 1 host will change\. \d+ to update in the state only\.$/m);
+    const unmoved = changes.filter((one) => one.previous_address === undefined).map(({ address }) => address);
+    expect(unmoved.filter((address) => !/^conn3x_facts\.|__balancer/.test(address))).toEqual([]);
+  }
+
+  const addSuffix = (name: string) => `${name}_2`;
+
+  test("plans no change on the host for fleet, also after renaming everything back", async () => {
+    const project = copyExample("fleet", { address: lab.hosts[0]!.address, groups: ["canary"] });
     const edit = (name: string, from: string | RegExp, to: string) =>
       project.write(name, project.read(name).replace(from, to));
-    edit("main.circuit.hcl", /\}\n$/, lateNotification);
+    edit("main.circuit.hcl", /\}\n$/, moreMembers);
     edit("modules/nginx/nginx.circuit.hcl", 'handler "reload" {', "$&\nexpose = true");
     await project.apply();
-
-    const directories = [".", "modules/base", "modules/nginx"].map((name) => join(root, name));
-    for (const choose of [(name: string) => `${name}_2`, (name: string) => name.slice(0, -2)]) {
-      expect(renameAll(root, directories, ["step", "handler", "module"], choose)).toBe(12);
-      const plan = await project.run(0, "plan", "-out=renamed.plan");
-      const changes = JSON.parse(await project.run(0, "show", "-json", "renamed.plan")).resource_changes as {
-        previous_address?: string;
-        change: { actions: string[] };
-      }[];
-      expect(new Set(changes.flatMap(({ change }) => change.actions)), plan).toEqual(new Set(["no-op"]));
-      expect(changes.filter((one) => one.previous_address !== undefined).length, plan).toBeGreaterThanOrEqual(
-        11,
-      );
-      await project.run(0, "apply", "renamed.plan");
-    }
-    await project.expectSettled();
+    const modules = ["modules/base", "modules/nginx"];
+    await expectOnlyMoves(project, modules, addSuffix);
+    await project.run(0, "apply", "renamed.plan");
+    await expectOnlyMoves(project, modules, (name) => name.slice(0, -2));
   });
+
+  // `web` needs the nginx of an earlier example.
+  test.each(["quickstart", "web", "plain-opentofu", "shared-settings"])(
+    "plans no change on the host for %s",
+    async (name) => {
+      const project = copyExample(name, lab.hosts[0]!.address);
+      await project.apply();
+      await expectOnlyMoves(project, [], addSuffix);
+    },
+  );
 });

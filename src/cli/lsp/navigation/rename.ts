@@ -166,7 +166,7 @@ function checkFiles(index: ModuleIndex, paths: readonly string[], declaration: D
     text.includes(basename(directory)) ||
     searchOccurrences(
       index,
-      paths.filter((other) => dirname(other) === dirname(path)),
+      paths.filter((other) => other === path || dirname(other) === findModule(path)),
       toPathTarget(directory),
     ).length > 0;
   for (const path of paths) {

@@ -85,7 +85,8 @@ export function searchOccurrences(
 ): readonly Occurrence[] {
   const { workspace } = index;
   return paths.flatMap((path) => {
-    if (target.kind !== "path" && !workspace.readText(path)?.includes(target.name)) return [];
+    if (target.kind !== "path" && !workspace.readText(path)?.includes(target.name.split(".").at(-1)!))
+      return [];
     const document = workspace.getDocument(path);
     const all = document === undefined ? [] : listOccurrences(index, document);
     const matches = all.filter((one) => isSameTarget(one.target, target));

@@ -20,8 +20,10 @@ interface TestScope {
 /** Returns the directory of the module that a test file belongs to. */
 export function findTestedDirectory(index: ModuleIndex, path: string): string {
   const directory = dirname(path);
-  const isTestFolder = basename(directory) === "tests" && index.listCircuits(dirname(directory)).length > 0;
-  return isTestFolder || index.listCircuits(directory).length === 0 ? dirname(directory) : directory;
+  // A module may itself be named `tests`.
+  const isFolder =
+    index.listCircuits(directory).length === 0 || index.listCircuits(dirname(directory)).length > 0;
+  return basename(directory) === "tests" && isFolder ? dirname(directory) : directory;
 }
 
 export function listTestOccurrences(index: ModuleIndex, { file, body }: Document): readonly Occurrence[] {
