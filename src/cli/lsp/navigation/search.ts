@@ -4,7 +4,6 @@ import { generatedModulesDirectory, selectSourceNames } from "../../../compiler/
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { testFileSuffix } from "../../../test-runner/index.ts";
 import type { Document } from "../document.ts";
-import { touches } from "../syntax-path.ts";
 import type { Cursor, Workspace } from "../workspace.ts";
 import { isGenerated, isSameTarget, type Target } from "./declarations.ts";
 import { listTemplateOccurrences } from "./file-occurrences.ts";
@@ -41,10 +40,10 @@ export function findConfiguredDirectory(workspace: Workspace, path: string): str
   return directory;
 }
 
-/** Returns the innermost name at a cursor. */
+/** Returns the innermost name at a cursor. A cursor at the end of a name is still in it. */
 export const findOccurrence = (index: ModuleIndex, { document, offset }: Cursor): Occurrence | undefined =>
   listOccurrences(index, document)
-    .filter(({ range, role }) => role !== "guess" && touches(range, offset))
+    .filter(({ range, role }) => role !== "guess" && range.start <= offset && offset <= range.end)
     .sort((a, b) => b.range.start - a.range.start)[0];
 
 /** Returns the configuration, test and variable files in a directory. */
