@@ -2,6 +2,7 @@
 import { pathToFileURL } from "node:url";
 import type { Location, Position, Range } from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
+import { readHeader } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../diagnostics/source.ts";
 import { parseFile } from "../../lang/hcl/parse/parse.ts";
@@ -21,6 +22,9 @@ export function parseDocument(path: string, text: string): Document {
   const { body, diagnostics } = parseFile(file);
   return { file, body, syntaxErrors: diagnostics };
 }
+
+/** Checks whether `conn3x compile` wrote a file. It repeats the declarations of its source. */
+export const isGenerated = (text: string): boolean => readHeader(text) !== undefined;
 
 /** Both offsets and the protocol's columns count UTF-16 code units. */
 const indexLines = memoize((file: SourceFile) => TextDocument.create("", "", 0, file.text));

@@ -7,7 +7,7 @@ import { TextDocument } from "vscode-languageserver-textdocument";
 import { readyMadeDirectory, readyMadeName, selectSourceNames } from "../../compiler/index.ts";
 import { checkAccess, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import { type Document, parseDocument, toOffset } from "./document.ts";
+import { type Document, isGenerated, parseDocument, toOffset } from "./document.ts";
 
 /** A place in a document. */
 export interface Cursor {
@@ -82,11 +82,12 @@ export class Workspace {
     return [...new Set([...stored, ...open.map((path) => basename(path))])].sort();
   }
 
-  /** Returns the configuration files of the module in a directory, except those in JSON syntax. */
+  /** Returns the configuration files of the module in a directory, except generated files and those in JSON syntax. */
   listModuleDocuments(directory: string): readonly Document[] {
     return selectSourceNames(this.listDirectory(directory).filter((name) => !name.endsWith("/")))
       .filter((name) => !name.endsWith(".json"))
-      .flatMap((name) => this.getDocument(join(directory, name)) ?? []);
+      .flatMap((name) => this.getDocument(join(directory, name)) ?? [])
+      .filter(({ file }) => !isGenerated(file.text));
   }
 
   /** Returns the directory of a local or ready-made module that the module in `caller` calls. */

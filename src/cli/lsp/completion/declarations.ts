@@ -6,12 +6,7 @@ import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { dynamicType } from "../../../values/type.ts";
 import type { Document } from "../document.ts";
-import {
-  isGenerated,
-  listBlocks,
-  listModuleDeclarations,
-  readStringArgument,
-} from "../navigation/declarations.ts";
+import { listBlocks, listModuleDeclarations, readStringArgument } from "../navigation/declarations.ts";
 import { ModuleIndex } from "../navigation/module-index.ts";
 import { isTestFile } from "../navigation/search.ts";
 import { findTestedDirectory } from "../navigation/test-occurrences.ts";
@@ -45,8 +40,7 @@ export function listVariables(workspace: Workspace, directory: string | undefine
   const hasJsonOverride = workspace
     .listDirectory(directory)
     .some((name) => name.endsWith(".json") && isOverride(name));
-  const documents = workspace.listModuleDocuments(directory).filter(({ file }) => !isGenerated(file.text));
-  return describeVariables(documents, role, hasJsonOverride);
+  return describeVariables(workspace.listModuleDocuments(directory), role, hasJsonOverride);
 }
 
 /** @param hasUnreadOverride whether a file that is not among the documents could mark a variable as sensitive */

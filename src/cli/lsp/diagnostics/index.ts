@@ -1,10 +1,9 @@
 /** @module Serves diagnostics, their quick fixes, and formatting. */
 import { CodeActionKind, type Diagnostic, DiagnosticSeverity, type TextEdit } from "vscode-languageserver";
-import { readHeader } from "../../../compiler/index.ts";
 import { hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { formatText } from "../../../lang/hcl/format/format.ts";
-import { type Document, toOffset, toRange, toUri } from "../document.ts";
+import { type Document, isGenerated, toOffset, toRange, toUri } from "../document.ts";
 import type { Feature } from "../feature.ts";
 import { getDocumentationLink } from "./documentation-link.ts";
 import type { Problem } from "./problem.ts";
@@ -65,7 +64,7 @@ const toDiagnostic = (file: SourceFile, problem: Problem): Diagnostic => ({
 
 /** Like `conn3x fmt`, this leaves generated files and files with syntax errors alone. */
 function format({ file, syntaxErrors }: Document): TextEdit[] {
-  if (!isNativeSyntax(file.name) || hasErrors(syntaxErrors) || readHeader(file.text) !== undefined) return [];
+  if (!isNativeSyntax(file.name) || hasErrors(syntaxErrors) || isGenerated(file.text)) return [];
   const newText = formatText(file.text);
   return newText === file.text
     ? []

@@ -1,6 +1,6 @@
 /** @module Lists the named objects that a module declares. */
 import { dirname } from "node:path";
-import { literalString, readHeader } from "../../../compiler/index.ts";
+import { literalString } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type Block, findAttribute, type HclBody } from "../../../lang/hcl/syntax-tree.ts";
 import { memoize } from "../../../values/memoize.ts";
@@ -98,15 +98,9 @@ export const listDeclarations = memoize(({ file, body }: Document): readonly Dec
   ]);
 });
 
-/** Checks whether `conn3x compile` wrote a file. It repeats the declarations of its source. */
-export const isGenerated = (text: string): boolean => readHeader(text) !== undefined;
-
 /** Returns the declarations of the module in a directory. */
 export const listModuleDeclarations = (workspace: Workspace, directory: string): readonly Declaration[] =>
-  workspace
-    .listModuleDocuments(directory)
-    .filter(({ file }) => !isGenerated(file.text))
-    .flatMap(listDeclarations);
+  workspace.listModuleDocuments(directory).flatMap(listDeclarations);
 
 /** Returns the directory of the module that a `module` block calls, if it is local or ready-made. */
 export function findCalledDirectory(workspace: Workspace, caller: string, call: Block): string | undefined {

@@ -3,7 +3,7 @@ import { formatFileAndLine, resourceName } from "../../../compiler/index.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { kinds } from "../../../resources/index.ts";
-import { type Declaration, isGenerated, isSameTarget, listBlocks } from "./declarations.ts";
+import { type Declaration, isSameTarget, listBlocks } from "./declarations.ts";
 import type { ModuleIndex } from "./module-index.ts";
 import { getCompiledKind } from "./module-occurrences.ts";
 import { type Occurrence, readSegments } from "./occurrence.ts";
@@ -32,7 +32,7 @@ function readMove(block: Block): Move {
 const listTopLevelMoves = ({ workspace }: ModuleIndex, directory: string): readonly Move[] =>
   workspace
     .listModuleDocuments(directory)
-    .flatMap(({ file, body }) => (isGenerated(file.text) ? [] : listBlocks(body, "moved")))
+    .flatMap(({ body }) => listBlocks(body, "moved"))
     .map(readMove);
 
 /**

@@ -11,8 +11,9 @@ import {
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { isIdentifier } from "../../../values/lexical-rules.ts";
+import { isGenerated } from "../document.ts";
 import type { Cursor, Workspace } from "../workspace.ts";
-import { type Declaration, isGenerated, isSameTarget, type Target } from "./declarations.ts";
+import { type Declaration, isSameTarget, type Target } from "./declarations.ts";
 import { toPathTarget } from "./file-occurrences.ts";
 import { ModuleIndex } from "./module-index.ts";
 import { recordMove, type SourceEdit } from "./moved-edits.ts";
