@@ -1,7 +1,8 @@
 /** @module Keeps the problems of the workspace up to date while files change. */
 import { basename, dirname, join } from "node:path";
 import { selectSourceNames } from "../../../compiler/index.ts";
-import { parseTestFile, testFileSuffix } from "../../../test-runner/index.ts";
+import { parseTestFile } from "../../../test-runner/index.ts";
+import { isTestFile, isVariableFile } from "../navigation/search.ts";
 import type { Workspace } from "../workspace.ts";
 import type { DirectoryProblems } from "./check-directory.ts";
 import { CheckThread } from "./check-thread.ts";
@@ -11,10 +12,10 @@ import { type FileProblems, followEdit, type Problem, toProblem } from "./proble
 const delayMs = 150;
 
 const isModuleFile = (path: string): boolean =>
-  selectSourceNames([basename(path)]).length > 0 || /\.tfvars(?:\.json)?$/.test(path);
+  selectSourceNames([basename(path)]).length > 0 || isVariableFile(path);
 
 export const isNativeSyntax = (path: string): boolean =>
-  path.endsWith(testFileSuffix) || (isModuleFile(path) && !path.endsWith(".json"));
+  isTestFile(path) || (isModuleFile(path) && !path.endsWith(".json"));
 
 /** Reports syntax errors at once, and then checks each directory that has an open configuration file. */
 export class ProblemTracker {
@@ -52,7 +53,7 @@ export class ProblemTracker {
     const document = isParsed ? this.workspace.getDocument(path) : undefined;
     if (document === undefined) return [];
     const { file, syntaxErrors } = document;
-    const found = path.endsWith(testFileSuffix) ? parseTestFile(file).diagnostics : syntaxErrors;
+    const found = isTestFile(path) ? parseTestFile(file).diagnostics : syntaxErrors;
     return found.map((one) => toProblem(one, one.range ?? { file, start: 0, end: 0 }));
   }
 

@@ -1,5 +1,5 @@
 /** @module Renames a step, handler, module, variable or local value in all files of the workspace. */
-import { basename, dirname, relative, sep } from "node:path";
+import { basename, dirname } from "node:path";
 import {
   circuitCallArguments,
   formatFileAndLine,
@@ -10,6 +10,7 @@ import {
 } from "../../../compiler/index.ts";
 import { quoted } from "../../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
+import { isInside } from "../../../platform/files/resolve-path.ts";
 import { isIdentifier } from "../../../values/lexical-rules.ts";
 import { isGenerated } from "../document.ts";
 import type { Cursor, Workspace } from "../workspace.ts";
@@ -31,9 +32,6 @@ import {
 import { findTestedDirectory } from "./test-occurrences.ts";
 
 const renamableKinds: readonly Target["kind"][] = ["step", "handler", "module", "variable", "local"];
-
-const isInside = (path: string, directory: string): boolean =>
-  relative(directory, path).split(sep)[0] !== "..";
 
 /**
  * Returns the name at a cursor and its declaration.
