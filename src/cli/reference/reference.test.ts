@@ -26,6 +26,7 @@ const handwrittenPages = [
   "opentofu-settings.md",
   "removal.md",
   "tests.md",
+  "language-server.md",
 ];
 
 const listCommittedPages = (): string[] =>
