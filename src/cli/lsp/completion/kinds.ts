@@ -3,19 +3,11 @@ import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import type { KindReference } from "../../../resources/framework/kind.ts";
 import { documentedKinds, factsKind, templateStep } from "../../../resources/index.ts";
 import { once } from "../../../values/memoize.ts";
-import {
-  getHandlerBlockName,
-  isFacts,
-  isMaintenanceRecord,
-  splitSettings,
-} from "../../reference/resource-type-page.ts";
+import { isFacts, isMaintenanceRecord, splitSettings } from "../../reference/resource-type-page.ts";
 import { listBlocks } from "../navigation/declarations.ts";
 import { describeAttribute, type Entry, listSettings } from "./entry.ts";
 
 export type KindRole = KindReference["role"];
-
-const getBlockType = ({ role, name }: KindReference): string =>
-  role === "action" ? getHandlerBlockName(name) : name;
 
 const listWritableKinds = once(() =>
   documentedKinds().filter((kind) => !isFacts(kind) && !isMaintenanceRecord(kind)),
@@ -24,14 +16,14 @@ const listWritableKinds = once(() =>
 /** Returns the kind that a step or handler selects. */
 export function findKind(role: KindRole, member: Block | undefined): KindReference | undefined {
   const types = (member ? listBlocks(member.body) : []).map(({ type }) => type);
-  return listWritableKinds().find((kind) => kind.role === role && types.includes(getBlockType(kind)));
+  return listWritableKinds().find((kind) => kind.role === role && types.includes(kind.name));
 }
 
 export const listKinds = (role: KindRole): readonly Entry[] =>
   listWritableKinds()
     .filter((kind) => kind.role === role)
     .map((kind) => ({
-      name: getBlockType(kind),
+      name: kind.name,
       role: "kind",
       description: kind.schema.description,
       example: kind.example,
