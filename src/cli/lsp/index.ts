@@ -1,4 +1,5 @@
 /** @module Implements `conn3x lsp`, the language server. Only that command loads this bundle. */
+import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createConnection, TextDocumentSyncKind } from "vscode-languageserver/node";
 import { confineFiles } from "../../platform/files/file-access-boundary.ts";
@@ -21,8 +22,9 @@ export function runLanguageServer(): Promise<ExitCode> {
   const workspace = new Workspace(connection);
   connection.onInitialize(({ workspaceFolders, rootUri }) => {
     const root = workspaceFolders?.[0]?.uri ?? rootUri;
-    if (root?.startsWith("file:")) process.chdir(fileURLToPath(root));
-    workspace.root = process.cwd();
+    // The working directory has its symbolic links resolved, but the editor's paths do not.
+    if (root?.startsWith("file:")) workspace.root = resolve(fileURLToPath(root));
+    process.chdir(workspace.root);
     confineFiles({ isUntrusted: true, writesInCheckout: false });
     return {
       serverInfo: { name: "conn3x" },
