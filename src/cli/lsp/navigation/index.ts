@@ -19,12 +19,12 @@ export const navigation: Feature = {
   register(connection, workspace) {
     connection.onDefinition((request) => {
       const cursor = workspace.findCursor(request);
-      return cursor && findDefinitions(workspace, workspace.root, cursor).map(toLocation);
+      return cursor && findDefinitions(workspace, cursor).map(toLocation);
     });
     connection.onReferences((request) => {
       const cursor = workspace.findCursor(request);
       const { includeDeclaration } = request.context;
-      return cursor && findReferences(workspace, workspace.root, cursor, includeDeclaration).map(toLocation);
+      return cursor && findReferences(workspace, cursor, includeDeclaration).map(toLocation);
     });
     connection.onDocumentSymbol((request) => {
       const document = workspace.findDocument(request);
@@ -32,14 +32,11 @@ export const navigation: Feature = {
     });
     connection.onPrepareRename((request) => {
       const cursor = workspace.findCursor(request);
-      return cursor && reportRefusal(() => toRange(prepareRename(workspace, workspace.root, cursor).range));
+      return cursor && reportRefusal(() => toRange(prepareRename(workspace, cursor).range));
     });
     connection.onRenameRequest((request) => {
       const cursor = workspace.findCursor(request);
-      return (
-        cursor &&
-        reportRefusal(() => toWorkspaceEdit(rename(workspace, workspace.root, cursor, request.newName)))
-      );
+      return cursor && reportRefusal(() => toWorkspaceEdit(rename(workspace, cursor, request.newName)));
     });
   },
 };

@@ -132,6 +132,7 @@ function createProject(extra: Readonly<Record<string, string>> = {}) {
     writeFileSync(join(root, name), render(text));
   }
   const workspace = new Workspace();
+  workspace.root = root;
   /** Returns the cursor at the `|` in a piece of a file. */
   const at = (piece: string, name = "main.circuit.hcl") => {
     const document = workspace.getDocument(join(root, name))!;
@@ -146,8 +147,7 @@ function createProject(extra: Readonly<Record<string, string>> = {}) {
     read,
     show: (ranges: readonly SourceRange[]) =>
       ranges.map(({ file, start }) => `${relative(root, file.name)}:${file.lineOf(start)}`),
-    rename: (piece: string, to: string, name?: string) =>
-      writeEdits(rename(workspace, root, at(piece, name), to)),
+    rename: (piece: string, to: string, name?: string) => writeEdits(rename(workspace, at(piece, name), to)),
     moves: (name?: string) =>
       [...read(name).matchAll(/from = (\S+)\s+to += (\S+)/g)].map(([, a, b]) => `${a} ${b}`),
     listErrors: async () => listErrors(await loadConfiguration(root, { kinds })),
@@ -174,14 +174,14 @@ test.each([
   ["= var.po|rt", "modules/app/tests/a.circuittest.hcl", "modules/app/tests/a.circuittest.hcl:1"],
   ["output.do|ne", "modules/app/tests/a.circuittest.hcl", "modules/app/main.circuit.hcl:17"],
 ])("finds the definition of %s in %s", (piece, name, expected) => {
-  const { root, workspace, at, show } = createProject();
-  expect(show(findDefinitions(workspace, root, at(piece, name)))).toEqual([expected]);
+  const { workspace, at, show } = createProject();
+  expect(show(findDefinitions(workspace, at(piece, name)))).toEqual([expected]);
 });
 
 test("shows the steps that notify a handler", () => {
-  const { root, workspace, at, show } = createProject();
+  const { workspace, at, show } = createProject();
   const cursor = at('handler "con|fig"');
-  expect(show(findReferences(workspace, root, cursor, false))).toEqual([
+  expect(show(findReferences(workspace, cursor, false))).toEqual([
     "main.circuit.hcl:25",
     "main.circuit.hcl:31",
     "outputs.tf:2",
@@ -215,7 +215,7 @@ describe("rename", () => {
     const [name, text] = Object.entries(marked).findLast(([, one]) => one.includes(`«${key}:`))!;
     const offset = render(text.slice(0, text.lastIndexOf(`«${key}:`))).length;
     const document = project.workspace.getDocument(join(project.root, name))!;
-    writeEdits(rename(project.workspace, project.root, { document, offset }, "fresh"));
+    writeEdits(rename(project.workspace, { document, offset }, "fresh"));
     for (const [file, original] of Object.entries(marked))
       expect(project.read(file).replace(/\n\n *moved \{[^}]*\}/g, ""), file).toBe(render(original, key));
     expect(Object.keys(marked).flatMap(project.moves)).toEqual(moves);
@@ -319,10 +319,10 @@ test("responds in files that are cut off or have a gap", () => {
       workspace.setText(path, text.slice(0, offset) + (offset % 2 === 0 ? "" : text.slice(offset + 5)));
       const cursor = { document: workspace.getDocument(path)!, offset };
       buildOutline(workspace, cursor.document);
-      findDefinitions(workspace, root, cursor);
-      findReferences(workspace, root, cursor, true);
+      findDefinitions(workspace, cursor);
+      findReferences(workspace, cursor, true);
       try {
-        rename(workspace, root, cursor, "fresh");
+        rename(workspace, cursor, "fresh");
       } catch (error) {
         expect(error).toBeInstanceOf(RenameError);
       }

@@ -36,12 +36,10 @@ const renamableKinds: readonly Target["kind"][] = ["step", "handler", "module", 
 /**
  * Returns the name at a cursor and its declaration.
  *
- * @param root the folder that the editor has opened
  * @throws RenameError if the name cannot be renamed
  */
 export function prepareRename(
   workspace: Workspace,
-  root: string,
   cursor: Cursor,
 ): { readonly range: SourceRange; readonly declaration: Declaration } {
   const index = new ModuleIndex(workspace);
@@ -58,7 +56,7 @@ export function prepareRename(
     throw new RenameError(
       `The ${kind} ${quoted(name)} belongs to a ready-made module, which is read-only. To edit a copy, run "conn3x circuits copy ${basename(directory)}".`,
     );
-  if (!isInside(directory, root))
+  if (!isInside(directory, workspace.root))
     throw new RenameError(
       `The module ${directory} is outside the open folder, so its callers are unknown. Open a folder that contains the module and its callers.`,
     );
@@ -70,16 +68,11 @@ export function prepareRename(
  *
  * @throws RenameError if the new name is invalid or taken, or if a reference could be missed
  */
-export function rename(
-  workspace: Workspace,
-  root: string,
-  cursor: Cursor,
-  newName: string,
-): readonly SourceEdit[] {
-  const { declaration } = prepareRename(workspace, root, cursor);
+export function rename(workspace: Workspace, cursor: Cursor, newName: string): readonly SourceEdit[] {
+  const { declaration } = prepareRename(workspace, cursor);
   if (newName === declaration.name) return [];
   const index = new ModuleIndex(workspace);
-  const paths = listCandidateFiles(workspace, root, declaration);
+  const paths = listCandidateFiles(workspace, declaration);
   checkFiles(index, paths, declaration);
   const own = searchOccurrences(index, paths, declaration);
   const nearby = [...new Set(own.map(({ range }) => range.file.name))].flatMap((path) =>

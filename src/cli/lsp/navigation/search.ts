@@ -64,16 +64,12 @@ function listTree(workspace: Workspace, directory: string): readonly string[] {
   ];
 }
 
-/**
- * Returns the files that can refer to a target.
- *
- * @param root the folder that the editor has opened
- */
-export function listCandidateFiles(workspace: Workspace, root: string, target: Target): readonly string[] {
+/** Returns the files that can refer to a target. */
+export function listCandidateFiles(workspace: Workspace, target: Target): readonly string[] {
   const { kind, directory } = target;
   const own = kind === "template variable" ? [directory] : [];
   const inModule = kind === "path" ? [] : listFiles(directory, workspace.listDirectory(directory));
-  return [...new Set([...own, ...inModule, ...listTree(workspace, root)])];
+  return [...new Set([...own, ...inModule, ...listTree(workspace, workspace.root)])];
 }
 
 /** Returns each occurrence of a target once, ordered by file and position. */
@@ -97,19 +93,18 @@ export function searchOccurrences(
 
 export function findReferences(
   workspace: Workspace,
-  root: string,
   cursor: Cursor,
   includeDeclaration: boolean,
 ): readonly SourceRange[] {
   const index = new ModuleIndex(workspace);
   const target = findOccurrence(index, cursor)?.target;
   if (target === undefined) return [];
-  return searchOccurrences(index, listCandidateFiles(workspace, root, target), target)
+  return searchOccurrences(index, listCandidateFiles(workspace, target), target)
     .filter(({ role }) => role !== "guess" && (includeDeclaration || role !== "declaration"))
     .map(({ range }) => range);
 }
 
-export function findDefinitions(workspace: Workspace, root: string, cursor: Cursor): readonly SourceRange[] {
+export function findDefinitions(workspace: Workspace, cursor: Cursor): readonly SourceRange[] {
   const index = new ModuleIndex(workspace);
   const { target, role } = findOccurrence(index, cursor) ?? {};
   if (target === undefined) return [];
@@ -119,7 +114,7 @@ export function findDefinitions(workspace: Workspace, root: string, cursor: Curs
   const isTemplate = target.kind === "template variable";
   // The key that passes a variable to a template leads to its uses, and a use leads back to the key.
   const wanted = isTemplate && role === "declaration" ? "reference" : "declaration";
-  const paths = isTemplate ? listCandidateFiles(workspace, root, target) : [cursor.document.file.name];
+  const paths = isTemplate ? listCandidateFiles(workspace, target) : [cursor.document.file.name];
   return searchOccurrences(index, paths, target).flatMap((one) => (one.role === wanted ? one.range : []));
 }
 

@@ -31,6 +31,7 @@ export function renameAll(
   choose: (name: string) => string,
 ): number {
   const workspace = new Workspace();
+  workspace.root = root;
   const list = () =>
     directories
       .flatMap((one) => listModuleDeclarations(workspace, one))
@@ -39,7 +40,7 @@ export function renameAll(
   for (let at = 0; at < length; at++) {
     const { name, range } = list()[at]!;
     const cursor = { document: workspace.getDocument(range.file.name)!, offset: range.start };
-    writeEdits(rename(workspace, root, cursor, choose(name)));
+    writeEdits(rename(workspace, cursor, choose(name)));
   }
   return length;
 }
