@@ -1,5 +1,5 @@
 /** @module Describes the variables, outputs and other blocks that a module declares. */
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { isOverride } from "../../../compiler/index.ts";
 import { parseTypeConstraint } from "../../../lang/eval/type-constraint.ts";
 import { type Block, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
@@ -21,6 +21,13 @@ export function mayBeTrue(block: Block, name: string): boolean {
   return expression !== undefined && !(expression.kind === "keyword" && expression.value === false);
 }
 
+/**
+ * Returns the description of a block as Markdown that has no link, image, HTML or code fence, because a stranger may
+ * have written it. An unclosed fence or HTML block would let the default that follows escape from its own fence.
+ */
+const readDescription = (block: Block): string | undefined =>
+  readStringArgument(block, "description")?.replace(/[\\<]|(?<=\])[(:]|[`~](?=[`~]{2})/g, "\\$&");
+
 /** Returns the directory of the module that a file belongs to or tests. */
 export const getModuleDirectory = (workspace: Workspace, { file: { name } }: Document): string =>
   isTestFile(name) ? findTestedDirectory(new ModuleIndex(workspace), name) : dirname(name);
@@ -37,10 +44,11 @@ export const listModuleBlocks = (workspace: Workspace, directory: string | undef
 /** Describes the variables of a module, either as its inputs or as the attributes of `var`. */
 export function listVariables(workspace: Workspace, directory: string | undefined, role: Entry["role"]) {
   if (directory === undefined) return [];
-  const hasJsonOverride = workspace
+  const hasUnreadOverride = workspace
     .listDirectory(directory)
-    .some((name) => name.endsWith(".json") && isOverride(name));
-  return describeVariables(workspace.listModuleDocuments(directory), role, hasJsonOverride);
+    .filter(isOverride)
+    .some((name) => name.endsWith(".json") || workspace.readText(join(directory, name)) === undefined);
+  return describeVariables(workspace.listModuleDocuments(directory), role, hasUnreadOverride);
 }
 
 /** @param hasUnreadOverride whether a file that is not among the documents could mark a variable as sensitive */
@@ -62,7 +70,7 @@ export function describeVariables(
     return {
       name,
       role,
-      description: readStringArgument(blocks[0]!, "description"),
+      description: readDescription(blocks[0]!),
       // The source of the type is not shown, because `optional` can contain defaults.
       type: type === undefined ? dynamicType : parseTypeConstraint(type).type,
       isRequired: value === undefined,
@@ -76,6 +84,6 @@ export const listOutputs = (workspace: Workspace, directory: string | undefined)
   listModuleBlocks(workspace, directory, "output").map((block) => ({
     name: getName(block),
     role: "value",
-    description: readStringArgument(block, "description"),
+    description: readDescription(block),
     notes: mayBeTrue(block, "sensitive") ? ["output", "sensitive"] : ["output"],
   }));

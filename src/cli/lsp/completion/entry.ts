@@ -112,6 +112,5 @@ export const formatDocumentation = (entry: Entry): string =>
 
 export const formatCode = (text: string): string => `\`\`\`hcl\n${text.replaceAll("```", "` ` `")}\n\`\`\``;
 
-/** The links of the reference are relative, and an editor would download the images in a stranger's description. */
-export const removeLinks = (markdown: string): string =>
-  markdown.replace(/\[([^[\]]+)\]\([^()]+\)/g, "$1").replaceAll("![", "!\\[");
+/** The links of the reference are relative, so an editor cannot follow them. */
+export const removeLinks = (markdown: string): string => markdown.replace(/\[([^[\]]+)\]\([^()]+\)/g, "$1");

@@ -49,10 +49,18 @@ describe("findHover", () => {
     expect(shown).not.toContain("hunter2");
   });
 
-  it("does not let a description load an image", () => {
-    const description = "![a](http://192.0.2.1/a) ![b][c] ![[d](e)](http://192.0.2.1/f)";
-    const files = { "key.tf": `variable "key" {\n  description = "${description}"\n}` };
-    expect(hover(withStep("when = var.k‸ey"), files)).not.toContain("![");
+  // The escapes follow section 2.4 of CommonMark.
+  it.each([
+    ["![a](http://192.0.2.1/a)", "![a]\\(http://192.0.2.1/a)"],
+    ["[[a](b)](command:c)", "[[a]\\(b)]\\(command:c)"],
+    ["[a]: command:b", "[a]\\: command:b"],
+    ["\\<img src=a>", "\\\\\\<img src=a>"],
+    ["~~~", "\\~~~"],
+    ["````", "\\`\\```"],
+    ["Use `a`.", "Use `a`."],
+  ])("shows the description %s without links, images, HTML or fences", (description, expected) => {
+    const files = { "key.tf": `variable "key" {\n  description = ${JSON.stringify(description)}\n}` };
+    expect(hover(withStep("when = var.k‸ey"), files)?.split("\n\n")[1]).toBe(expected);
   });
 });
 
