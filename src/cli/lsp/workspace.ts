@@ -1,5 +1,5 @@
 /** @module The files that the language server sees: the editor's text of open files, and the disk for the others. */
-import { readdirSync } from "node:fs";
+import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Connection, type TextDocumentPositionParams, TextDocuments } from "vscode-languageserver";
@@ -8,6 +8,9 @@ import { readyMadeDirectory, readyMadeName, selectSourceNames } from "../../comp
 import { checkAccess, grantAccess } from "../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import { type Document, isGenerated, parseDocument, toOffset } from "./document.ts";
+
+/** A syntax tree is many times larger than its text, and parsing blocks all requests. */
+const maxFileBytes = 4 * 1024 * 1024;
 
 /** A place in a document. */
 export interface Cursor {
@@ -47,8 +50,16 @@ export class Workspace {
     this.#listeners.push(listener);
   }
 
+  /** Checks whether a path is an open file, or a regular file that `-untrusted` allows. */
+  hasFile(path: string): boolean {
+    return this.openFiles.has(path) || findFileSize(path) !== undefined;
+  }
+
+  /** Returns undefined also for a file that is too large, unless it is open. */
   readText(path: string): string | undefined {
-    return this.openFiles.get(path) ?? attempt(() => new TextDecoder().decode(readRegularSync(path)));
+    if (this.openFiles.has(path)) return this.openFiles.get(path);
+    if ((findFileSize(path) ?? Infinity) > maxFileBytes) return undefined;
+    return attempt(() => new TextDecoder().decode(readRegularSync(path)));
   }
 
   /** Parses a file in HCL's native syntax. The result is the same object as long as the text is unchanged. */
@@ -100,6 +111,13 @@ export class Workspace {
 }
 
 const toPath = (uri: string): string | undefined => attempt(() => fileURLToPath(uri));
+
+const findFileSize = (path: string): number | undefined =>
+  attempt(() => {
+    checkAccess(path, "read");
+    const stats = statSync(path);
+    return stats.isFile() ? stats.size : undefined;
+  });
 
 function attempt<T>(read: () => T): T | undefined {
   try {

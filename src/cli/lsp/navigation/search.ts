@@ -1,5 +1,5 @@
 /** @module Finds the definition of a name and its references in all files of the workspace. */
-import { basename, dirname, join } from "node:path";
+import { dirname, join } from "node:path";
 import { generatedModulesDirectory, selectSourceNames } from "../../../compiler/index.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { testFileSuffix } from "../../../test-runner/index.ts";
@@ -123,7 +123,7 @@ function findFile(index: ModuleIndex, path: string): readonly SourceRange[] {
   const circuits = index.listCircuits(path);
   if (circuits.length > 0) return circuits.map(({ range }) => range);
   const { workspace } = index;
-  const document = workspace.listDirectory(dirname(path)).includes(basename(path))
+  const document = workspace.hasFile(path)
     ? { file: new SourceFile(path, "") }
     : workspace.listModuleDocuments(path)[0];
   return document === undefined ? [] : [{ file: document.file, start: 0, end: 0 }];
