@@ -38,8 +38,19 @@ function attach({ languageId, uri }) {
   const client = startClient({
     documentSelector: [{ scheme: "file", language: "conn3x", pattern }],
     workspaceFolder: folder ?? { uri: root, name: root.fsPath, index: 0 },
+    middleware: { provideRenameEdits },
   });
   clients.set(root.fsPath, client);
+}
+
+/** The server reads `.tf` files from disk, so its edits would land in the wrong places of one that has unsaved changes. */
+async function provideRenameEdits(document, position, newName, token, next) {
+  const edit = await next(document, position, newName, token);
+  const unsaved = workspace.textDocuments.find(
+    ({ isDirty, languageId, uri }) => isDirty && languageId !== "conn3x" && edit?.has(uri),
+  );
+  if (unsaved !== undefined) throw new Error(`${unsaved.fileName} has unsaved changes. Save it first.`);
+  return edit;
 }
 
 async function startClient(clientOptions) {
