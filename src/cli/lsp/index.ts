@@ -3,6 +3,7 @@ import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { createConnection, TextDocumentSyncKind } from "vscode-languageserver/node";
 import { confineFiles } from "../../platform/files/file-access-boundary.ts";
+import { resolvePath } from "../../platform/files/resolve-path.ts";
 import { disableProgramExecution } from "../../platform/process/start.ts";
 import type { ExitCode } from "../command.ts";
 import { completion } from "./completion/index.ts";
@@ -20,12 +21,14 @@ export function runLanguageServer(): Promise<ExitCode> {
   disableProgramExecution();
   const connection = createConnection(process.stdin, process.stdout);
   const workspace = new Workspace(connection);
-  connection.onInitialize(({ workspaceFolders, rootUri }) => {
+  connection.onInitialize(({ workspaceFolders, rootUri, capabilities }) => {
     const root = workspaceFolders?.[0]?.uri ?? rootUri;
-    // The working directory has its symbolic links resolved, but the editor's paths do not.
     if (root?.startsWith("file:")) workspace.root = resolve(fileURLToPath(root));
-    process.chdir(workspace.root);
-    confineFiles({ isUntrusted: true, writesInCheckout: false });
+    // The open folder may be missing or deleted later, and no path can be resolved in a deleted working directory.
+    process.chdir("/");
+    confineFiles({ isUntrusted: true, writesInCheckout: false }, resolvePath(workspace.root).target);
+    if (capabilities.workspace?.didChangeWatchedFiles?.dynamicRegistration)
+      connection.onInitialized(() => workspace.watch(connection));
     return {
       serverInfo: { name: "conn3x" },
       capabilities: Object.assign(

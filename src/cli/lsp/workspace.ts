@@ -2,7 +2,12 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type Connection, type TextDocumentPositionParams, TextDocuments } from "vscode-languageserver";
+import {
+  type Connection,
+  DidChangeWatchedFilesNotification,
+  type TextDocumentPositionParams,
+  TextDocuments,
+} from "vscode-languageserver";
 import { TextDocument } from "vscode-languageserver-textdocument";
 import { readyMadeDirectory, readyMadeName, selectSourceNames } from "../../compiler/index.ts";
 import { checkAccess, grantAccess } from "../../platform/files/file-access-boundary.ts";
@@ -20,7 +25,7 @@ export interface Cursor {
 
 /** All paths are absolute. A file that is missing or that `-untrusted` forbids is treated as absent. */
 export class Workspace {
-  /** The folder that the editor has opened. The working directory differs while a directory is being checked. */
+  /** The folder that the editor has opened. Like all paths here, it keeps the symbolic links in the editor's spelling. */
   root = process.cwd();
   /** The text of the open files by path. */
   readonly openFiles = new Map<string, string>();
@@ -37,6 +42,17 @@ export class Workspace {
     documents.listen(connection);
   }
 
+  /** Asks the editor to report changes on disk. Editors send no text for `.tf` files, which belong to another server. */
+  watch(connection: Connection): void {
+    connection.onDidChangeWatchedFiles(({ changes }) => {
+      for (const path of changes.flatMap(({ uri }) => toPath(uri) ?? []))
+        if (!this.openFiles.has(path)) this.setText(path, undefined);
+    });
+    const watchers = [{ globPattern: "**/*.{hcl,tf,tofu,tfvars,tf.json,tofu.json,tfvars.json}" }];
+    // If the editor refuses, the next edit still finds the changes.
+    connection.client.register(DidChangeWatchedFilesNotification.type, { watchers }).catch(() => {});
+  }
+
   /** Records the text of an open file, or with undefined that it was closed. */
   setText(path: string | undefined, text: string | undefined): void {
     if (path === undefined) return;
@@ -45,7 +61,7 @@ export class Workspace {
     for (const listener of this.#listeners) listener(path);
   }
 
-  /** Registers a function that is called when a file is opened, edited, saved or closed. */
+  /** Registers a function that is called when a file is opened, edited, saved, closed or changed on disk. */
   onChange(listener: (path: string) => void): void {
     this.#listeners.push(listener);
   }

@@ -1,6 +1,7 @@
 /** @module Checks directories in a worker thread, so that a slow or endless check delays no request. */
 import { parentPort, Worker, workerData } from "node:worker_threads";
-import { checkAccess, confineFiles } from "../../../platform/files/file-access-boundary.ts";
+import { checkAccess, confineFiles, isBoundaryError } from "../../../platform/files/file-access-boundary.ts";
+import { resolvePath } from "../../../platform/files/resolve-path.ts";
 import { setUnsavedFiles } from "../../../platform/files/unsaved-files.ts";
 import { disableProgramExecution } from "../../../platform/process/start.ts";
 import { checkWorkingDirectory, type DirectoryProblems } from "./check-directory.ts";
@@ -16,16 +17,21 @@ interface CheckJob {
   readonly isSuperseded: Int32Array;
 }
 
-/** Runs one check at a time. Create it while the working directory is still the root of the workspace. */
+/** Runs one check at a time. */
 export class CheckThread {
-  readonly #root = process.cwd();
+  readonly #root: string;
   #worker: Worker | undefined;
+
+  /** @param root the folder that the editor has opened */
+  constructor(root: string) {
+    this.#root = root;
+  }
 
   /**
    * @param openFiles the editor's texts by path
    * @param superseded signals that the result is no longer needed
-   * @returns no problems for a directory that is missing or outside the checkout
-   * @throws an error if the check fails, takes too long or runs out of memory
+   * @returns no problems for a directory that is missing
+   * @throws an error if the directory is outside the checkout, or if the check fails, takes too long or runs out of memory
    */
   async check(
     directory: string,
@@ -36,7 +42,8 @@ export class CheckThread {
       checkAccess(directory, "read");
       // The commands work in the configuration's directory, and only the main thread can change it.
       process.chdir(directory);
-    } catch {
+    } catch (error) {
+      if (isBoundaryError(error)) throw new Error("it is outside the open folder");
       return new Map();
     }
     this.#worker ??= this.#start();
@@ -67,7 +74,7 @@ export class CheckThread {
       finished.abort();
       for (const timer of timers) clearTimeout(timer);
       worker.removeAllListeners("message").removeAllListeners("exit");
-      process.chdir(this.#root);
+      process.chdir("/");
     }
   }
 
@@ -89,7 +96,7 @@ export class CheckThread {
 // The thread loads the same bundle as the server. It has its own copy of each module, and so of the limits.
 if (typeof workerData?.checkedRoot === "string") {
   disableProgramExecution();
-  confineFiles({ isUntrusted: true, writesInCheckout: false }, workerData.checkedRoot);
+  confineFiles({ isUntrusted: true, writesInCheckout: false }, resolvePath(workerData.checkedRoot).target);
   parentPort!.on("message", async ({ openFiles, isSuperseded }: CheckJob) => {
     setUnsavedFiles(openFiles);
     parentPort!.postMessage(await checkWorkingDirectory(() => Atomics.load(isSuperseded, 0) === 1));

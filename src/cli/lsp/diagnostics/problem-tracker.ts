@@ -63,7 +63,7 @@ export class ProblemTracker {
     for (const directory of this.#checked.keys()) if (!open.has(directory)) this.#store(directory, new Map());
     for (const directory of open.delete(edited) ? [edited, ...open] : open) {
       if (superseded.aborted) return;
-      this.#thread ??= new CheckThread();
+      this.#thread ??= new CheckThread(this.workspace.root);
       const result = await this.#thread
         .check(directory, this.workspace.openFiles, superseded)
         .catch((error: Error) => this.#describeFailure(directory, error));

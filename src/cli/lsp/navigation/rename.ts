@@ -49,9 +49,6 @@ export function prepareRename(
       "Only the steps, handlers, modules, variables and local values of a module can be renamed.",
     );
   const { kind, name, directory } = target;
-  const [declaration] = index.find(target);
-  if (declaration === undefined)
-    throw new RenameError(`The module declares no ${kind} named ${quoted(name)}.`);
   if (isInside(directory, readyMadeDirectory(".")))
     throw new RenameError(
       `The ${kind} ${quoted(name)} belongs to a ready-made module, which is read-only. To edit a copy, run "conn3x circuits copy ${basename(directory)}".`,
@@ -60,6 +57,9 @@ export function prepareRename(
     throw new RenameError(
       `The module ${directory} is outside the open folder, so its callers are unknown. Open a folder that contains the module and its callers.`,
     );
+  const [declaration] = index.find(target);
+  if (declaration === undefined)
+    throw new RenameError(`The module declares no ${kind} named ${quoted(name)}.`);
   return { range, declaration };
 }
 
