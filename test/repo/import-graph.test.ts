@@ -298,7 +298,8 @@ describe("src/engine", () => {
   test("the CLI never tests which engine it has", () => {
     const comparison = /\bengine(?:\.name)? [!=]==|\bembeddedEngine\b/;
     const comparing = sources.filter((file) => findLayer(file) === "cli" && comparison.test(read(file)));
-    expect(comparing).toEqual(["src/cli/cli.ts"]);
+    // The language server starts no program, so its thread always uses the embedded engine.
+    expect(comparing).toEqual(["src/cli/cli.ts", "src/cli/lsp/diagnostics/check-directory.ts"]);
   });
 
   test("the external engine loads its modules on first use", () => {
