@@ -19,6 +19,17 @@ import { describeBlockSchema, type Entry, listMembers, listSettings, quoteAll } 
 import { findKind, type KindRole, listFacts, listKinds } from "./kinds.ts";
 import { findReferenceText } from "./reference-text.ts";
 
+const typeChoices = [
+  "string",
+  "number",
+  "bool",
+  "list(string)",
+  "set(string)",
+  "map(string)",
+  "object({})",
+  "any",
+];
+
 /** The module that a file belongs to. */
 interface Module {
   readonly workspace: Workspace;
@@ -109,7 +120,12 @@ const sharedDetails: Details = {
       describeBody(blockContents.moved, [], { from: { isRequired: true }, to: { isRequired: true } }),
   },
   variable: {
-    ...named(() => describeBody(blockContents.variable, [], { ephemeral: { type: boolType } })),
+    ...named(() =>
+      describeBody(blockContents.variable, [], {
+        ephemeral: { type: boolType },
+        type: { choices: typeChoices },
+      }),
+    ),
     description: "Declares an input variable, which expressions read as `var.NAME`.",
   },
   lifecycle: { listMembers: () => describeBody(blockContents.lifecycle, ["lifecycle"]) },

@@ -120,3 +120,7 @@ describe("complete", () => {
     });
   });
 });
+
+it("offers types for a variable", () => {
+  expect(listLabels('variable "a" {\ntype = ‸\n}').slice(0, 3)).toEqual(["string", "number", "bool"]);
+});
