@@ -73,7 +73,7 @@ export function findUndeclared(
         ![bound, iterators].some((own) => own.has(node.name)) &&
         !isRoot(node.name)
       )
-        found.push(unknownRootError(node));
+        found.push(unknownRootError(node, declared));
       const root = node.kind === "attributeAccess" ? getRootName(node) : undefined;
       if (node.kind !== "attributeAccess" || root === undefined || bound.has(root) || iterators.has(root))
         return;
@@ -114,7 +114,7 @@ const isRoot = (name: string): boolean =>
   globalRoots.includes(name) || contextualRoots.includes(name) || name.includes("_");
 
 /** Creates the error for a reference that starts with an unknown name, such as `foo` or `foo.bar`. */
-function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
+function unknownRootError({ name, ...range }: VariableExpression, declared: DeclaredObjects): Diagnostic {
   if (circuitRoots.includes(name)) {
     const detail =
       name === "circuit"
@@ -124,14 +124,17 @@ function unknownRootError({ name, ...range }: VariableExpression): Diagnostic {
       range,
     });
   }
-  const near = findClosestName(name, [...globalRoots, "each", "host", "step"]);
+  const root = declared.variables.has(name) ? "var" : declared.locals.has(name) ? "local" : undefined;
+  const near = root ? `${root}.${name}` : findClosestName(name, [...globalRoots, "each", "host", "step"]);
+  // In a template, quotes would turn a forgotten declaration into literal text.
+  const isInterpolated = /\$\{~?\s*$/.test(range.file.text.slice(Math.max(0, range.start - 20), range.start));
   const advice =
     near === undefined ? `If you meant a string, put it in quotes: "${name}".` : suggestName(near);
   return errorDiagnostic(
     "undeclared-reference",
     "Unknown variable",
     `There is no variable named "${name}". ${advice}`,
-    { range, ...(near === undefined && { replacement: `"${name}"` }) },
+    { range, ...(near === undefined && !isInterpolated && { replacement: `"${name}"` }) },
   );
 }
 

@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
-import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { didYouMean, findClosestName } from "../../diagnostics/suggestions.ts";
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 
@@ -77,12 +77,16 @@ export async function checkReadyMade(name: string, range?: SourceRange): Promise
     names.length === 0
       ? `The directory ${readyMadeDirectory(".")} is missing or empty. Reinstall Conn3x.`
       : `Conn3x does not include a circuit named ${quoted(name)}.${didYouMean(name, names)} Run "conn3x circuits list" to see the available circuits.`;
-  return errorDiagnostic(
-    "unknown-ready-made-circuit",
-    "Unknown ready-made circuit",
-    detail,
-    range && { range },
-  );
+  const near = findClosestName(name, names);
+  return {
+    ...errorDiagnostic(
+      "unknown-ready-made-circuit",
+      "Unknown ready-made circuit",
+      detail,
+      range && { range },
+    ),
+    ...(near !== undefined && { replacement: `"conn3x//${near}"` }),
+  };
 }
 
 /**

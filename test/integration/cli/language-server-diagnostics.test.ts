@@ -103,7 +103,7 @@ ${pick("dest", "path")} = "/a"
 content = ${pick("uper", "upper")}(host.facts.${pick("hostnme", "hostname")})
 mode = ${pick("0644", '"0644"')}
 owner = ${pick("root", '"root"')}
-group = local.${pick("baz", "bar")}
+group = "\${local.${pick("baz", "bar")}}-\${${pick("bar", "local.bar")}}"
 }
 notify = ${pick('"reload"', "[handler.reload]")}
 }
@@ -139,6 +139,15 @@ action = "${pick("relaod", "reload")}"
   );
   await edit(main, "locals {\na=1\n");
   expect(await request("formatting", main, {})).toEqual([]);
+});
+
+test("the quick fix for a ready-made circuit keeps its prefix", async () => {
+  const { edit, expectCodes, request } = await startServer();
+  await edit(main, circuit('module "a" {\nsource = "conn3x//ngnix"\n}\n'));
+  await expectCodes(main, "unknown-ready-made-circuit");
+  const range = { start: { line: 0, character: 0 }, end: { line: 99, character: 0 } };
+  const actions = await request<CodeAction[]>("codeAction", main, { range, context: { diagnostics: [] } });
+  expect(actions.map(({ title }) => title)).toEqual(['Change to "conn3x//nginx"']);
 });
 
 test("an endless check delays neither requests nor the check of the next edit for long", async () => {
