@@ -37,7 +37,7 @@ export interface Diagnostic {
   readonly range?: SourceRange;
   /**
    * The source text that corrects the problem if it replaces `range`. Editors offer it as a quick fix. It is not needed
-   * if the detail has a "Did you mean …?" suggestion. It may contain a secret, so it never appears in output.
+   * if the detail suggests a similar name. It may contain a secret, so it never appears in output.
    */
   readonly replacement?: string;
   /** The path of the affected attribute, if the diagnostic is about a resource's settings. */

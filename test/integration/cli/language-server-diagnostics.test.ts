@@ -118,7 +118,7 @@ depends_on = ${pick("step.a", "[step.a]")}
 handler "reload" {
 service {
 name = "a"
-action = "${pick("relaod", "reload")}"
+action = "reload"
 }
 }
 `)}`;

@@ -16,7 +16,7 @@ export function findQuickFix(
   { file, start, end }: SourceRange,
 ): QuickFix | undefined {
   const written = file.text.slice(start, end);
-  const text = diagnostic.replacement ?? applySuggestion(diagnostic.detail, written);
+  const text = diagnostic.replacement ?? applySuggestion(diagnostic, written);
   if (text === undefined || text === written) return undefined;
   const isShown = text.length <= 60 && !text.includes("\n") && maskExcerpt(file, start, end) === written;
   return { title: isShown ? `Change to ${text}` : "Apply the suggested correction", text };
@@ -25,26 +25,18 @@ export function findQuickFix(
 /** Matches a name, a number or a path. A reference such as `var.port` consists of several. */
 const wordPattern = /[\p{L}\p{N}_/-]+/gu;
 
-function applySuggestion(detail: string, written: string): string | undefined {
-  // A message that names a line and column is about a template, whose text is not in the range.
-  if (/:\d+,\d+/.test(detail)) return undefined;
-  const words = written.match(wordPattern) ?? [];
-  const suggestion = readSuggestion(detail) ?? findAllowedValue(detail, words);
+function applySuggestion({ code, detail }: Diagnostic, written: string): string | undefined {
+  // The suggestion of a failed call is about its input, such as a template, whose text is not in the range.
+  const suggestion = code === "function-call-failed" ? undefined : readSuggestion(detail);
   if (suggestion === undefined) return undefined;
+  const words = written.match(wordPattern) ?? [];
   // The suggestion for a whole name need not resemble it, as with `path` for Ansible's `dest`.
   const [, quote, whole] = /^("?)([\p{L}\p{N}_./-]+)\1$/u.exec(written) ?? [];
   if (whole !== undefined && (words.length === 1 || findClosestName(whole, [suggestion]) !== undefined))
     return `${quote}${suggestion}${quote}`;
   const misspelt = words.filter((word) => findClosestName(word, [suggestion]) !== undefined);
-  // In `var.bar`, both words resemble `car`, but the message quotes only the unknown one.
-  const [word, other] =
-    misspelt.length > 1 ? misspelt.filter((one) => detail.includes(`"${one}"`)) : misspelt;
+  // In `var.bar`, both words resemble `car`, but the root of a reference is valid if anything after it is checked.
+  const [word, other] = misspelt.length > 1 && misspelt[0] === words[0] ? misspelt.slice(1) : misspelt;
   if (word === undefined || other !== undefined) return undefined;
   return written.replace(wordPattern, (one) => (one === word ? suggestion : one));
-}
-
-/** Returns the value that a setting's message allows and that resembles the written one. */
-function findAllowedValue(detail: string, words: readonly string[]): string | undefined {
-  const [, list = "", actual = ""] = /must be one of (.*), not "([^"]*)"/.exec(detail) ?? [];
-  return words.includes(actual) ? findClosestName(actual, list.match(wordPattern) ?? []) : undefined;
 }
