@@ -15,6 +15,7 @@ run "refuses_root" {
       run = <<-EOT
         set -e
         ssh-keygen -A
+        systemctl reset-failed ssh
         systemctl restart ssh
         useradd --create-home --password '*' alice
         install -d -m 0700 /root/.ssh
@@ -44,7 +45,7 @@ run "refuses_root" {
 
 run "repairs_drift" {
   setup "remove_settings" {
-    command { run = "rm /etc/ssh/sshd_config.d/00-hardening.conf; systemctl restart ssh" }
+    command { run = "rm /etc/ssh/sshd_config.d/00-hardening.conf; systemctl reset-failed ssh; systemctl restart ssh" }
   }
 
   read "root" {

@@ -11,6 +11,7 @@ circuit "keys" {
       run     = <<-EOT
         set -e
         ssh-keygen -A
+        systemctl reset-failed ssh
         systemctl restart ssh
         install -d -m 0700 /root/.ssh
         ssh-keyscan 127.0.0.1 >/root/.ssh/known_hosts
