@@ -4,7 +4,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { createMessageConnection, type PublishDiagnosticsParams } from "vscode-languageserver/node";
+import {
+  createMessageConnection,
+  type Diagnostic,
+  type PublishDiagnosticsParams,
+} from "vscode-languageserver/node";
 
 const [files, stepsPerFile, rounds] = [20, 50, 15];
 
@@ -48,12 +52,11 @@ export async function lspBench(): Promise<void> {
       textDocument: { uri, version: ++version },
       contentChanges: [{ text }],
     });
-  /** Edits the file, and waits for a diagnostic in a line, which starts at 0. */
-  const editAndWait = (text: string, line: number) =>
+  /** Edits the file, and waits for a diagnostic that `isAwaited` accepts. */
+  const editAndWait = (text: string, isAwaited: (diagnostic: Diagnostic) => boolean) =>
     new Promise<void>((resolve) => {
       onDiagnostics = (params) => {
-        if (params.uri === uri && params.diagnostics.some(({ range }) => range.start.line === line))
-          resolve();
+        if (params.uri === uri && params.diagnostics.some(isAwaited)) resolve();
       };
       void edit(text);
     });
@@ -65,8 +68,16 @@ export async function lspBench(): Promise<void> {
   };
   const insert = (round: number, text: string) => `${"\n".repeat(round)}${text}\n${original}`;
   const cases: Readonly<Record<string, (round: number) => Promise<void>>> = {
-    "Other diagnostics": (round) => editAndWait(insert(round, `locals { a${round} = var.missing }`), round),
-    "Syntax errors": (round) => editAndWait(insert(round + rounds, "locals { a = = }"), round + rounds),
+    // The server keeps the previous round's diagnostic until the check ends, so each round has its own name.
+    "Other diagnostics": (round) =>
+      editAndWait(insert(round, `locals { a = var.missing_${round}_ }`), (diagnostic) =>
+        JSON.stringify(diagnostic).includes(`missing_${round}_`),
+      ),
+    "Syntax errors": (round) =>
+      editAndWait(
+        insert(round + rounds, "locals { a = = }"),
+        ({ range }) => range.start.line === round + rounds,
+      ),
     Completion: (round) => editAndRequest("textDocument/completion", round, 5, 20),
     Hover: (round) => editAndRequest("textDocument/hover", round, 5, 8),
   };
