@@ -1,4 +1,5 @@
 /** @module Lists the encodings in which a secret can appear in output, so that all of them can be masked. */
+import { percentEncode, replaceLoneSurrogates } from "../values/lexical-rules.ts";
 
 /**
  * Returns a secret and each of its lines, both verbatim and escaped for shells, JSON and URLs, as well as the secret's
@@ -91,15 +92,13 @@ const toUnicodeEscape = (unit: string): string => `\\u${unit.charCodeAt(0).toStr
  * digits.
  */
 function urlForms(text: string): readonly string[] {
-  // The round trip through UTF-8 replaces lone surrogates, for which encodeURIComponent would throw.
-  const part = encodeURIComponent(Buffer.from(text, "utf8").toString("utf8"));
-  const strict = part.replace(/[!'()*]/g, percentEncode);
-  const form = part.replace(/[!'()~]/g, percentEncode).replaceAll("%20", "+");
+  const wellFormed = replaceLoneSurrogates(text);
+  const part = encodeURIComponent(wellFormed);
+  const strict = percentEncode(wellFormed);
+  const form = strict.replaceAll("%2A", "*").replaceAll("~", "%7E").replaceAll("%20", "+");
   const forms = [part, strict, strict.replaceAll("%20", "+"), form];
   return [...forms, ...forms.map((one) => one.replace(/%../g, (digits) => digits.toLowerCase()))];
 }
-
-const percentEncode = (one: string): string => `%${one.charCodeAt(0).toString(16).toUpperCase()}`;
 
 /** The line widths of the `base64` command and of PEM files. */
 const base64LineWidths = [76, 64];

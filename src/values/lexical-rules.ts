@@ -1,4 +1,4 @@
-/** @module Shared helpers for HCL identifiers, Go-style string quoting and number literals. */
+/** @module Shared helpers for HCL identifiers, string quoting and escaping, and number literals. */
 
 /** The pattern for the first character of an identifier. Source: HCL Native Syntax Specification, "Identifiers". */
 export const identifierStart = String.raw`[\p{ID_Start}_]`;
@@ -43,3 +43,7 @@ export const replaceLoneSurrogates = (text: string): string => text.replace(/\p{
  * usually a file mode, a version or an identifier, and its zeros matter.
  */
 export const hasRedundantZeros = (literal: string): boolean => /^(?:0\d+|\d+\.\d*0)$/.test(literal);
+
+/** Percent-encodes all but the unreserved characters of RFC 3986. It throws for lone surrogates. */
+export const percentEncode = (text: string): string =>
+  encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);

@@ -15,6 +15,7 @@
  */
 
 import { type InstanceAddress, type InstanceKey, type ModulePathSegment, parseAddress } from "./address.ts";
+import { percentEncode } from "./lexical-rules.ts";
 
 /** The parsed form of an instance's URN. */
 export interface InstanceUrn {
@@ -57,10 +58,6 @@ export function parseUrn(text: string): InstanceUrn | undefined {
     return undefined;
   }
 }
-
-/** Percent-encodes one part of a URN. It throws for lone surrogates, which cannot occur in HCL strings. */
-const percentEncode = (text: string): string =>
-  encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
 
 function formatSegment({ name, key }: ModulePathSegment, escaped: (text: string) => string): string {
   if (key === undefined) return percentEncode(name);

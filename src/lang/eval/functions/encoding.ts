@@ -3,6 +3,7 @@
 import { type Gunzip, gunzipSync } from "node:zlib";
 import { toJson } from "../../../values/json/json.ts";
 import { jsonText } from "../../../values/json/json-text.ts";
+import { percentEncode } from "../../../values/lexical-rules.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { dynamicType, listOf, objectOf, stringType } from "../../../values/type.ts";
 import { isUnknown, stringValue, unknownValue, type Value } from "../../../values/value.ts";
@@ -64,9 +65,7 @@ function gunzip(encoded: string): string | FunctionError {
 }
 
 function urlEncode(value: string): string {
-  return encodeURIComponent(value)
-    .replace(/%20/g, "+")
-    .replace(/[!'()*]/g, (character) => `%${character.charCodeAt(0).toString(16).toUpperCase()}`);
+  return percentEncode(value).replaceAll("%20", "+");
 }
 
 function urlDecode(value: string): string | FunctionError {

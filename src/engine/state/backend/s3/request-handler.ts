@@ -3,6 +3,7 @@ import { Readable } from "node:stream";
 import { sendHttpRequest } from "../../../../platform/http/http-client.ts";
 import { HttpError } from "../../../../platform/http/http-error.ts";
 import type { HttpOptions } from "../../../../platform/http/http-message.ts";
+import { percentEncode } from "../../../../values/lexical-rules.ts";
 import type { AwsConnectionSettings } from "./s3-settings.ts";
 
 /** A signed request. The SDK has encoded its path, but not its query. */
@@ -68,7 +69,3 @@ function toUrl({ protocol, hostname, port, path, query = {} }: SdkRequest): URL 
   const search = parameters.length === 0 ? "" : `?${parameters.join("&")}`;
   return new URL(`${protocol}//${hostname}${port ? `:${port}` : ""}${path}${search}`);
 }
-
-/** Encodes all but the unreserved characters of RFC 3986, as the signature does. */
-const percentEncode = (text: string): string =>
-  encodeURIComponent(text).replace(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`);
