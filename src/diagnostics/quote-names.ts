@@ -1,4 +1,5 @@
 /** @module Quotes names for use in messages, so that they always fit on one line. */
+import { toUnicodeEscape } from "../values/lexical-rules.ts";
 
 /** Matches the characters to escape: quotes, backslashes, line breaks, lone surrogates and control characters. */
 const needsEscape =
@@ -14,4 +15,4 @@ const shortEscapes: Readonly<Record<string, string>> = {
 
 /** Returns a string in double quotes, with special characters escaped as in HCL. */
 export const quoted = (text: string): string =>
-  `"${text.replace(needsEscape, (character) => shortEscapes[character] ?? `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`)}"`;
+  `"${text.replace(needsEscape, (character) => shortEscapes[character] ?? toUnicodeEscape(character))}"`;

@@ -1,5 +1,5 @@
 /** @module Lists the encodings in which a secret can appear in output, so that all of them can be masked. */
-import { percentEncode, replaceLoneSurrogates } from "../values/lexical-rules.ts";
+import { percentEncode, replaceLoneSurrogates, toUnicodeEscape } from "../values/lexical-rules.ts";
 
 /**
  * Returns a secret and each of its lines, both verbatim and escaped for shells, JSON and URLs, as well as the secret's
@@ -84,8 +84,6 @@ function jsonForms(text: string): readonly string[] {
   ];
   return [...forms, ...forms.map((form) => JSON.stringify(form).slice(1, -1)), json.replaceAll("/", "\\/")];
 }
-
-const toUnicodeEscape = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /**
  * Returns the percent-encoded forms of a string for URL components and form data, with upper-case and lower-case

@@ -3,6 +3,7 @@
  * documentation.
  */
 import { createDecipheriv, createHmac, pbkdf2Sync } from "node:crypto";
+import { toUnicodeEscape } from "../values/lexical-rules.ts";
 import { type ContentEncoding, encodeContent } from "./content-encoding.ts";
 import { DecryptionError } from "./decryption-error.ts";
 
@@ -94,7 +95,4 @@ export function decryptVaultDocument(
 
 /** JSON strings are valid in YAML, except for some characters that YAML does not allow or treats as line breaks. */
 const quoteYamlString = (text: string): string =>
-  JSON.stringify(text).replace(
-    /[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  JSON.stringify(text).replace(/[\x7f-\x9f\u2028\u2029\ufeff\ufffe\uffff]/g, toUnicodeEscape);

@@ -1,7 +1,7 @@
 /**
  * @module Parses and formats resource and instance addresses, such as `module.a["x"].conn3x_file.web__config["web1"]`.
  */
-import { identifierPattern } from "./lexical-rules.ts";
+import { identifierPattern, toUnicodeEscape } from "./lexical-rules.ts";
 
 /**
  * The key of a resource or module instance: a string for `for_each`, a number for `count`, or undefined for a single
@@ -34,7 +34,7 @@ export function withKey(name: string, key: InstanceKey): string {
 function quoteKey(key: string): string {
   return JSON.stringify(key)
     .replace(/([$%])\{/g, "$1$1{")
-    .replace(nonPrintable, (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`);
+    .replace(nonPrintable, toUnicodeEscape);
 }
 
 /** Matches the characters of the Basic Multilingual Plane that Go's `unicode.IsPrint` rejects. */

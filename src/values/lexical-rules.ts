@@ -47,3 +47,7 @@ export const hasRedundantZeros = (literal: string): boolean => /^(?:0\d+|\d+\.\d
 /** Percent-encodes all but the unreserved characters of RFC 3986. It throws for lone surrogates. */
 export const percentEncode = (text: string): string =>
   encodeURIComponent(text).replace(/[!'()*]/g, (one) => `%${one.charCodeAt(0).toString(16).toUpperCase()}`);
+
+/** Escapes one UTF-16 code unit as in JSON. */
+export const toUnicodeEscape = (unit: string): string =>
+  `\\u${unit.charCodeAt(0).toString(16).padStart(4, "0")}`;

@@ -8,6 +8,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getStackTrace } from "../../diagnostics/internal-error.ts";
 import { renderDiagnostic } from "../../diagnostics/render.ts";
 import { escapeCiCommands, escapeCiCommandsInJson, sanitizeText } from "../../diagnostics/terminal-text.ts";
+import { toUnicodeEscape } from "../../values/lexical-rules.ts";
 import { createHints } from "../explain/hints.ts";
 import { processOutput, type StandardOutputWriter } from "./standard-streams.ts";
 
@@ -62,7 +63,7 @@ export function processTerminal(color: boolean): Terminal {
     data: output.out,
     json: (text) =>
       output.out(
-        escapeCiCommandsInJson(text).replace(/[\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, unicodeEscape),
+        escapeCiCommandsInJson(text).replace(/[\u007f-\u009f\u202a-\u202e\u2066-\u2069]/g, toUnicodeEscape),
       ),
     colors,
     get width() {
@@ -102,9 +103,6 @@ function createStreamColors(stream: NodeJS.WriteStream, wanted: boolean): Colors
  * such as `grep`.
  */
 const parseColumns = (columns = ""): number => (/^[1-9]\d{0,4}$/.test(columns) ? Number(columns) : Infinity);
-
-const unicodeEscape = (character: string): string =>
-  `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
 
 /** Matches the colour sequences that Conn3x emits. Sequences that hide text are excluded. Source: ECMA-48, SGR. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: Escape sequences start with a control character.

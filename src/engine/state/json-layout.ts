@@ -4,6 +4,7 @@
  * Source: Go's `encoding/json` (`MarshalIndent` with two spaces and HTML escaping), which OpenTofu uses to write
  * states.
  */
+import { toUnicodeEscape } from "../../values/lexical-rules.ts";
 
 const htmlUnsafeCharacters = /[<>&\u2028\u2029]/g;
 
@@ -12,10 +13,7 @@ const htmlUnsafeCharacters = /[<>&\u2028\u2029]/g;
  * characters can only occur inside JSON strings.
  */
 export function escapeLikeGo(json: string): string {
-  return json.replace(
-    htmlUnsafeCharacters,
-    (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
-  );
+  return json.replace(htmlUnsafeCharacters, toUnicodeEscape);
 }
 
 /** Encodes a string as JSON with the escaping that state files use. */

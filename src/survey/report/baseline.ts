@@ -4,6 +4,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { toUnicodeEscape } from "../../values/lexical-rules.ts";
 import { compareText } from "../../values/set-order.ts";
 import { defaultWorkspace } from "../../values/urn.ts";
 import type { Finding, SurveyScope } from "../index.ts";
@@ -155,5 +156,4 @@ const formatFinding = (finding: AcceptedFinding): string =>
   `{ ${storedFields.map((field) => `"${field}": ${quote(finding[field])}`).join(", ")} }`;
 
 /** Quotes a string in printable ASCII, so that a host cannot mislead a reviewer with invisible characters. */
-const quote = (text: string): string =>
-  JSON.stringify(text).replace(/[^ -~]/g, (one) => `\\u${one.charCodeAt(0).toString(16).padStart(4, "0")}`);
+const quote = (text: string): string => JSON.stringify(text).replace(/[^ -~]/g, toUnicodeEscape);

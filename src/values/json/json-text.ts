@@ -4,6 +4,7 @@
  * `JSON.parse` converts numbers to doubles, but a state file may contain numbers such as 2^53 + 1. Source: RFC 8259.
  */
 import { BigFloat } from "../big-float.ts";
+import { toUnicodeEscape } from "../lexical-rules.ts";
 import { maxStringKeyLength, memoize } from "../memoize.ts";
 import { compareText } from "../set-order.ts";
 import { JsonScanner } from "./json-scanner.ts";
@@ -202,10 +203,6 @@ function serialize(json: Json, style: JsonFormatOptions, newline: string): strin
 
 function quoteString(text: string, { escapeHtml }: JsonFormatOptions): string {
   // Go also escapes the Unicode line and paragraph separators.
-  const plain = JSON.stringify(text).replace(/[\u2028\u2029]/g, unicodeEscape);
-  return escapeHtml ? plain.replace(/[<>&]/g, unicodeEscape) : plain;
-}
-
-function unicodeEscape(character: string): string {
-  return `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`;
+  const plain = JSON.stringify(text).replace(/[\u2028\u2029]/g, toUnicodeEscape);
+  return escapeHtml ? plain.replace(/[<>&]/g, toUnicodeEscape) : plain;
 }
