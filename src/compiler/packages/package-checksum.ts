@@ -1,8 +1,8 @@
 /** @module Computes the checksum that the lock file records for the files of a module package. */
-import { createHash } from "node:crypto";
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { computeSha256 } from "../../values/sha256.ts";
 import { mayBeOutput } from "../outputs/generated-file-changes.ts";
 import { readHeader } from "../outputs/generated-file-header.ts";
 import { getSourceType } from "../source/configuration-files.ts";
@@ -12,8 +12,6 @@ import { generatedModulesDirectory } from "../source/module-source.ts";
 export const isPrecompiled = (names: readonly string[]): boolean =>
   names.some((name) => /\.circuit\.tf(\.json)?$/.test(name)) &&
   !names.some((name) => getSourceType(name) === "circuit");
-
-const sha256 = (content: Buffer | string): string => createHash("sha256").update(content).digest("hex");
 
 /**
  * Returns `sha256:` and the hash of the lines that `sha256sum` prints for the package's files, sorted by path and
@@ -41,12 +39,12 @@ export function computePackageChecksum(
       if (!entry.isFile() || path.includes("\n")) return false;
       const content = readRegularSync(join(directory, path));
       const isGenerated = mayBeOutput(entry.name) && readHeader(String(content)) !== undefined;
-      if (keepsGenerated || !isGenerated) hashes.set(path, sha256(content));
+      if (keepsGenerated || !isGenerated) hashes.set(path, computeSha256(content));
       else onGenerated?.(path);
       return true;
     });
   };
   if (!lstatSync(directory).isDirectory() || !visit("")) return undefined;
   const lines = [...hashes.keys()].sort().map((path) => `${hashes.get(path)}  ${path}\n`);
-  return `sha256:${sha256(lines.join(""))}`;
+  return `sha256:${computeSha256(lines.join(""))}`;
 }

@@ -2,7 +2,6 @@
  * @module Recognises a file that already has its later edits although the delivering step has no record of them. That is
  * the case if another tool has configured the host.
  */
-import { createHash } from "node:crypto";
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -12,9 +11,8 @@ import { buildApplyOperations } from "../../resources/framework/step-lifecycle.t
 import { applyEdit } from "../../resources/framework/text/file-edit.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { computeSha256 } from "../../values/sha256.ts";
 import { toEditStep } from "./edit-step.ts";
-
-const hash = (content: Buffer): string => createHash("sha256").update(content).digest("hex");
 
 /** The size in bytes of the largest local file that is loaded to predict its edits. */
 const maxSourceBytes = 16 * 1024 * 1024;
@@ -42,7 +40,7 @@ export async function loadDeliveredContent(
   const content = Buffer.isBuffer(put.content)
     ? put.content
     : await readSource(put.content.localPath).catch(() => undefined);
-  return content !== undefined && hash(content) === sha256 ? content : undefined;
+  return content !== undefined && computeSha256(content) === sha256 ? content : undefined;
 }
 
 const readSource = async (path: string): Promise<Buffer | undefined> =>
@@ -54,5 +52,7 @@ export function predictEditedHash(delivered: Buffer, edits: readonly LaterEdit[]
   const apply = (content: Buffer | undefined, step: (typeof steps)[number]) =>
     content && step?.kind.occupies.editedFile && applyEdit(step.kind, step.object, content);
   const edited = steps.reduce(apply, delivered);
-  return edited && steps.every((step) => apply(edited, step)?.equals(edited)) ? hash(edited) : undefined;
+  return edited && steps.every((step) => apply(edited, step)?.equals(edited))
+    ? computeSha256(edited)
+    : undefined;
 }

@@ -1,10 +1,11 @@
 /** @module Reads and writes the objects that the activities and clients of one run exchange through the backend. */
-import { createHash, randomUUID } from "node:crypto";
+import { randomUUID } from "node:crypto";
 import type { Configuration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { HostFailures } from "../../diagnostics/host-failures.ts";
 import type { SourceFile } from "../../diagnostics/source.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
+import { computeSha256 } from "../../values/sha256.ts";
 import {
   type CombinedPlan,
   decodeGraph,
@@ -81,8 +82,6 @@ interface RecordTypes {
   readonly times: Date;
 }
 
-const computeDigest = (text: string): string => createHash("sha256").update(text).digest("hex");
-
 /** The objects of one run. Every method throws a `BackendError` on failure. */
 export class RunRecords {
   readonly objects: ObjectStore;
@@ -125,7 +124,7 @@ export class RunRecords {
   /** @param known the references to reuse if one of them has the same content */
   async writeBlob<T>(content: T, known: readonly BlobReference<T>[] = []): Promise<BlobReference<T>> {
     const text = encodeGraph(content);
-    const digest = computeDigest(text);
+    const digest = computeSha256(text);
     const existing = known.find((reference) => reference.digest === digest);
     if (existing !== undefined) return existing;
     const key = `${this.prefix}blobs/${randomUUID()}`;
@@ -140,7 +139,7 @@ export class RunRecords {
   /** Returns the encoded data, after checking its digest. */
   async readBlobText({ key, digest }: BlobReference<unknown>): Promise<string> {
     const stored = await this.objects.read(key);
-    if (stored !== undefined && computeDigest(stored.text) === digest) return stored.text;
+    if (stored !== undefined && computeSha256(stored.text) === digest) return stored.text;
     throw new BackendError(
       "stored-plan-invalid",
       "Stored plan is missing or was modified",
@@ -159,7 +158,7 @@ export class RunRecords {
   async writePlan(plan: FleetPlan): Promise<string> {
     // The digest is public, so it must not be reproducible from a guess of the content.
     const text = encodeGraph({ ...plan, salt: randomUUID() });
-    const digest = computeDigest(text);
+    const digest = computeSha256(text);
     await this.objects.write(`${this.prefix}plans/${digest}`, text);
     return digest;
   }

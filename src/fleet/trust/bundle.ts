@@ -3,13 +3,13 @@
  * manifest names the archive of files by its digest. The archive is stored next to the bundle and is deleted with it.
  */
 
-import { createHash } from "node:crypto";
 import { realpathSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { Project } from "../../engine/index.ts";
 import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { mkdirSync } from "../../platform/files/write.ts";
+import { computeSha256 } from "../../values/sha256.ts";
 import type { RunReference } from "../run/protocol.ts";
 import type { FleetRunRequest } from "../run/run-request.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
@@ -93,7 +93,6 @@ const maxClockSkew = 3_600_000;
 
 const signatureEnd = "-----END SSH SIGNATURE-----\n";
 
-const computeDigest = (text: string): string => createHash("sha256").update(text).digest("hex");
 const getBundleKey = (run: string, digest: string): string => `runs/${run}/bundle-${digest}`;
 /** Keys are not encrypted, so the digest of the archive would let a reader test guesses for its content. */
 const getArchiveKey = (run: string, bundle: string): string => `${getBundleKey(run, bundle)}.files`;
@@ -155,14 +154,14 @@ export async function createBundle({ project, request, version, signer }: Omit<B
     created: new Date().toISOString(),
     request,
     variables,
-    files: computeDigest(archive),
+    files: computeSha256(archive),
     base: base.slice(1),
     configurationDirectory,
     coverage,
   };
   const message = JSON.stringify(manifest);
   const bundle = (await signer.sign("bundle", message)) + message;
-  return { bundle, digest: computeDigest(bundle), archive };
+  return { bundle, digest: computeSha256(bundle), archive };
 }
 
 /**
@@ -263,7 +262,7 @@ export async function readVerified(objects: ObjectStore, key: string, digest: st
       "Bundle not found",
       `The backend has no object ${key}. Check that the worker uses the same backend as the client, and start a new run.`,
     );
-  if (computeDigest(stored.text) === digest) return stored.text;
+  if (computeSha256(stored.text) === digest) return stored.text;
   throw new TrustError(
     "bundle-modified",
     "Bundle has been modified",

@@ -1,0 +1,6 @@
+/** @module Hashes content that is in memory. */
+import { createHash } from "node:crypto";
+
+/** Returns the SHA-256 digest in hexadecimal. A string is encoded as UTF-8. */
+export const computeSha256 = (content: Buffer | string): string =>
+  createHash("sha256").update(content).digest("hex");
