@@ -4,6 +4,7 @@
  */
 
 export { checkProcedureZones, loadFleetHosts } from "./shards/fleet-hosts.ts";
+export { defaultZone } from "../engine/evaluate/hosts/host-zones.ts";
 export { BackendError } from "../engine/state/state-backend.ts";
 export { createCheckActivities, storeCheckFailure, verifyCheck } from "./check/check-activities.ts";
 export type { ShardFailures, ZoneCheckActivities } from "./check/check-protocol.ts";
@@ -32,7 +33,7 @@ export { followRun } from "./run/follow-run.ts";
 export type { Approval, RunEvent, RunStatus } from "./run/protocol.ts";
 export { recordRun } from "./run/record-run-activity.ts";
 export type { RunHandle } from "./run/run-handle.ts";
-export { defaultZone, getShardWorkspace, type Shard } from "./shard.ts";
+export { getShardWorkspace, type Shard } from "./shard.ts";
 export { mergeShards } from "./shards/merge-shards.ts";
 export { moveHosts } from "./shards/move-hosts.ts";
 export { loadFleetLayout, missingFleetBlockError } from "./shards/select-shards.ts";

@@ -1,8 +1,5 @@
 /** @module Identifies shards and the workspaces that hold their states. */
 
-/** The zone of a host that does not set `zone`. */
-export const defaultZone = "default";
-
 /** A shard, without its hosts. */
 export interface ShardReference {
   /** The zone and a number, such as `dmz-2`, or `root`. */

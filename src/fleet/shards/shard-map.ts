@@ -1,9 +1,10 @@
 /** @module Stores the assignment of hosts to shards. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { defaultZone } from "../../engine/evaluate/hosts/host-zones.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { memoize } from "../../values/memoize.ts";
-import { defaultZone, rootShardId, type Shard } from "../shard.ts";
+import { rootShardId, type Shard } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 
 const key = "shards/map";

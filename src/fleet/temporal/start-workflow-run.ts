@@ -1,12 +1,13 @@
 /** @module Starts a run on the workers. */
 
 import { version } from "../../core/index.ts";
+import { defaultZone } from "../../engine/evaluate/hosts/host-zones.ts";
 import type { Project } from "../../engine/index.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { isExecutionForbidden } from "../../platform/process/start.ts";
 import type { RunHandle } from "../run/run-handle.ts";
 import type { FleetRunRequest } from "../run/run-request.ts";
-import { defaultZone, rootShardId } from "../shard.ts";
+import { rootShardId } from "../shard.ts";
 import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { signApproval } from "../trust/approval.ts";
 import { storeBundle } from "../trust/bundle.ts";

@@ -19,7 +19,7 @@ import { findHostRenames, type HostRename } from "./host-renames.ts";
 import { createHostRanges, type HostSourceRanges } from "./host-source-ranges.ts";
 
 /** The zone of a host that does not set `zone`. */
-const defaultZone = "default";
+export const defaultZone = "default";
 
 /** The properties of a host that decide on its shard. */
 export interface HostPlacement {
