@@ -5,6 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { type Block, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { formatResourceType } from "../../resources/framework/kind.ts";
 import { maintenanceRecordType, templateStep } from "../../resources/index.ts";
 import { factsType } from "../generated-names.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
@@ -44,7 +45,7 @@ export function declareKind(
     kind.role === wanted && !generatedTypes.includes(kind.type);
   const findKind = (name: string): ResourceTypeDeclaration | undefined => {
     if (role === "step" && name === templateStep.name) return kinds.get(templateStep.type);
-    const kind = kinds.get(role === "step" ? `conn3x_${name}` : `conn3x_${name}_action`);
+    const kind = kinds.get(formatResourceType(wanted, name));
     return kind && isUsable(kind) ? kind : undefined;
   };
   // This loads every kind, so it is only for errors.

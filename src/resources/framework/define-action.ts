@@ -3,7 +3,7 @@
 import { stringMap } from "../../values/schema/schema.ts";
 import type { ActionDefinition } from "./action-definition.ts";
 import { checkDeclarations } from "./check-declarations.ts";
-import type { ActionKind } from "./kind.ts";
+import { type ActionKind, formatResourceType } from "./kind.ts";
 import { buildHostResourceSchema } from "./settings.ts";
 import { suppressedSetting } from "./triggers.ts";
 import type { SettingDeclarations } from "./typed-settings.ts";
@@ -30,7 +30,7 @@ export function defineAction<S extends SettingDeclarations>(definition: ActionDe
   return {
     ...definition,
     role: "action",
-    type: `conn3x_${name}_action`,
+    type: formatResourceType("action", name),
     schema: buildHostResourceSchema(description, {
       ...settings,
       suppressed: suppressedSetting,

@@ -4,7 +4,7 @@ import type { Plain } from "../../values/plain-data.ts";
 import { settingsInPathPattern } from "../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { checkDeclarations, KindDefinitionError } from "./check-declarations.ts";
-import type { StepKind } from "./kind.ts";
+import { formatResourceType, type StepKind } from "./kind.ts";
 import { buildHostResourceSchema } from "./settings.ts";
 import type { StepDefinition } from "./step-definition.ts";
 import type { SettingDeclarations } from "./typed-settings.ts";
@@ -45,7 +45,7 @@ export function defineStep<
     ...definition,
     ...(occupies.editedFile && { occupies: { reach: "paths", ...occupies } }),
     role: "step",
-    type: `conn3x_${name}`,
+    type: formatResourceType("step", name),
     schema: buildSchema(definition),
   } as unknown as StepKind;
 }

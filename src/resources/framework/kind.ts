@@ -73,3 +73,7 @@ export interface KindReference extends Pick<Kind, "role" | "name" | "type" | "sc
    */
   readonly compiledAs?: string;
 }
+
+/** Returns the resource type of a kind, such as `conn3x_file` or `conn3x_service_action`. */
+export const formatResourceType = (role: Kind["role"], name: string): string =>
+  role === "step" ? `conn3x_${name}` : `conn3x_${name}_action`;

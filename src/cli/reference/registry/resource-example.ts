@@ -4,6 +4,7 @@ import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
 import { formatText } from "../../../lang/hcl/format/format.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
+import { formatResourceType } from "../../../resources/framework/kind.ts";
 import { maintenanceRecordType } from "../../../resources/index.ts";
 
 const hostName = "web1";
@@ -62,7 +63,7 @@ function readResource({ type, labels, body }: Block): ExampleResource {
   // The settings move up by one level. The formatter does not indent heredocs, so the indentation is removed here.
   const settings = kind.body.items.map((item) => getSource(item).replace(/^ {2}/gm, "")).join("\n");
   return {
-    type: `conn3x_${kind.type}${type === "handler" ? "_action" : ""}`,
+    type: formatResourceType(type === "handler" ? "action" : "step", kind.type),
     name,
     settings: [readArgument("for_each"), settings].filter((part) => part !== "").join("\n\n"),
     notify: readArgument("notify"),
