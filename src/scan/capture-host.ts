@@ -1,6 +1,6 @@
 /** @module Converts the survey of one host to steps. */
 import { posix } from "node:path";
-import { type HostObject, listFindings, type Survey } from "../survey/index.ts";
+import { getCronProgram, type HostObject, listFindings, type Survey } from "../survey/index.ts";
 import { groupBy } from "../values/group-by.ts";
 import { compareText } from "../values/set-order.ts";
 import { namesPath, ServiceIndex } from "./assign-service.ts";
@@ -371,7 +371,8 @@ function captureCronJobs(survey: Survey): readonly Result[] {
   const steps = jobs.map(({ user, comment, schedule, command: line }): CapturedStep => {
     const [, ownName, command = line] = /^: conn3x ([\w-]+); (.*)/s.exec(line) ?? [];
     const marker = /^#Ansible: .*\S$/.test(comment ?? "") ? comment : undefined;
-    const program = posix.basename(/^(?:cd \S+ *(?:&&|;) *|\w+=\S* +)*([\w./-]*)/.exec(command)![1]!);
+    const word = getCronProgram(command.replace(/^(?:cd \S+ *(?:&&|;) *)+/, ""));
+    const program = posix.basename(/^[\w./-]*/.exec(word)![0]);
     const name = names.take(
       ownName ?? toIdentifier(marker?.slice("#Ansible:".length) ?? `${user} ${program}`),
     );

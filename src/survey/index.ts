@@ -1,5 +1,5 @@
 /** @module The public interface of the survey, which finds the objects in which a host differs from a fresh installation. */
 export type { Finding } from "./finding.ts";
-export { listFindings } from "./list-findings.ts";
+export { getCronProgram, listFindings } from "./list-findings.ts";
 export type * from "./survey.ts";
 export { surveyHost } from "./survey-host.ts";

@@ -58,8 +58,9 @@ export function listFindings({
   );
 }
 
-/** Matches the first word after the assignments. After a command substitution, it matches only the variable's name. */
-const cronProgram = /^(?:\w+=(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s"'\\(`])*\s+)*([^\s=]*)/;
+/** Returns the first word after a command's assignments. After a command substitution, it returns only the variable's name. */
+export const getCronProgram = (command: string): string =>
+  /^(?:\w+=(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s"'\\(`])*\s+)*([^\s=]*)/.exec(command.slice(0, 1000))![1]!;
 
 function describe(object: HostObject): Description {
   switch (object.type) {
@@ -116,7 +117,7 @@ function describe(object: HostObject): Description {
     }
     case "cron": {
       // The arguments and variables of a command often include a password.
-      const program = cronProgram.exec(object.command.slice(0, 1000))![1]!;
+      const program = getCronProgram(object.command);
       const name = `${object.user}: ${object.schedule} ${program.slice(0, 80)}`;
       return {
         category: "cron job",
