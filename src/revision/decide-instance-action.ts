@@ -139,6 +139,7 @@ export function decideDelete(prior: Value, reason: Reason): PlannedValuesAndActi
   };
 }
 
+/** The decision for an instance that is already up to date. */
 export const noChangeDecision: Decision = {
   action: "none",
   reasons: [],

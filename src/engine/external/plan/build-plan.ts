@@ -7,6 +7,7 @@
 import type { Configuration } from "../../../compiler/index.ts";
 import type { ProviderSchema } from "../../../core/index.ts";
 import { formatIdentityImportId, normalizeLogin } from "../../../core/index.ts";
+import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/plan-decision.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
@@ -42,7 +43,7 @@ import { instanceRemovalReason, resourceRemovalReason } from "../../plan/stored/
 import type { OutputChange, Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { explainChange, noChangeDecision, type PlannedAction } from "./change-reasons.ts";
+import { explainChange, type PlannedAction } from "./change-reasons.ts";
 import { type ResourcesInDependencyOrder, withDependencies } from "./dependencies.ts";
 import { type InstanceIdentityResolver, isConn3xType } from "./instance-identities.ts";
 import {

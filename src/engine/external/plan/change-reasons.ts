@@ -3,6 +3,7 @@
  * the OpenTofu or Terraform plan.
  */
 
+import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
 import type { Decision, InstancePlanAction, Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasLiveCondition } from "../../../revision/skipped-instances.ts";
@@ -76,15 +77,6 @@ export function explainChange(change: ExternalResourceChange, context: ChangeExp
     requiresReplace: providerDecision?.requiresReplace ?? requiresReplace,
   };
 }
-
-/** The planning result for an instance that is already up to date. */
-export const noChangeDecision: Decision = {
-  action: "none",
-  reasons: [],
-  edits: [],
-  drift: [],
-  requiresReplace: [],
-};
 
 /**
  * Computes the attribute changes by comparing the prior and planned values. This fallback is used if the Conn3x

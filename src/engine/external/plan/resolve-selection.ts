@@ -3,6 +3,7 @@
  * available instances, it first runs a plan of the whole configuration without connecting to any host.
  */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
 import { isNull } from "../../../values/value.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import { checkMissedNotifications } from "../../plan/unapplied-instances.ts";
@@ -17,7 +18,6 @@ import {
   runEnginePlan,
   type SharedEngineCommandSettings,
 } from "../run/plan-and-apply.ts";
-import { noChangeDecision } from "./change-reasons.ts";
 import { createSubjectResolver } from "./instance-identities.ts";
 import { loadEngineInventory } from "./resolve-host-groups.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";
