@@ -1,6 +1,5 @@
 /** @module Selects the store that holds the history of a state. */
 import { join } from "node:path";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { historyPath } from "../../platform/files/state-paths.ts";
 import { embeddedEngine } from "../embedded-engine.ts";
 import type { Engine, Project } from "../engine.ts";
@@ -12,7 +11,7 @@ import type { BackendSettingsSchema } from "../state/backend/settings.ts";
 import { hasCloudBlock } from "../state/backend/state-restrictions.ts";
 import { localDirectory } from "../state/backend/state-server.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
-import { BackendError } from "../state/state-backend.ts";
+import { throwBackendError } from "../state/state-backend.ts";
 import { readBackendSettings } from "./backend-settings.ts";
 import { createDirectoryStore } from "./directory-store.ts";
 import { withEncryption } from "./encrypted-store.ts";
@@ -62,19 +61,15 @@ export async function selectStore(
       return nextToState(getLocalStatePath(await readSettings(localSpec), workspace));
     case "pg":
       return createPgStore(
-        parsePgSettings(await readSettings(pgSpec), environment, throwProblem)!,
+        parsePgSettings(await readSettings(pgSpec), environment, throwBackendError)!,
         workspace,
       );
     case "s3":
       return createS3Store(
-        parseS3Settings(await readSettings(s3Spec), environment, throwProblem)!,
+        parseS3Settings(await readSettings(s3Spec), environment, throwBackendError)!,
         workspace,
       );
     default:
       return inDirectory(join(localDirectory, "history"));
   }
-}
-
-function throwProblem({ code, summary, detail }: Diagnostic): never {
-  throw new BackendError(code, summary, detail);
 }

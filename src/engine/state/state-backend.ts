@@ -83,6 +83,11 @@ export class BackendError extends Error {
   }
 }
 
+/** Throws a diagnostic as a `BackendError`. */
+export function throwBackendError({ code, summary, detail }: Diagnostic): never {
+  throw new BackendError(code, summary, detail);
+}
+
 /** Converts a `BackendError` or a system error to a diagnostic, and rethrows any other error. */
 export function diagnosticFromBackendError(
   error: unknown,

@@ -7,7 +7,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { addHostFailures, type HostFailures, noHostFailures } from "../../diagnostics/host-failures.ts";
 import { peekState } from "../../engine/state/read-without-lock.ts";
-import { BackendError } from "../../engine/state/state-backend.ts";
+import { throwBackendError } from "../../engine/state/state-backend.ts";
 import { rootShardId } from "../shard.ts";
 import {
   type CombinedPlan,
@@ -149,7 +149,7 @@ async function collectExports(
     // A procedure does not read the state.
     if (!isLimited || request.procedure !== undefined) continue;
     const { file, problem } = await peekState(storage.openState(id));
-    if (file === undefined) throw new BackendError(problem.code, problem.summary, problem.detail);
+    if (file === undefined) throwBackendError(problem);
     exports.addState(id, file, plan, source);
   }
 }

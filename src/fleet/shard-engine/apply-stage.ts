@@ -20,7 +20,7 @@ import type { EventSink } from "../../engine/event.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import type { Plan } from "../../engine/plan.ts";
 import { stalePlanError } from "../../engine/saved/provider-recording.ts";
-import { BackendError, type StateBackend } from "../../engine/state/state-backend.ts";
+import { type StateBackend, throwBackendError } from "../../engine/state/state-backend.ts";
 import { outputValues } from "../../engine/state/stored-object.ts";
 import { decodeStored, listInstanceMachines, toAppliedInstance } from "./foreign-instance.ts";
 import { failInterruptedChanges } from "./interrupted-changes.ts";
@@ -137,7 +137,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
 }
 
 function throwIfDefined(error: Diagnostic | undefined): void {
-  if (error !== undefined) throw new BackendError(error.code, error.summary, error.detail);
+  if (error !== undefined) throwBackendError(error);
 }
 
 async function runStage(

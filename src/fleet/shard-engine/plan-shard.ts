@@ -23,7 +23,7 @@ import { objectFailures } from "../../engine/state/backend/reservation.ts";
 import { serializeCheckResults } from "../../engine/state/check-results.ts";
 import { createMemoryStore } from "../../engine/state/memory-store.ts";
 import { openStore } from "../../engine/state/open-store.ts";
-import { BackendError, requestFailures, type StateBackend } from "../../engine/state/state-backend.ts";
+import { requestFailures, type StateBackend, throwBackendError } from "../../engine/state/state-backend.ts";
 import type { StateStore } from "../../engine/state/store.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { unknownValue } from "../../values/value.ts";
@@ -208,8 +208,7 @@ export async function openShardStore(
 ): Promise<StateStore | undefined> {
   const source = findDeclaredProviderSource(project.configuration);
   const { store, problem, warnings } = await openStore(backend, source, keepsNote);
-  if (problem !== undefined && outageCodes.has(problem.code))
-    throw new BackendError(problem.code, problem.summary, problem.detail);
+  if (problem !== undefined && outageCodes.has(problem.code)) throwBackendError(problem);
   problems.reportAll(problem === undefined ? warnings : [problem]);
   if (store !== undefined) checkForForeignResources(store.file, problems, project.configuration);
   return problems.failed ? undefined : store;

@@ -1,7 +1,6 @@
 /** @module Resolves the backend and the encryption of a sharded configuration. */
 import { resolve } from "node:path";
 import type { Configuration } from "../../../compiler/index.ts";
-import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { createEncryptedBackend } from "../../../engine/encryption/encrypted-backend.ts";
 import type { EncryptionInputs } from "../../../engine/encryption/load-keyring.ts";
 import { openKeyring } from "../../../engine/encryption/with-encryption.ts";
@@ -18,7 +17,7 @@ import {
   workspaceNameRule,
 } from "../../../engine/state/backend/workspace.ts";
 import { createLockInfo, stateLockedError } from "../../../engine/state/lock-info.ts";
-import { BackendError, type StateBackend } from "../../../engine/state/state-backend.ts";
+import { BackendError, type StateBackend, throwBackendError } from "../../../engine/state/state-backend.ts";
 import { adoptSharedSalt, createEncodedObjects } from "./encoded-objects.ts";
 import { createPgShardServer } from "./pg-shard-server.ts";
 import { createS3ShardServer } from "./s3-shard-server.ts";
@@ -69,7 +68,7 @@ export async function createShardDriver(
 
 async function createServer({ configuration }: ShardedProject, layout: ShardLayout): Promise<ShardServer> {
   const restriction = checkStateRestrictions(configuration) ?? checkNotShardWorkspace(layout.workspace);
-  if (restriction !== undefined) throwProblem(restriction);
+  if (restriction !== undefined) throwBackendError(restriction);
   if (!isValidWorkspaceName(layout.workspace))
     throw new BackendError(
       "invalid-workspace-name",
@@ -78,17 +77,20 @@ async function createServer({ configuration }: ShardedProject, layout: ShardLayo
     );
   const declared = hasCloudBlock(configuration) ? "cloud" : configuration.backend?.type;
   if (declared !== undefined) checkBackendType(declared);
-  const { declaration, overrides } = (await readInitializedBackend(configuration, throwProblem))!;
+  const { declaration, overrides } = (await readInitializedBackend(configuration, throwBackendError))!;
   checkBackendType(declaration.type);
   const readSettings = (spec: BackendSettingsSchema) =>
-    withEnvironment({ ...declaration.block, ...overrides }, spec, process.env, throwProblem);
+    withEnvironment({ ...declaration.block, ...overrides }, spec, process.env, throwBackendError);
   if (declaration.type === "pg")
-    return createPgShardServer(parsePgSettings(readSettings(pgSpec), process.env, throwProblem)!, layout);
-  const settings = parseS3Settings(readSettings(s3Spec), process.env, throwProblem)!;
+    return createPgShardServer(
+      parsePgSettings(readSettings(pgSpec), process.env, throwBackendError)!,
+      layout,
+    );
+  const settings = parseS3Settings(readSettings(s3Spec), process.env, throwBackendError)!;
   const refusal = checkDynamoDbTable(settings);
   return refusal === undefined
     ? createS3ShardServer(withAbsolutePaths(settings), layout)
-    : throwProblem(refusal);
+    : throwBackendError(refusal);
 }
 
 /** Resolves the paths of the files that the AWS SDK reads later, when the process may be in another directory. */
@@ -121,8 +123,4 @@ function checkBackendType(type: string): void {
     "Unsupported backend for a fleet",
     `A sharded state requires the "pg" or "s3" backend, but this configuration uses the "${type}" backend. Declare one of them, and run "conn3x init -migrate-state".`,
   );
-}
-
-function throwProblem({ code, summary, detail }: Diagnostic): never {
-  throw new BackendError(code, summary, detail);
 }
