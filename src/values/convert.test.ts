@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BigFloat } from "./big-float.ts";
 import { convert } from "./convert.ts";
-import { typeText } from "./format-type.ts";
+import { typeText } from "./testing/type-text.ts";
 import {
   boolType,
   dynamicType,

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { friendlyConstraintName, friendlyTypeName, typeText } from "./format-type.ts";
+import { friendlyConstraintName, friendlyTypeName } from "./format-type.ts";
 import { showType, showValue } from "./format-value.ts";
 import { withMark } from "./marks.ts";
+import { typeText } from "./testing/type-text.ts";
 import { dynamicType, listOf, mapOf, objectOf, stringType, type Type, tupleOf } from "./type.ts";
 import { listValue, nullValue, objectValue, stringValue, tupleValue, unknownValue } from "./value.ts";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { typeText } from "../../values/format-type.ts";
 import { showValue } from "../../values/format-value.ts";
 import { withMark } from "../../values/marks.ts";
+import { typeText } from "../../values/testing/type-text.ts";
 import { dynamicType, listOf, mapOf, numberType, objectOf, stringType } from "../../values/type.ts";
 import {
   mapValue,

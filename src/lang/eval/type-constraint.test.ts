@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { typeText } from "../../values/format-type.ts";
+import { typeText } from "../../values/testing/type-text.ts";
 import { parseTestExpression } from "./testing.ts";
 import { parseTypeConstraint } from "./type-constraint.ts";
 
