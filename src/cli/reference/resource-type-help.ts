@@ -2,7 +2,6 @@
 
 import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { friendlyConstraintName } from "../../values/format-type.ts";
 import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
 import {
@@ -12,6 +11,7 @@ import {
   isMaintenanceRecord,
   splitSettings,
 } from "./resource-type-page.ts";
+import { formatSettingType } from "./settings-tables.ts";
 
 /** The maximum width of help text in columns, even on a wider terminal. Longer lines are hard to read. */
 const maxWidth = 100;
@@ -57,7 +57,7 @@ export function formatKind(kind: KindReference, width: number): string {
     ...(found.length === 0
       ? []
       : [
-          `Read-only attributes\n\n${found.map(([name, a]) => formatEntry(name, typeName(a), a.description, width)).join("")}`,
+          `Read-only attributes\n\n${found.map(([name, a]) => formatEntry(name, formatSettingType(a), a.description, width)).join("")}`,
         ]),
     kind.compiledAs
       ? `This kind compiles to a ${type} resource ${kind.compiledAs}.\n`
@@ -72,7 +72,7 @@ function formatSetting(
   width: number,
 ): string {
   const notes = [
-    typeName(attribute),
+    formatSettingType(attribute),
     ...(attribute.required ? ["required"] : []),
     ...(attribute.identity ? ["forces replacement"] : []),
     ...(attribute.sensitive ? ["sensitive"] : []),
@@ -85,9 +85,6 @@ function formatSetting(
 
 export const formatEntry = (name: string, notes: string, description: string, width: number): string =>
   `  ${name} (${notes})\n${wrapMarkdown(description, 6, width)}`;
-
-const typeName = ({ type }: AttributeSchema): string =>
-  type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
 
 const paragraph = (text: string, width: number): string => wrapMarkdown(text, 0, width);
 

@@ -12,7 +12,7 @@ export function settingsTable(schema: BlockSchema): string {
     ["Setting", "Type", "Description"],
     settings.map(([name, attribute]) => [
       code(name),
-      `${typeText(attribute)}${attribute.required ? ", required" : ""}`,
+      `${formatSettingType(attribute)}${attribute.required ? ", required" : ""}`,
       [attribute.description, ...notes(schema, name, attribute)].join(" "),
     ]),
   );
@@ -33,7 +33,7 @@ export function attributesTable(schema: BlockSchema): string {
     ["Attribute", "Type", "Description"],
     found.map(([name, attribute]) => [
       code(name),
-      typeText(attribute),
+      formatSettingType(attribute),
       attribute.concealed
         ? `${attribute.description} OpenTofu and Terraform always treat it as sensitive.`
         : attribute.description,
@@ -41,7 +41,8 @@ export function attributesTable(schema: BlockSchema): string {
   );
 }
 
-const typeText = ({ type }: AttributeSchema): string =>
+/** Returns the type of a setting as the help and the reference show it. */
+export const formatSettingType = ({ type }: AttributeSchema): string =>
   type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
 
 function notes(schema: BlockSchema, name: string, attribute: AttributeSchema): readonly string[] {
