@@ -30,7 +30,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "Move a key to another step in a single apply. If it stays in both steps at first, deleting it from the old step can remove it from the host until the next apply. This happens with plain OpenTofu or Terraform, and with `-engine` and a saved plan or a selection of steps.",
     'If you move a key to a new step that runs before the old one, set `on_remove = "delete"` on the new step. An external engine or a saved plan may otherwise record the key as pre-existing, so that removing the step would not revoke it.',
   ],
-  cron: ["The warning about a stopped or disabled cron service requires systemd."],
+  cron: ["The warning about a stopped or disabled cron service requires systemd or OpenRC."],
   download: [
     urlLimit,
     "Without a checksum, the plan shows the adoption of an existing file as an update, because only the apply can compare it.",
