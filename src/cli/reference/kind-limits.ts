@@ -1,10 +1,5 @@
 /** @module The known limits of step kinds, which their reference pages list. */
 
-const urlLimit = "The plan does not test the `url`.";
-const numberLimit = "Numbers other than integers are compared as 64-bit floating-point values.";
-const columnLimit =
-  "Privileges on individual columns are not revoked. A step that covers their table warns about those that exceed its `privileges`.";
-
 /** Markdown paragraphs by the name of the step kind. */
 export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   absent: [
@@ -15,11 +10,8 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "The `mode` of another step works like `chmod`, so it can activate permissions in existing entries. Use a mode such as `0640`, not `0600`, with an entry that grants read access.",
     "The `X` permission is compared with the mode of another step only if that mode is executable or is for a declared directory.",
   ],
-  apparmor_profile: [
-    "A replaced profile is detected only in enforce mode, and only if the parser's cache exists.",
-  ],
   archive: [
-    urlLimit,
+    "The plan does not test the `url`.",
     "Put this step before a `directory` step with `recurse` for the same path. Otherwise, the extracted files get their owner only in the next apply, and a `mode` can make the two steps undo each other.",
   ],
   authorized_key: [
@@ -32,28 +24,23 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   ],
   cron: ["The warning about a stopped or disabled cron service requires systemd or OpenRC."],
   download: [
-    urlLimit,
     "Without a checksum, the plan shows the adoption of an existing file as an update, because only the apply can compare it.",
   ],
   git: [
     "The step warns about a deleted branch, a moved tag and a changed default branch, but does not follow them.",
-    "The plan does not test the `url` if `ref` is a commit, and does not check a tag while the repository is unreachable.",
+    "The plan does not test the `url` if `ref` is a commit.",
   ],
-  json_value: [numberLimit],
-  kernel_module: ["Parameters that are missing from `/sys/module` cannot be checked."],
   known_host: [
     'With `state = "absent"`, a line with a wildcard that still matches the host causes no warning.',
   ],
   limits: ["The warning about a later file that overrides a limit covers only lines for the same domain."],
   locale: ["Removing the step does not restore the previous default locale."],
   mount: [
-    "Most options that are specific to a file system are not compared with the running mount.",
     "A mounted tmpfs keeps its mode, owner and group until the next boot, and also any limit whose option you remove, such as `size`. Only the plan that changes these options reports this.",
     "The step cannot distinguish its own tmpfs from another one at the same path.",
     "Unmounting an `rbind` mount unmounts everything below it.",
   ],
   mysql_grant: [
-    columnLimit,
     "The step warns about a grant on the same database name with other escaping, such as `my_app` for `my\\_app`. It does not compare other matching patterns, such as `my%`, or grants at another level.",
   ],
   package: [
@@ -63,7 +50,6 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "If an earlier step of the same run adds a repository, the next plan can list more upgrades.",
     "A version that another circuit or module pins is protected only by `hold = true`.",
   ],
-  postgresql_grant: [columnLimit],
   python_environment: [
     "A package that was replaced on the host by another build of the same version is not detected.",
     "The plan shows the adoption of an existing environment as an update, because only the apply can compare it.",
@@ -76,17 +62,15 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "The warning about an overriding line does not cover conditional `Match` blocks, deeply nested `Include` lines or wildcards in directory names. A user's file is not compared with the system-wide file.",
   ],
   sshd: [
-    "A `Match` block for particular users or addresses does not count as an override, and a step with such a `match` is not checked for overrides.",
+    "A step whose `match` selects particular users or addresses is not checked for overrides.",
     "Removing the step keeps the `Include` line and the drop-in directory if Conn3x had to add them.",
   ],
   sudoers: [
     "The warning about a later file that overrides a rule requires `cvtsudoers`, which sudo-rs lacks. It does not cover rules for particular hosts, most wildcards, or a rule for one member of a declared group.",
   ],
-  toml_value: [numberLimit],
   user: [
     "The plan does not predict the UID and GID that the host assigns to a new account. A later step that declares the same ID fails, so put the steps with explicit IDs first.",
     "The plan warns about the running processes of a user that it deletes, even if the same run stops their service first.",
     "If two steps with `append = true` declare one user, removing one of them keeps the memberships that it added. To revoke them, first apply that step with `groups = []`.",
   ],
-  yaml_value: [numberLimit],
 };
