@@ -8,7 +8,6 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   acl: [
     "Removing the entry narrows the mask again, but does not restore the permissions that were removed from other entries. The plan lists changes to other entries only for `path` itself.",
     "The `mode` of another step works like `chmod`, so it can activate permissions in existing entries. Use a mode such as `0640`, not `0600`, with an entry that grants read access.",
-    "The `X` permission is compared with the mode of another step only if that mode is executable or is for a declared directory.",
   ],
   archive: [
     "The plan does not test the `url`.",
