@@ -4,7 +4,7 @@
  * the executable would break the checksum in `.terraform.lock.hcl`.
  */
 import { createUserCache } from "../src/platform/v8/cache-file.ts";
-import { runCached } from "../src/platform/v8/code-cache.ts";
+import { createModuleLoader } from "../src/platform/v8/module-loader.ts";
 
 /** Returns the provider's bundled JavaScript source. `scripts/bundle.mjs` injects this function at build time. */
 declare function readBundleSource(): string;
@@ -14,7 +14,10 @@ declare const bundleSha256: string;
 // and print a long, misleading error.
 process.on("SIGINT", () => undefined);
 
-const provider = runCached(__filename, readBundleSource(), createUserCache(bundleSha256));
+// The provider is a single module, because every engine command requests the schemas of all kinds.
+const readSource = (id: string): string | undefined => (id === "provider" ? readBundleSource() : undefined);
+const loader = createModuleLoader(__filename, readSource, createUserCache(bundleSha256));
+loader.load("provider");
 process.on("exit", (status) => {
-  if (status === 0) provider.save();
+  if (status === 0) loader.saveCodeCache();
 });

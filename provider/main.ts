@@ -36,8 +36,7 @@ void runProviderProcess({
       import("./saved-plan-changes.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
-    // Changing V8 flags invalidates the code cache for Node's built-in modules, so wait until most of them have been
-    // loaded.
+    // This fixes the size of the young generation, so it follows the imports, which let it grow.
     keepHeapSmallWhileWaiting();
     // OpenTofu and Terraform start providers in the root module's directory, so load plug-ins from there.
     const { problems } = await loadPlugins(process.cwd(), process.env);

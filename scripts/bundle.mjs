@@ -56,6 +56,13 @@ const separateCharsetBundle = {
     onResolve({ filter: /^iconv-lite$/ }, () => ({ path: "./conn3x-charsets.cjs", external: true })),
 };
 
+/** Leaves out the module that tracks V8's flags, because `module-loader.ts` provides its own copy. */
+const useLoaderFlags = {
+  name: "loader-flags",
+  setup: ({ onResolve }) =>
+    onResolve({ filter: /\/v8\/flags\.ts$/ }, () => ({ path: "src/platform/v8/flags.ts", external: true })),
+};
+
 /** Embeds the bundle of the plug-in worker thread in a program as a string. */
 const withPluginThread = {
   name: "with-plugin-thread",
@@ -167,7 +174,9 @@ function readBundleSource(){return String(bundleText).slice(${start.length},-${e
  * embedded.
  */
 export async function buildProvider(entry, directory, version) {
-  const [{ text }] = (await build({ ...programOptions(entry, version), write: false })).outputFiles;
+  const options = programOptions(entry, version);
+  const plugins = [useLoaderFlags, ...options.plugins];
+  const [{ text }] = (await build({ ...options, plugins, write: false })).outputFiles;
   await buildProgram("provider/launcher.ts", join(directory, "terraform-provider-conn3x"), version, {
     start: shellStart,
     end: embedText(text),

@@ -4,7 +4,6 @@ import { existsSync } from "node:fs";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { type Engine, embeddedEngine, selectEngine } from "../engine/index.ts";
-import { delayOptimization, tuneGarbageCollector } from "../platform/v8/flags.ts";
 import { settingsFile } from "../plugins/settings-file.ts";
 import type { ExitCode } from "./command.ts";
 import { type ParsedCommandLine, parseCommandLine } from "./command-line/command-line.ts";
@@ -22,8 +21,6 @@ export { clearSecretRegistry } from "../values/secrets/secret-registry.ts";
 
 /** Runs a `conn3x` command line and returns its exit code. `argv` excludes the program name. */
 export async function runCli(argv: readonly string[]): Promise<ExitCode> {
-  tuneGarbageCollector();
-  delayOptimization();
   const parsed = parseCommandLine(argv, commandSet);
   const plain = parsed.kind === "command" && parsed.options.flag("no-color");
   const terminal = processTerminal(!plain);

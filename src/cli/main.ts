@@ -21,8 +21,7 @@ async function main(argv: readonly string[]): Promise<void> {
     const commands: typeof import("./packed-cli.ts") = createRequire(__filename)("./conn3x-commands.cjs");
     process.exitCode = await commands.runCli(argv);
     // A failed run has executed little of its command.
-    if (process.exitCode !== 1)
-      commands.saveCodeCache(argv.find((word) => /^[a-z][a-z-]*$/.test(word)) ?? "help");
+    if (process.exitCode !== 1) commands.saveCodeCache();
   } catch (error) {
     reportDefect(error);
     process.exitCode = 1;

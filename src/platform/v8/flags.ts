@@ -1,24 +1,58 @@
-/**
- * @module Sets the V8 flags that control compiled code and heap growth, and restores their defaults.
- */
+/** @module Sets the V8 flags that control compiled code and heap growth. */
 import { setFlagsFromString } from "node:v8";
 
-/**
- * Whether this is the V8 version of Node.js 20. Other versions may not support `--interrupt-budget` and would print an
- * error.
- */
-const hasInterruptBudget = process.versions.v8.startsWith("11.3.");
+/** V8's own values of the flags that Conn3x changes. */
+export const defaultFlags = {
+  "flush-bytecode": true,
+  "heap-growing-percent": 0,
+  "interrupt-budget": 67_584,
+  "parallel-scavenge": true,
+  "semi-space-growth-factor": 2,
+};
+
+type Flags = Readonly<typeof defaultFlags>;
+
+/** Only the V8 version of Node.js 20 has `--interrupt-budget`. Others would print an error. */
+const supportedNames = (Object.keys(defaultFlags) as (keyof Flags)[]).filter(
+  (name) => name !== "interrupt-budget" || process.versions.v8.startsWith("11.3."),
+);
+
+let current: Flags = defaultFlags;
+
+function switchTo(flags: Flags): void {
+  for (const name of supportedNames) {
+    const value = flags[name];
+    if (value === current[name]) continue;
+    setFlagsFromString(typeof value === "number" ? `--${name}=${value}` : `--${value ? "" : "no-"}${name}`);
+  }
+  current = flags;
+}
+
+/** Changes some flags, and returns the new values of all flags. */
+export function setFlags(changes: Partial<Flags>): Flags {
+  switchTo({ ...current, ...changes });
+  return current;
+}
+
+/** Calls a synchronous function with other flags. V8 accepts cached bytecode only with the flags that it was saved with. */
+export function withFlags<Result>(flags: Flags, run: () => Result): Result {
+  if (flags === current) return run();
+  const previous = current;
+  switchTo(flags);
+  try {
+    return run();
+  } finally {
+    switchTo(previous);
+  }
+}
 
 /**
  * Delays V8's optimizing compiler. It would otherwise use a quarter of the CPU time of an eight-host plan, and such a
  * short run does not benefit from it.
  */
 export function delayOptimization(): void {
-  if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=1000000");
-  isOptimizationDelayed = hasInterruptBudget;
+  setFlags({ "interrupt-budget": 1_000_000 });
 }
-
-let isOptimizationDelayed = false;
 
 /** The number of resource instances from which optimised code saves more CPU time than compiling it costs. */
 const minInstancesToOptimize = 2000;
@@ -28,16 +62,9 @@ const minInstancesToOptimize = 2000;
  * needs a sixth less CPU time.
  */
 export function adaptOptimization(instanceCount: number): void {
-  if (!isOptimizationDelayed || instanceCount < minInstancesToOptimize) return;
-  setFlagsFromString("--interrupt-budget=135000");
-  isOptimizationDelayed = false;
+  if (instanceCount < minInstancesToOptimize) return;
+  setFlags({ "interrupt-budget": Math.min(current["interrupt-budget"], 135_000) });
 }
-
-/**
- * Stops V8 from discarding unused bytecode. Otherwise, a cache that is saved after a long run would lack the startup
- * code.
- */
-export const keepBytecode = (): void => setFlagsFromString("--no-flush-bytecode");
 
 /**
  * The percentage by which the heap may grow before V8 collects garbage.
@@ -53,8 +80,7 @@ const heapGrowthPercent = 50;
  * it on two cores. Call this function once, when the process starts.
  */
 export function tuneGarbageCollector(): void {
-  setFlagsFromString(`--heap-growing-percent=${heapGrowthPercent}`);
-  setFlagsFromString("--no-parallel-scavenge");
+  setFlags({ "heap-growing-percent": heapGrowthPercent, "parallel-scavenge": false });
 }
 
 /** The equivalent of {@link heapGrowthPercent} for a process that mostly waits for another program. */
@@ -70,27 +96,5 @@ const idleHeapGrowthPercent = 30;
  * @param growthPercent see {@link heapGrowthPercent}
  */
 export function keepHeapSmallWhileWaiting(growthPercent = idleHeapGrowthPercent): void {
-  setFlagsFromString(`--heap-growing-percent=${growthPercent}`);
-  setFlagsFromString("--semi-space-growth-factor=1");
-}
-
-/**
- * Restores the default V8 flags, because V8 rejects a code cache that was created with different flags. All flags are
- * always reset, since another copy of this module in the same process may have changed them.
- */
-export function restoreFlags(): void {
-  setFlagsFromString("--heap-growing-percent=0");
-  setFlagsFromString("--semi-space-growth-factor=2");
-  setFlagsFromString("--parallel-scavenge");
-  setFlagsFromString("--flush-bytecode");
-  if (hasInterruptBudget) setFlagsFromString("--interrupt-budget=67584");
-  isOptimizationDelayed = false;
-}
-
-/** Sets the flags with which the CLI starts, and undoes all later changes. */
-export function setStartupFlags(): void {
-  restoreFlags();
-  tuneGarbageCollector();
-  delayOptimization();
-  keepBytecode();
+  setFlags({ "heap-growing-percent": growthPercent, "semi-space-growth-factor": 1 });
 }

@@ -1,4 +1,4 @@
-/** Tests the code caches of the CLI's module pack and of the provider's bundle. */
+/** Tests the module loader and its code cache. */
 import { execFileSync } from "node:child_process";
 import {
   mkdirSync,
@@ -18,17 +18,17 @@ import { openModulePack } from "../../../src/platform/v8/module-pack.ts";
 
 const statements = 20_000;
 
-/** Writes a pack with the single module `a`. */
+/** Writes a pack whose modules `a` and `b` have the same code. */
 function writePack(file: string, code: string): void {
-  writeFileSync(`${file}.new`, `{"a":[0,${code.length}]}\n${code}`);
+  writeFileSync(`${file}.new`, `{"a":[0,${code.length}],"b":[0,${code.length}]}\n${code}`);
   renameSync(`${file}.new`, file);
 }
 
-/** Loads the module of a pack, passes its exports to `use`, and saves the cache. */
-function run(file: string, command = "plan", use = (exports: unknown) => exports): unknown {
+/** Loads a module of a pack, passes its exports to `use`, and saves the cache. */
+function run(file: string, id = "a", use = (exports: unknown) => exports): unknown {
   const pack = openModulePack(file);
-  const result = use(pack.load("a"));
-  pack.saveCodeCache(command);
+  const result = use(pack.load(id));
+  pack.saveCodeCache();
   return result;
 }
 
@@ -53,14 +53,14 @@ test("keeps loading the opened version after the pack is replaced", () => {
   expect(pack.load("a")).toBe(1);
 });
 
-test("updates the cache in the first three runs of each command only", () => {
+test("updates the cache in the first four runs that load a module only", () => {
   const file = createCachedPack();
-  const rewrites = ["plan", "plan", "plan", "apply", "plan"].map((command) => {
+  const rewrites = ["a", "a", "a", "a", "b", "a"].map((id) => {
     const before = statSync(`${file}.cache`).ino;
-    run(file, command);
+    run(file, id);
     return statSync(`${file}.cache`).ino !== before;
   });
-  expect(rewrites).toEqual([true, true, false, true, false]);
+  expect(rewrites).toEqual([true, true, true, false, true, false]);
 });
 
 test("adds functions that are first called in a later run", () => {
@@ -68,12 +68,13 @@ test("adds functions that are first called in a later run", () => {
     `module.exports = () => { let a = 0; ${"a++;".repeat(statements)} return a; }`,
   );
   expect(statSync(`${file}.cache`).size).toBeLessThan(statements);
-  expect(run(file, "apply", (count) => (count as () => number)())).toBe(statements);
+  expect(run(file, "a", (count) => (count as () => number)())).toBe(statements);
   expect(statSync(`${file}.cache`).size).toBeGreaterThan(statements);
 });
 
 test("does not follow a symbolic link in place of the cache", () => {
   const file = createCachedPack();
+  run(file);
   run(file);
   run(file);
   renameSync(`${file}.cache`, `${file}.other`);
@@ -91,34 +92,36 @@ test("leaves no temporary file if the cache cannot be written", () => {
   expect(readdirSync(dirname(file))).toEqual(["a.pack", "a.pack.cache"]);
 });
 
-test("saves a valid, complete cache of a bundle despite changed V8 flags and garbage collection", () => {
-  const file = `${createCachedPack()}.cjs`;
-  const bundle = (outfile: string, contents: string) =>
-    buildSync({
-      stdin: { contents, resolveDir: import.meta.dirname },
-      bundle: true,
-      platform: "node",
-      outfile,
-    });
-  bundle(
-    file,
-    `require("../../../src/platform/v8/flags.ts").keepHeapSmallWhileWaiting();
-    require("../../../src/platform/v8/flags.ts").delayOptimization();
-    ${"exports.a++;".repeat(statements)}`,
+test("reads an index of any size", () => {
+  const file = createCachedPack();
+  writeFileSync(file, `{${" ".repeat(1_000_000)}"a":[0,18]}\nmodule.exports = 3`);
+  expect(run(file)).toBe(3);
+});
+
+test("saves and uses a complete cache despite changed V8 flags and garbage collection", () => {
+  const file = createCachedPack(
+    `require("src/platform/v8/flags.ts").keepHeapSmallWhileWaiting(); ${"module.exports.a++;".repeat(statements)}`,
   );
-  const outfile = `${file}.run.cjs`;
-  bundle(
-    outfile,
-    `const file = ${JSON.stringify(file)};
-    const cache = require("../../../src/platform/v8/cache-file.ts").createBundleCache(file, "1");
-    const loaded = require("../../../src/platform/v8/code-cache.ts").runCached(file, require("node:fs").readFileSync(file, "utf8"), cache);
+  rmSync(`${file}.cache`);
+  const contents = `const vm = require("node:vm");
+    vm.Script = class extends vm.Script {
+      constructor(...args) { super(...args); console.log(String(this.cachedDataRejected === false)); }
+    };
+    const pack = require("../../../src/platform/v8/module-pack.ts").openModulePack(${JSON.stringify(file)});
+    pack.load("a");
+    pack.load("b");
     gc();
-    loaded.save();
-    console.log(String(loaded.wasCached));`,
-  );
+    pack.saveCodeCache();`;
+  const outfile = `${file}.cjs`;
+  buildSync({
+    stdin: { contents, resolveDir: import.meta.dirname },
+    bundle: true,
+    platform: "node",
+    outfile,
+  });
   const start = () =>
     execFileSync(process.execPath, ["--expose-gc", "--stress-flush-code", outfile]).toString();
-  expect(start()).toBe("false\n");
+  expect(start()).toBe("false\nfalse\n");
   expect(statSync(`${file}.cache`).size).toBeGreaterThan(statements);
-  expect(start()).toBe("true\n");
+  expect(start()).toBe("true\ntrue\n");
 });
