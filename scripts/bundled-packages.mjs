@@ -1,5 +1,6 @@
 /** Records the npm packages that builds include. The list comes from the builds themselves, so it cannot omit a bundle. */
 import { readdirSync, readFileSync } from "node:fs";
+import { isBuiltin } from "node:module";
 import { resolve } from "node:path";
 import { build as esbuild } from "esbuild";
 
@@ -11,10 +12,26 @@ export async function build(options) {
   const files = recorded;
   if (files === undefined) return esbuild(options);
   const result = await esbuild({ ...options, metafile: true });
+  rejectUnbundledPackages(result.metafile);
   for (const { inputs } of Object.values(result.metafile.outputs))
     for (const [path, { bytesInOutput }] of Object.entries(inputs))
       if (bytesInOutput > 0) files.add(resolve(options.absWorkingDir ?? "", path));
   return result;
+}
+
+/**
+ * Fails if a library imports a package that is not in the bundle, which esbuild allows inside a `try` block. Node.js would
+ * search every parent directory of the program for it, such as /tmp or an untrusted checkout.
+ */
+function rejectUnbundledPackages({ inputs }) {
+  const isPackage = (path) => /^[@\w]/.test(path) && !isBuiltin(path) && !path.endsWith(".node");
+  for (const [importer, { imports }] of Object.entries(inputs)) {
+    const missing = imports.find(({ path, external }) => external && isPackage(path));
+    if (missing !== undefined && importer.includes("node_modules/"))
+      throw new Error(
+        `${importer} imports "${missing.path}", which is not bundled. Add it to withoutOptionalPackages in scripts/bundle.mjs.`,
+      );
+  }
 }
 
 /**
