@@ -1,4 +1,4 @@
-import { chmodSync, mkdtempSync, readdirSync, rmSync, utimesSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, utimesSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
@@ -13,11 +13,11 @@ const cache = (identity: string) => createUserCache(identity, { HOME: home })!;
 const path = (name = "") => join(home, ".cache/conn3x/code", name);
 const content = () => Buffer.from("bytecode");
 
-test("reads a cache only if its identity matches and other users cannot write to it", () => {
+test("reads a cache only if its identity matches and other users have no access to it", () => {
   cache("a").write(content);
   expect(cache("a").read()).toEqual(content());
   expect(cache("b").read()).toBeUndefined();
-  chmodSync(path("a.cache"), 0o666);
+  chmodSync(path("a.cache"), 0o644);
   expect(cache("a").read()).toBeUndefined();
 });
 
@@ -35,4 +35,17 @@ test("writes no cache if the home directory is shared or missing", () => {
   cache("a").write(content);
   expect(readdirSync(home)).toEqual([]);
   expect(createUserCache("a", {})).toBeUndefined();
+});
+
+test("writes a cache in a directory that was created with the umask 002", () => {
+  chmodSync(home, 0o775);
+  cache("a").write(content);
+  expect(cache("a").read()).toEqual(content());
+});
+
+test("does not write through a symbolic link in place of its directory", () => {
+  mkdirSync(path(".."), { recursive: true });
+  symlinkSync(home, path());
+  cache("a").write(content);
+  expect(readdirSync(home)).toEqual([".cache"]);
 });

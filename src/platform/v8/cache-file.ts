@@ -1,6 +1,6 @@
 /**
- * @module Stores V8 code caches on disk. A cache contains executable code, so it is ignored if another user can write
- * to it.
+ * @module Stores V8 code caches on disk. A cache contains executable code, so only a private file of the current user is
+ * read. That also excludes a file that Git has checked out with the usual umask.
  */
 import {
   closeSync,
@@ -48,14 +48,16 @@ export function createUserCache(identity: string, environment = process.env): Co
   const directory = join(base, "conn3x", "code");
   return cacheFile(join(directory, `${identity}.cache`), identity, () => {
     // Do not write to another user's home directory, as would happen under `sudo -E`, and do not create a missing one.
-    if (!isPrivate(statSync(existsSync(base) ? base : dirname(base)))) return false;
+    const { uid, mode } = statSync(existsSync(base) ? base : dirname(base));
+    if (uid !== process.getuid?.() || (mode & constants.S_IWOTH) !== 0) return false;
     mkdirSync(directory, { recursive: true, mode: 0o700 });
+    if (!isPrivate(lstatSync(directory))) return false;
     removeOldest(directory);
     return true;
   });
 }
 
-const isPrivate = ({ uid, mode }: Stats): boolean => uid === process.getuid?.() && (mode & 0o022) === 0;
+const isPrivate = ({ uid, mode }: Stats): boolean => uid === process.getuid?.() && (mode & 0o077) === 0;
 
 function removeOldest(directory: string): void {
   const newestFirst = readdirSync(directory)
