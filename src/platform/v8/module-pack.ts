@@ -18,8 +18,8 @@ export function openModulePack(file: string): ModuleLoader {
     const bytes = Buffer.allocUnsafe(size);
     return bytes.subarray(0, readSync(descriptor, bytes, 0, size, start));
   });
-  const { ino, size, ctimeMs, uid } = fstatSync(descriptor);
-  const identity = `${ino}-${size}-${ctimeMs}`;
+  const { uid } = fstatSync(descriptor);
+  const identity = sources.get("sha256")!.toString();
   const cache = uid === process.getuid?.() ? createBundleCache(file, identity) : createUserCache(identity);
   const readSource = (id: string): string | undefined => {
     const bytes = sources.get(id);

@@ -61,14 +61,17 @@ test.each([
   ).toEqual([]);
 });
 
-test("an installation that only plans gets a code cache", async () => {
+test("an installation that only plans gets a code cache, which remains valid in a copy", async () => {
   // Other tests use the same program, and its cache.
   const copy = join(cwd, "installation");
   cpSync(dirname(program.file), copy, { recursive: true, filter: (path) => !path.includes(".cache") });
-  const countUncached = async () =>
-    (await listLoaded("plan", join(copy, "conn3x.cjs"))).filter(({ isCached }) => isCached === false).length;
+  const countUncached = async (directory = copy) =>
+    (await listLoaded("plan", join(directory, "conn3x.cjs"))).filter(({ isCached }) => isCached === false)
+      .length;
   expect(await countUncached()).toBeGreaterThan(100);
   expect(await countUncached()).toBe(0);
+  cpSync(copy, `${copy}-restored`, { recursive: true });
+  expect(await countUncached(`${copy}-restored`)).toBe(0);
 });
 
 test("loads the character tables from their separate bundle", async () => {

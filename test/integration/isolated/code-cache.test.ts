@@ -1,5 +1,6 @@
 /** Tests the module loader and its code cache. */
 import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
 import {
   mkdirSync,
   mkdtempSync,
@@ -14,13 +15,19 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
 import { expect, onTestFinished, test } from "vitest";
+import { formatEntries } from "../../../src/platform/v8/indexed-entries.ts";
 import { openModulePack } from "../../../src/platform/v8/module-pack.ts";
 
 const statements = 20_000;
 
 /** Writes a pack whose modules `a` and `b` have the same code. */
 function writePack(file: string, code: string): void {
-  writeFileSync(`${file}.new`, `{"a":[0,${code.length}],"b":[0,${code.length}]}\n${code}`);
+  const entries = Object.entries({
+    a: code,
+    b: code,
+    sha256: createHash("sha256").update(code).digest("hex"),
+  });
+  writeFileSync(`${file}.new`, formatEntries(new Map(entries.map(([id, text]) => [id, Buffer.from(text)]))));
   renameSync(`${file}.new`, file);
 }
 
@@ -94,7 +101,7 @@ test("leaves no temporary file if the cache cannot be written", () => {
 
 test("reads an index of any size", () => {
   const file = createCachedPack();
-  writeFileSync(file, `{${" ".repeat(1_000_000)}"a":[0,18]}\nmodule.exports = 3`);
+  writeFileSync(file, `{${" ".repeat(1_000_000)}"a":[0,18],"sha256":[0,6]}\nmodule.exports = 3`);
   expect(run(file)).toBe(3);
 });
 
