@@ -60,6 +60,17 @@ describeLab("a release on a controller", () => {
     expect(await there("ls -A ~/.cache/conn3x")).toMatch(/^release-\w+\n$/);
     await there("cat > main.circuit.hcl && ./conn3x apply -auto-approve", circuit);
     expect(await there("cat note")).toBe("from one file");
+  });
+
+  test("the single-file executable uses only a private cache of the current user", async () => {
+    await there("HOME=/home/deploy ./conn3x version && test ! -e /home/deploy/.cache/conn3x");
+    await there("XDG_CACHE_HOME=relative ./conn3x version && test ! -e relative");
+    expect(await there("find ~/.cache/conn3x -type f -delete; ! ./conn3x version 2>&1")).toContain(
+      "is incomplete",
+    );
+    expect(await there("chmod 755 ~/.cache/conn3x/release-*; ! ./conn3x version 2>&1")).toContain(
+      "is not private",
+    );
     expect(await there("chown deploy ~/.cache/conn3x; ! ./conn3x version 2>&1")).toContain(
       "belongs to another user",
     );
