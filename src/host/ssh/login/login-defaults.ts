@@ -54,8 +54,17 @@ let home: string | undefined;
 
 /** Returns the local user's home directory from the user database. The result is cached. */
 export function homeDirectory(): string {
-  home ??= userInfo().homedir;
+  home ??= lookUpHomeDirectory();
   return home;
+}
+
+/** Falls back to `$HOME` for accounts without an entry in the user database, which are common in CI containers. */
+function lookUpHomeDirectory(): string {
+  try {
+    return userInfo().homedir;
+  } catch {
+    return process.env.HOME ?? "/";
+  }
 }
 
 let cachedUser: string | undefined;
