@@ -18,7 +18,11 @@ export function generateCompletionScript(shell: CompletionShell, set: CommandReg
     case "bash":
       return generateBashScript(set);
     case "zsh":
-      return `#compdef conn3x\nautoload -U +X bashcompinit && bashcompinit\n${generateBashScript(set)}`;
+      // An installed script runs as the function `_conn3x` at the first Tab, which must also complete the word.
+      return `#compdef conn3x
+autoload -U +X bashcompinit && bashcompinit
+${generateBashScript(set)}[[ $funcstack[1] != _conn3x ]] || eval "$_comps[conn3x]"
+`;
     case "fish":
       return generateFishScript(set);
   }
@@ -36,34 +40,34 @@ const listOptionWords = (command: CommandDefinition, { globals }: CommandRegistr
 
 function generateBashScript(set: CommandRegistry): string {
   const cases = set.commands.map(
-    (command) => `    "${command.name}") words="${listOptionWords(command, set).join(" ")}" ;;\n`,
+    (command) => `    "${command.name} "*) flags="${listOptionWords(command, set).join(" ")}" ;;\n`,
   );
   const groups = set.groups.map(({ name }) => {
     const inner = set.commands.flatMap((one) =>
       one.name.startsWith(`${name} `) ? [one.name.split(" ")[1]!] : [],
     );
-    return `    "${name}") words="${inner.join(" ")}" ;;\n`;
+    return `    "${name} ") names="${inner.join(" ")}" ;;\n`;
   });
-  return `_conn3x() {
-  local current="\${COMP_WORDS[COMP_CWORD]}" words="" command="" word
-  for word in "\${COMP_WORDS[@]:1:COMP_CWORD-1}"; do
-    case "$word" in
-      -*|=) ;;
-      *) command="\${command:+$command }$word" ;;
-    esac
+  // COMP_WORDS would split `-chdir=DIR` into three words. Without a match, the shell completes a file name.
+  return `_conn3x_complete() {
+  local line="\${COMP_LINE:0:$COMP_POINT}" names="" flags="" command="" word
+  local current="\${line##* }"
+  line=\${line#* }
+  while [[ $line == *" "* ]]; do
+    word=\${line%% *} line=\${line#* }
+    [[ -z $word || $word == -* ]] || command+="$word "
   done
   case "$command" in
-    "") words="${listTopLevelNames(set).join(" ")} -chdir=" ;;
-${groups.join("")}${cases.join("")}    help) words="${listTopLevelNames(set).join(" ")}" ;;
+    "" | "help ") names="${listTopLevelNames(set).join(" ")}" flags="-chdir=" ;;
+${groups.join("")}${cases.join("")}  esac
+  case "$current" in
+    *=*) names="" ;;
+    -*) names=$flags ;;
   esac
-  COMPREPLY=($(compgen -W "$words" -- "$current"))
-  if [ \${#COMPREPLY[@]} -eq 0 ]; then
-    COMPREPLY=($(compgen -f -- "\${current#*=}"))
-  elif [ "\${COMPREPLY[0]: -1}" = "=" ]; then
-    compopt -o nospace 2>/dev/null
-  fi
+  COMPREPLY=($(compgen -W "$names" -- "$current"))
+  [[ \${COMPREPLY[*]} != *= ]] || compopt -o nospace 2>/dev/null
 }
-complete -F _conn3x conn3x
+complete -o default -F _conn3x_complete conn3x
 `;
 }
 

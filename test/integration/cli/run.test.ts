@@ -275,7 +275,7 @@ describe("commands in a local directory", () => {
         "bash",
         [
           "-c",
-          `${script}\nCOMP_WORDS=("$@"); COMP_CWORD=$(($# - 1)); _conn3x; echo "\${COMPREPLY[@]}"`,
+          `${script}\nCOMP_LINE="$*"; COMP_POINT=\${#COMP_LINE}; _conn3x_complete; echo "\${COMPREPLY[@]}"`,
           "-",
           ...words,
         ],
@@ -285,6 +285,10 @@ describe("commands in a local directory", () => {
     expect(complete("conn3x", "plan", "-detailed")).toBe("-detailed-exitcode");
     expect(complete("conn3x", "state", "p")).toBe("pull push");
     expect(complete("conn3x", "-chdir=x", "state", "mv", "-dry")).toBe("-dry-run");
+    expect(complete("conn3x", "fmt", "main.tf", "-chec")).toBe("-check");
+    // Without a match, Bash completes a file name.
+    expect(complete("conn3x", "fmt", "")).toBe("");
+    expect(complete("conn3x", "plan", "-var-file=")).toBe("");
     expect((await conn3x(["completion", "fish"])).stdout).toContain("-a drift -d ");
     expect((await conn3x(["completion", "zsh"])).stdout).toMatch(/^#compdef conn3x\n/);
     expect(await conn3x(["completion", "tcsh"])).toMatchObject({ status: 1 });
