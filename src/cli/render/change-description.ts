@@ -126,7 +126,7 @@ function describeCreation(change: PlannedChange): string {
 /** The explanations of why an object is left on its host, which the plan shows in parentheses. */
 export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, string> = {
   on_remove: 'on_remove = "keep"',
-  default: 'set on_remove = "delete" to remove it',
+  default: 'to remove it, first apply the unchanged step with on_remove = "delete"',
   there_before: "Conn3x did not create it",
   shared: "another step or resource also manages it",
   same_object: "the replacement is the same object",
