@@ -44,7 +44,11 @@ export class SearchPath {
   /** Reads the template that the caller of the engine has named, which need not be in the search path. */
   readMain(path: string): TemplateFile {
     const file = this.read(path, false);
-    if (!file) throw new Marker("file", "The template does not exist or is not a file.");
+    if (!file)
+      throw new Marker(
+        "file",
+        `The template does not exist or is not a file. In a module, start the path with \${path.module}.`,
+      );
     return file;
   }
 
