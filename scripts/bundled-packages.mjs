@@ -65,18 +65,22 @@ export function mergePackages(...lists) {
   return [...packages.keys()].sort().map((key) => packages.get(key));
 }
 
+const readMatching = (directory, pattern) =>
+  readdirSync(directory)
+    .filter((file) => pattern.test(file))
+    .map((file) => readFileSync(resolve(directory, file), "utf8"));
+
+/** Returns the contents of the licence files in the directory of a package. */
+export const readLicenceFiles = (directory) => readMatching(directory, /^(licen[cs]e|notice|copying)\b/i);
+
 /** Reads a package's licence. Without a licence file, it uses the README and the headers of the bundled `sources`. */
 function readPackage(directory, sources) {
   const read = (path) => readFileSync(resolve(directory, path), "utf8");
-  const readMatching = (pattern) =>
-    readdirSync(directory)
-      .filter((file) => pattern.test(file))
-      .map(read);
   const { name, version, license, licenses } = JSON.parse(read("package.json"));
-  const texts = readMatching(/^(licen[cs]e|notice|copying)\b/i);
+  const texts = readLicenceFiles(directory);
   if (texts.length === 0)
     texts.push(
-      ...readMatching(/^readme\.md$/i).flatMap(
+      ...readMatching(directory, /^readme\.md$/i).flatMap(
         (text) => /(?<=\n#+ licen[cs]e\n).*?(?=\n#|$)/is.exec(text) ?? [],
       ),
       ...sources.flatMap((path) => /^\/\/ Copyright.*\n(?:\/\/.*\n)*/.exec(read(path)) ?? []),

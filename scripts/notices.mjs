@@ -18,11 +18,7 @@ const { version, license } = JSON.parse(readFileSync(new URL("../package.json", 
  * @param packages the result of `recordPackages`
  */
 export function writeNotices(directory, name, packages) {
-  const sections = packages.flatMap((one) => [
-    `==== ${one.name} ${one.version} (${one.license})`,
-    ...one.texts,
-  ]);
-  writeFileSync(join(directory, licencesFile), sections.join("\n\n"));
+  writeFileSync(join(directory, licencesFile), formatLicences(packages));
   const sbom = {
     bomFormat: "CycloneDX",
     specVersion: "1.6",
@@ -32,6 +28,10 @@ export function writeNotices(directory, name, packages) {
   const components = packages.map((one) => describeLibrary("npm", one));
   writeFileSync(join(directory, sbomFile), addComponents(JSON.stringify(sbom), components));
 }
+
+/** Returns the licence texts of packages, each under a heading. */
+export const formatLicences = (packages) =>
+  packages.flatMap((one) => [`==== ${one.name} ${one.version} (${one.license})`, ...one.texts]).join("\n\n");
 
 /** Returns the JSON of an SBOM with further components. */
 export function addComponents(json, components) {

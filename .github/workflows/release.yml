@@ -50,7 +50,7 @@ jobs:
       - name: Build the release
         run: |
           npm ci
-          npm run release -- --vscode --runtime="$RUNNER_TEMP"/{linux,darwin}-{x64,arm64}
+          npm run release -- --vscode --crate-licences --runtime="$RUNNER_TEMP"/{linux,darwin}-{x64,arm64}
           # The assets of a GitHub release cannot be directories.
           cd release
           provider=$(echo conn3x-*-provider)

@@ -2,10 +2,11 @@
  * Builds the release files described in docs/guides/install.md from `dist/`, for the platform of the running Node.js. It
  * does not publish them.
  *
- *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--allow-unsupported-node] [DIRECTORY]
+ *     npm run release -- [--runtime NODE_DIRECTORY]... [--sign KEY] [--vscode] [--crate-licences] [--allow-unsupported-node] [DIRECTORY]
  *
  * `--runtime` builds the provider for the platforms of the given Node.js distributions instead. `--sign` signs the
  * provider's checksums with a GnuPG key. `--vscode` also packages the VS Code extension, which downloads its dependencies.
+ * `--crate-licences` downloads the licences for the native library in the worker's archive, which requires Cargo.
  */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -16,8 +17,9 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { nativePackage } from "../bundle-fleet.mjs";
 import { layOutMirror } from "../mirror.mjs";
-import { addComponents, describeLibrary, describeNode, licencesFile, sbomFile } from "../notices.mjs";
+import { addComponents, describeNode, licencesFile, sbomFile } from "../notices.mjs";
 import { loadReference } from "../reference.mjs";
+import { fetchCrateLicences, listCrates } from "./crates.mjs";
 import { writeModuleRelease } from "./modules.mjs";
 import { signChecksums, writeProviderRelease } from "./provider.mjs";
 import { checkRuntimeSupport, nodeLicence, readRuntime } from "./runtime.mjs";
@@ -48,6 +50,7 @@ try {
       runtime: { type: "string", multiple: true },
       sign: { type: "string" },
       vscode: { type: "boolean" },
+      "crate-licences": { type: "boolean" },
       "allow-unsupported-node": { type: "boolean" },
     },
     allowPositionals: true,
@@ -69,7 +72,7 @@ try {
     singleFile(archive),
     await mirrorArchive(),
     writeModuleRelease(target, manifest.version, await buildModulePackage(manifest.version)),
-    ...workerPackages(),
+    ...workerPackages(values["crate-licences"]),
   ];
   if (values.vscode) names.push(await writeExtensionRelease(join(stage, "vscode"), target, manifest.version));
   const sums = names.map((name) => `${sha256(readFileSync(join(target, name)))}  ${name}\n`).join("");
@@ -143,7 +146,7 @@ function archiveWithNode(tarball) {
  * Builds the optional worker package for npm, and as an archive that extends the archive with Node.js. npm installs the
  * native library from Temporal's own package, and the archive contains it for one platform.
  */
-function workerPackages() {
+function workerPackages(hasCrateLicences) {
   const name = `conn3x-worker-${manifest.version}`;
   const archive = `${name}-${process.platform}-${process.arch}`;
   const directory = join(stage, archive, "lib/conn3x/dist/worker");
@@ -167,14 +170,13 @@ function workerPackages() {
   const nativeRoot = join(dirname(native), "../..");
   for (const path of [relative(nativeRoot, native), "sdk-core/LICENSE.txt"])
     cpSync(join(nativeRoot, path), join(directory, "node_modules", nativePackage, path));
-  extendSbom(directory, listCrates(join(nativeRoot, "Cargo.lock")));
+  extendSbom(directory, listCrates(nativeRoot));
+  if (hasCrateLicences)
+    write(
+      join(directory, "node_modules", nativePackage, licencesFile),
+      fetchCrateLicences(nativeRoot, basename(dirname(native))),
+    );
   return [`${name}.tgz`, compress(archive)];
-}
-
-/** Returns the SBOM components for the Rust crates in a lock file. */
-function listCrates(lockFile) {
-  const entries = readFileSync(lockFile, "utf8").matchAll(/^name = "(.+)"\nversion = "(.+)"$/gm);
-  return Array.from(entries, ([, name, version]) => describeLibrary("cargo", { name, version }));
 }
 
 function extendSbom(directory, components) {
