@@ -26,6 +26,6 @@ export function withVariables(spec: ContainerSpec, create: (options: readonly st
     .map((entry) => `--env=${entry.join("=")}`);
   return script`(
 ${lines(exported.map((entry) => script`export ${entry.join("=")}`))}
-printf '%s\n' ${file} | ${create([...options, "--env-file=/dev/stdin"])}
+printf '%s\n' ${file.join("\n")} | ${create([...options, "--env-file=/dev/stdin"])}
 )`;
 }
