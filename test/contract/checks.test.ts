@@ -63,6 +63,7 @@ const invalidSshBlocks: readonly [PlainObject, string][] = [
   [{ trusted_users: ["a:b"] }, "ssh.trusted_users"],
   [{ trusted_groups: ["a:b"] }, "ssh.trusted_groups"],
   [{ become_method: "magic" }, "ssh.become_method"],
+  [{ exec_command: [""] }, "ssh.exec_command"],
   [{ transport: "pigeon" }, "ssh.transport"],
   [{ proxy_jump: "one,two three" }, "ssh.proxy_jump"],
   [{ proxy_jump: "one:70000" }, "ssh.proxy_jump"],
