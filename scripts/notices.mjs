@@ -31,7 +31,9 @@ export function writeNotices(directory, name, packages) {
 
 /** Returns the licence texts of packages, each under a heading. */
 export const formatLicences = (packages) =>
-  packages.flatMap((one) => [`==== ${one.name} ${one.version} (${one.license})`, ...one.texts]).join("\n\n");
+  packages
+    .flatMap((one) => [`==== ${one.name} ${one.version} (${one.license ?? "see the text"})`, ...one.texts])
+    .join("\n\n");
 
 /** Returns the JSON of an SBOM with further components. */
 export function addComponents(json, components) {
