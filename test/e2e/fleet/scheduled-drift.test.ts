@@ -207,7 +207,12 @@ describeLab("scheduled drift checks", () => {
         await expect
           .poll(listApplies, slowly)
           .toMatchObject([
-            { status: "succeeded", command: ["apply", "-auto-approve"], hosts: 2, results: { succeeded: 6 } },
+            {
+              status: "succeeded",
+              command: ["apply", "-auto-approve", "-expand"],
+              hosts: 2,
+              results: { succeeded: 6 },
+            },
             { status: "succeeded" },
           ]);
         expect(await check("schedules trigger overlap")).toMatchObject({
