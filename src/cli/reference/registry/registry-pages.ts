@@ -80,7 +80,7 @@ const renderTypeSections = (
     `${type} (${category})`,
     schema.description,
     example,
-    category === "Ephemeral Resource" ? "Secrets" : findCategory(type),
+    category === "Ephemeral Resource" ? "Secrets" : (findCategory(type) ?? "Other"),
   ),
   ...renderSchemaSections(schema, {
     ssh: "(Attributes) The `address` of the host, and any [SSH settings](../guides/ssh.md) that differ from the provider's.",
