@@ -120,7 +120,8 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         listEngineMembers(block).filter((member) => !member.startsWith("ssh.")),
       );
     expect(listPageMembers(pages.get("guides/ssh.md")!)).toEqual(
-      listEngineMembers(schema.provider.block.block_types!.ssh!.block),
+      // Only a resource can set `image`.
+      [...listEngineMembers(schema.provider.block.block_types!.ssh!.block), "image Optional"].sort(),
     );
   });
 
