@@ -43,7 +43,7 @@ describeLab("a private object of root in a user's directory", () => {
       regexp: "^TOKEN",
       create: true,
     };
-    expect(await fails("line", settings)).toContain(explanation);
+    expect(await planned("line", settings)).toContain(explanation);
     await sh(`[ ! -e ${path}/env ]`);
   });
 
