@@ -204,17 +204,15 @@ describeLab("scheduled drift checks", () => {
         expect(await listApplies()).toMatchObject([{ status: "incomplete" }, { status: "succeeded" }]);
 
         await Promise.all(lab.hosts.map((host) => host.must("touch /srv/open")));
-        await expect
-          .poll(listApplies, slowly)
-          .toMatchObject([
-            {
-              status: "succeeded",
-              command: ["apply", "-auto-approve", "-expand"],
-              hosts: 2,
-              results: { succeeded: 6 },
-            },
-            { status: "succeeded" },
-          ]);
+        await expect.poll(listApplies, slowly).toMatchObject([
+          {
+            status: "succeeded",
+            command: ["apply", "-auto-approve", "-expand"],
+            hosts: 2,
+            results: { succeeded: 6 },
+          },
+          { status: "succeeded" },
+        ]);
         expect(await check("schedules trigger overlap")).toMatchObject({
           diagnostics: [],
           result: { findings: [] },
