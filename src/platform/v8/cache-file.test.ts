@@ -11,14 +11,14 @@ beforeEach(() => {
 });
 const cache = (identity: string) => createUserCache(identity, { HOME: home })!;
 const path = (name = "") => join(home, ".cache/conn3x/code", name);
-const content = () => Buffer.from("bytecode");
+const content = () => new Map([["module", Buffer.from("bytecode")]]);
 
 test("reads a cache only if its identity matches and other users have no access to it", () => {
   cache("a").write(content);
-  expect(cache("a").read()).toEqual(content());
-  expect(cache("b").read()).toBeUndefined();
+  expect(cache("a").open()?.get("module")?.toString()).toBe("bytecode");
+  expect(cache("b").open()).toBeUndefined();
   chmodSync(path("a.cache"), 0o644);
-  expect(cache("a").read()).toBeUndefined();
+  expect(cache("a").open()).toBeUndefined();
 });
 
 test("keeps only the eight newest caches", () => {
@@ -40,7 +40,7 @@ test("writes no cache if the home directory is shared or missing", () => {
 test("writes a cache in a directory that was created with the umask 002", () => {
   chmodSync(home, 0o775);
   cache("a").write(content);
-  expect(cache("a").read()).toEqual(content());
+  expect(cache("a").open()?.get("module")?.toString()).toBe("bytecode");
 });
 
 test("does not write through a symbolic link in place of its directory", () => {

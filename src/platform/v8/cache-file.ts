@@ -10,18 +10,19 @@ import {
   fsyncSync,
   lstatSync,
   readdirSync,
-  readFileSync,
   type Stats,
   statSync,
 } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
 import { mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "../files/write.ts";
+import { formatEntries, type IndexedEntries, openEntries } from "./indexed-entries.ts";
 
 /** A file that stores a V8 code cache. Its methods never throw. */
 export interface CodeCacheFile {
-  read(): Buffer | undefined;
-  /** Writes the cache. The `content` callback is not called if the location is not writable. */
-  write(content: () => Buffer): void;
+  /** Returns the entries of a valid cache. The file stays open, so another run can replace it at any time. */
+  open(): IndexedEntries | undefined;
+  /** Writes the cache. The `entries` callback is not called if the location is not writable. */
+  write(entries: () => ReadonlyMap<string, Buffer>): void;
 }
 
 /**
@@ -72,17 +73,12 @@ function removeOldest(directory: string): void {
  * the write.
  */
 function cacheFile(path: string, identity: string, prepare: () => boolean): CodeCacheFile {
-  // The header is padded because V8 copies cache data that is not aligned to eight bytes.
-  const line = `${process.version} ${process.arch} ${identity}\n`;
-  const stamp = Buffer.from(line.padEnd(8 * Math.ceil(line.length / 8)));
+  const stamp = Buffer.from(`${process.version} ${process.arch} ${identity}`);
   return {
-    read() {
-      const bytes = readPrivate(path);
-      return bytes?.subarray(0, stamp.length).equals(stamp) ? bytes.subarray(stamp.length) : undefined;
-    },
-    write(content) {
+    open: () => openValidCache(path, stamp),
+    write(entries) {
       try {
-        if (prepare()) writeAtomically(path, () => Buffer.concat([stamp, content()]));
+        if (prepare()) writeAtomically(path, () => formatEntries(new Map(entries()).set("stamp", stamp)));
       } catch {
         // The cache is optional, so errors such as a read-only directory or a full disk are ignored.
       }
@@ -90,17 +86,17 @@ function cacheFile(path: string, identity: string, prepare: () => boolean): Code
   };
 }
 
-function readPrivate(path: string): Buffer | undefined {
+function openValidCache(path: string, stamp: Buffer): IndexedEntries | undefined {
+  let descriptor: number | undefined;
   try {
-    const descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    try {
-      return isPrivate(fstatSync(descriptor)) ? readFileSync(descriptor) : undefined;
-    } finally {
-      closeSync(descriptor);
-    }
+    descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+    const entries = isPrivate(fstatSync(descriptor)) ? openEntries(descriptor) : undefined;
+    if (entries?.get("stamp")?.equals(stamp)) return entries;
   } catch {
-    return undefined;
+    // The file is missing, or its index is damaged.
   }
+  if (descriptor !== undefined) closeSync(descriptor);
+  return undefined;
 }
 
 /**

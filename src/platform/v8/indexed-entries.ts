@@ -2,6 +2,7 @@
  * @module Reads and writes the layout of module packs and code caches. The first line is a JSON object with the offset and
  * size of each entry, in bytes from the end of that line.
  */
+import { readSync } from "node:fs";
 
 export interface IndexedEntries {
   listNames(): readonly string[];
@@ -10,10 +11,14 @@ export interface IndexedEntries {
 
 /**
  * Parses the index, and reads each entry on demand.
- * @param read returns up to `size` bytes from the offset `start`
+ * @param descriptor a file that must stay open while entries are read
  * @throws SyntaxError if the index is damaged
  */
-export function openEntries(read: (start: number, size: number) => Buffer): IndexedEntries {
+export function openEntries(descriptor: number): IndexedEntries {
+  function read(start: number, size: number): Buffer {
+    const bytes = Buffer.allocUnsafe(size);
+    return bytes.subarray(0, readSync(descriptor, bytes, 0, size, start));
+  }
   function readFirstLine(limit: number): string {
     const head = read(0, limit);
     const length = head.indexOf("\n") + 1;

@@ -8,7 +8,6 @@ import { dirname } from "node:path";
 import { Script } from "node:vm";
 import type { CodeCacheFile } from "./cache-file.ts";
 import * as flags from "./flags.ts";
-import { formatEntries, type IndexedEntries, openEntries } from "./indexed-entries.ts";
 
 export interface ModuleLoader {
   /** Returns the exports of a module. The ID of a source file is its path, such as `src/cli/cli.ts`. */
@@ -36,8 +35,8 @@ export function createModuleLoader(
   const [requireFile, directory] = [createRequire(file), dirname(file)];
   // If V8 discarded unused bytecode, a cache that is saved after a long run would lack the start-up code.
   const cacheFlags = flags.setFlags({ "flush-bytecode": false });
-  const cached = openCache(cache?.read());
-  const compiled: { readonly id: string; readonly script: Script; readonly runs: number }[] = [];
+  const cached = cache?.open();
+  const incomplete: { readonly id: string; readonly script: Script; readonly runs: number }[] = [];
   // A second copy of this module would lose track of the current flags.
   const modules = new Map<string, unknown>([["src/platform/v8/flags.ts", flags]]);
 
@@ -54,34 +53,24 @@ export function createModuleLoader(
     const entry = cached?.get(id);
     const options = { filename: id, cachedData: entry?.subarray(0, -1) };
     const script = flags.withFlags(cacheFlags, () => new Script(wrapped, options));
-    compiled.push({ id, script, runs: script.cachedDataRejected === false ? entry!.at(-1)! : 0 });
+    const runs = script.cachedDataRejected === false ? entry!.at(-1)! : 0;
+    if (runs < contributingRuns) incomplete.push({ id, script, runs });
     const module = { exports: {} };
     script.runInThisContext()(module, load, file, directory);
     return module.exports;
   }
 
-  function formatCache(): Buffer {
+  function collectEntries(): Map<string, Buffer> {
     const entries = new Map(cached?.listNames().map((id) => [id, cached.get(id)!]));
-    for (const { id, script, runs } of compiled) {
-      const count = Buffer.of(Math.min(runs + 1, contributingRuns));
-      entries.set(id, Buffer.concat([script.createCachedData(), count]));
-    }
-    return formatEntries(entries);
+    for (const { id, script, runs } of incomplete)
+      entries.set(id, Buffer.concat([script.createCachedData(), Buffer.of(runs + 1)]));
+    return entries;
   }
 
   return {
     load,
     saveCodeCache() {
-      if (compiled.some(({ runs }) => runs < contributingRuns))
-        cache?.write(() => flags.withFlags(cacheFlags, formatCache));
+      if (incomplete.length > 0) cache?.write(() => flags.withFlags(cacheFlags, collectEntries));
     },
   };
-}
-
-function openCache(bytes: Buffer | undefined): IndexedEntries | undefined {
-  try {
-    return bytes && openEntries((start, size) => bytes.subarray(start, start + size));
-  } catch {
-    return undefined;
-  }
 }

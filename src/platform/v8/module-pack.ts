@@ -1,6 +1,6 @@
 /** @module Reads modules on demand from the pack that `scripts/pack-modules.mjs` builds. */
 import { isAscii } from "node:buffer";
-import { fstatSync, readSync } from "node:fs";
+import { fstatSync } from "node:fs";
 import { openSync } from "../files/write.ts";
 import { createBundleCache, createUserCache } from "./cache-file.ts";
 import { openEntries } from "./indexed-entries.ts";
@@ -14,10 +14,7 @@ import { createModuleLoader, type ModuleLoader } from "./module-loader.ts";
  */
 export function openModulePack(file: string): ModuleLoader {
   const descriptor = openSync(file, "r");
-  const sources = openEntries((start, size) => {
-    const bytes = Buffer.allocUnsafe(size);
-    return bytes.subarray(0, readSync(descriptor, bytes, 0, size, start));
-  });
+  const sources = openEntries(descriptor);
   const { uid } = fstatSync(descriptor);
   const identity = sources.get("sha256")!.toString();
   const cache = uid === process.getuid?.() ? createBundleCache(file, identity) : createUserCache(identity);

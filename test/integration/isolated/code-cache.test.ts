@@ -79,6 +79,15 @@ test("adds functions that are first called in a later run", () => {
   expect(statSync(`${file}.cache`).size).toBeGreaterThan(statements);
 });
 
+test("does not add to a module after four runs, even if another module is saved", () => {
+  const file = createCachedPack(
+    `module.exports = () => { let a = 0; ${"a++;".repeat(statements)} require("b"); }`,
+  );
+  for (let count = 1; count < 4; count++) run(file);
+  run(file, "a", (loadOther) => (loadOther as () => void)());
+  expect(statSync(`${file}.cache`).size).toBeLessThan(statements);
+});
+
 test("does not follow a symbolic link in place of the cache", () => {
   const file = createCachedPack();
   run(file);
