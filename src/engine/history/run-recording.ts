@@ -6,7 +6,7 @@ import { hostname } from "node:os";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { createRedactor } from "../../host/ssh/index.ts";
-import { getUserName } from "../../platform/process/user-name.ts";
+import { getLocalUser } from "../../platform/process/local-user.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
@@ -161,7 +161,7 @@ type RunEnd = Pick<RunSummary, "status" | "finished" | "errors">;
 
 async function describeRun(run: RunDescription, started: Date) {
   const { id, operation, approval, engine, project } = run;
-  const user = getUserName();
+  const user = getLocalUser().name;
   const approver = process.env.CONN3X_APPROVER || (approval === "prompt" ? user : undefined);
   const git = await readGitStatus(project.configuration.directory);
   return {

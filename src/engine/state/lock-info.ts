@@ -4,7 +4,7 @@ import { hostname } from "node:os";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { ProcessIdentity } from "../../platform/files/process-identity.ts";
-import { getUserName } from "../../platform/process/user-name.ts";
+import { getLocalUser } from "../../platform/process/local-user.ts";
 
 /** The description of a state lock: OpenTofu's fields, plus the process identity in lock files that Conn3x writes. */
 export interface LockInfo {
@@ -30,7 +30,7 @@ export const createLockInfo = (operation: string, path: string): LockInfo => ({
   ID: randomUUID(),
   Operation: operation,
   Info: "",
-  Who: `${getUserName()}@${hostname()}`,
+  Who: `${getLocalUser().name}@${hostname()}`,
   Version: `Conn3x ${version}`,
   Created: new Date().toISOString(),
   Path: path,

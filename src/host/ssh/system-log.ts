@@ -5,14 +5,14 @@
  */
 import { randomBytes } from "node:crypto";
 import { hostname } from "node:os";
-import { getUserName } from "../../platform/process/user-name.ts";
+import { getLocalUser } from "../../platform/process/local-user.ts";
 import type { RunAttribution } from "./session.ts";
 import { toEvalCommand } from "./shell/shell-command-lines.ts";
 
 /** Creates the attribution of a new run by the current user. */
 export const createRunAttribution = (): RunAttribution => ({
   id: randomBytes(6).toString("hex"),
-  user: `${getUserName()}@${hostname()}`,
+  user: `${getLocalUser().name}@${hostname()}`,
 });
 
 /** Formats a line for the system log. Fields without a value are omitted. */

@@ -5,12 +5,12 @@
  * libpq (`sslmode` defaults to `require`), this module follows OpenTofu.
  */
 
-import { userInfo } from "node:os";
 import type { ConnectionOptions } from "node:tls";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { getLocalUser } from "../../../platform/process/local-user.ts";
 
 export interface PgConnectionParameters {
   /** A host name, an IP address, or the directory of a Unix socket. */
@@ -77,7 +77,7 @@ export function parsePgConnection(
   const host = parameter("host") ?? "localhost";
   const ssl = sslOptions(host, parameter, reportInvalid);
   if (ssl === undefined) return undefined;
-  const user = parameter("user") ?? userInfo().username;
+  const user = parameter("user") ?? getLocalUser().name;
   const session = [...parameters].filter(([name]) => !connectionParameters.has(name));
   const options = [
     parameter("options") ?? "",

@@ -4,11 +4,11 @@
  */
 
 import { expandHome } from "../../../platform/files/expand-home.ts";
+import { getLocalUser } from "../../../platform/process/local-user.ts";
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserInCommand, checkUserName } from "../login/check-names.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
 import type { HostKeyChecking, SshLoginSettings } from "../login/login.ts";
-import { currentUser, homeDirectory } from "../login/login-defaults.ts";
 import {
   algorithmKinds,
   configKeywords,
@@ -101,8 +101,8 @@ export async function loadEffectiveLogin(login: SshLoginSettings): Promise<Effec
     host: address,
     port,
     user,
-    localUser: currentUser(),
-    home: homeDirectory(),
+    localUser: getLocalUser().name,
+    home: getLocalUser().home,
     hostKeyAlias,
     jump,
   };
@@ -158,8 +158,8 @@ async function readSshConfig(login: SshLoginSettings): Promise<SshConfigLookupRe
     return await lookUpHostConfig(files, {
       host: login.address,
       user,
-      localUser: currentUser(),
-      home: homeDirectory(),
+      localUser: getLocalUser().name,
+      home: getLocalUser().home,
       isReadBySsh: login.transport === "openssh",
     });
   } catch (error) {
@@ -334,7 +334,7 @@ function loginSettingsError(login: SshLoginSettings, message: string, advice: st
 
 /** Returns the user that a login without further settings would use. The login itself reports an invalid `ssh_config`. */
 export async function findDefaultUser(host: string): Promise<string> {
-  const query = { host, localUser: currentUser(), home: homeDirectory() };
+  const query = { host, localUser: getLocalUser().name, home: getLocalUser().home };
   const found = await lookUpHostConfig([expandHome(userConfig), systemConfig], query).catch((error) => {
     if (error instanceof SshConfigError) return emptyLookupResult;
     throw error;

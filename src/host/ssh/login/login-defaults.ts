@@ -1,5 +1,5 @@
 /** @module Defines the default values of the SSH connection settings. */
-import { userInfo } from "node:os";
+import { getLocalUser } from "../../../platform/process/local-user.ts";
 import type { SshLoginSettings } from "./login.ts";
 
 /**
@@ -23,7 +23,7 @@ export function resolveLogin(partial: PartialLoginSettings): SshLoginSettings {
   const defaults = {
     host: partial.address,
     port: 22,
-    user: currentUser(),
+    user: getLocalUser().name,
     agent: true,
     hostKeyChecking: "strict",
     knownHostsFile: "~/.ssh/known_hosts",
@@ -49,37 +49,3 @@ const sshConfigSettings = [
   "connectTimeout",
   "keepalive",
 ] as const satisfies readonly (keyof SshLoginSettings)[];
-
-let home: string | undefined;
-
-/** Returns the local user's home directory from the user database. The result is cached. */
-export function homeDirectory(): string {
-  home ??= lookUpHomeDirectory();
-  return home;
-}
-
-/** Falls back to `$HOME` for accounts without an entry in the user database, which are common in CI containers. */
-function lookUpHomeDirectory(): string {
-  try {
-    return userInfo().homedir;
-  } catch {
-    return process.env.HOME ?? "/";
-  }
-}
-
-let cachedUser: string | undefined;
-
-/** Returns the name of the local user. The result is cached. */
-export function currentUser(): string {
-  cachedUser ??= lookUpCurrentUser();
-  return cachedUser;
-}
-
-/** Looks up the local user's name. Falls back to `$USER` for accounts without an entry in the user database. */
-function lookUpCurrentUser(): string {
-  try {
-    return userInfo().username;
-  } catch {
-    return process.env.USER ?? "root";
-  }
-}

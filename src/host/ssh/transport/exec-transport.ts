@@ -5,6 +5,7 @@
  * SSH's login and keep-alive messages, so a host that stops or freezes is reported as it is over SSH.
  */
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import { getLocalUser } from "../../../platform/process/local-user.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { validateUserName } from "../../shell/validate-host-and-user.ts";
 import { deferred, toTimerDelay } from "../concurrency.ts";
@@ -12,7 +13,6 @@ import { expandTokens } from "../config/tokens.ts";
 import { closedError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import { checkLoginNames } from "../login/check-names.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { currentUser, homeDirectory } from "../login/login-defaults.ts";
 import { waitForSpawn } from "./process-channel.ts";
 import { createProcessConnection } from "./process-connection.ts";
 import type { Transport } from "./transport.ts";
@@ -83,8 +83,8 @@ async function startCommand(
     host: address,
     port,
     user,
-    localUser: currentUser(),
-    home: homeDirectory(),
+    localUser: getLocalUser().name,
+    home: getLocalUser().home,
   };
   const [program, ...args] = login.execCommand!.map((word) => expandTokens(word, tokens));
   // chroot passes on the environment, and scripts would mistake this variable for Conn3x's own connection.
