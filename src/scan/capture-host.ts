@@ -371,7 +371,7 @@ function captureCronJobs(survey: Survey): readonly Result[] {
   const steps = jobs.map(({ user, comment, schedule, command: line }): CapturedStep => {
     const [, ownName, command = line] = /^: conn3x ([\w-]+); (.*)/s.exec(line) ?? [];
     const marker = /^#Ansible: .*\S$/.test(comment ?? "") ? comment : undefined;
-    const word = getCronProgram(command.replace(/^(?:cd \S+ *(?:&&|;) *)+/, ""));
+    const word = getCronProgram(command);
     const program = posix.basename(/^[\w./-]*/.exec(word)![0]);
     const name = names.take(
       ownName ?? toIdentifier(marker?.slice("#Ansible:".length) ?? `${user} ${program}`),

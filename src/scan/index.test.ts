@@ -352,17 +352,18 @@ test("adds lines to a file that existing steps edit, but never replaces it", () 
   expect(texts.report).toContain("- `/etc/other`");
 });
 
-test.each(['NOTE="two words" /opt/backup', "cd /srv && MODE=full ./backup>/dev/null"])(
-  "names the cron job %s after its program",
-  (command) => {
-    const job: HostObject = {
-      type: "cron",
-      user: "bob",
-      schedule: "@daily",
-      command,
-      comment: undefined,
-      environment: [],
-    };
-    expect(generate({ a: survey([job]) }).circuit).toContain('name = "bob_backup"');
-  },
-);
+test.each([
+  'NOTE="two words" /opt/backup',
+  "cd /srv && MODE=full ./backup>/dev/null",
+  "A=1 cd /srv; ./backup",
+])("names the cron job %s after its program", (command) => {
+  const job: HostObject = {
+    type: "cron",
+    user: "bob",
+    schedule: "@daily",
+    command,
+    comment: undefined,
+    environment: [],
+  };
+  expect(generate({ a: survey([job]) }).circuit).toContain('name = "bob_backup"');
+});

@@ -58,9 +58,14 @@ export function listFindings({
   );
 }
 
-/** Returns the first word after a command's assignments. After a command substitution, it returns only the variable's name. */
+/**
+ * Returns the first word after a command's assignments and directory changes. After a command substitution, it returns
+ * only the variable's name.
+ */
 export const getCronProgram = (command: string): string =>
-  /^(?:\w+=(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s"'\\(`])*\s+)*([^\s=]*)/.exec(command.slice(0, 1000))![1]!;
+  /^(?:cd [^\s&;]+ *(?:&&|;) *|\w+=(?:"(?:[^"\\]|\\.)*"|'[^']*'|\\.|[^\s"'\\(`])*\s+)*([^\s=]*)/.exec(
+    command.slice(0, 1000),
+  )![1]!;
 
 function describe(object: HostObject): Description {
   switch (object.type) {
