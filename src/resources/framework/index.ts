@@ -156,6 +156,7 @@ export { numberValue, Unknown } from "../../values/value.ts";
 
 // Queries, operations and shell scripts.
 export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
+export { registerFragment } from "../../host/shell/shared-script-fragments.ts";
 export { reportSlowRead } from "../../host/shell/slow-command-signal.ts";
 export {
   type CommandResponse,

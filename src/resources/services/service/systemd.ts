@@ -5,6 +5,7 @@ import {
   parseUnitProperties,
   ResponseError,
   raw,
+  registerFragment,
   type Script,
   script,
   splitWords,
@@ -16,7 +17,7 @@ import offlineUnitsLibrary from "./offline-units.sh";
 import { parseRunLevelLinks, printLinks } from "./run-levels.ts";
 
 /** Defines `c3x_show_offline`, which replaces `systemctl show` in an image. */
-export const offlineUnitsFunction = raw(offlineUnitsLibrary);
+export const offlineUnitsFunction = registerFragment(raw(offlineUnitsLibrary));
 
 const directories = ["/etc/systemd/system", "/usr/lib/systemd/system", "/lib/systemd/system"];
 

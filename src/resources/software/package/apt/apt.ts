@@ -5,7 +5,7 @@
  * Commands never prompt, and they keep configuration files that have been edited.
  */
 
-import { lines, raw, type Script, script } from "../../../framework/index.ts";
+import { lines, raw, registerFragment, type Script, script } from "../../../framework/index.ts";
 import type {
   InstallPreferences,
   PackageChange,
@@ -37,7 +37,7 @@ const lock: SuccessAndLockPatterns = {
   ),
 };
 
-const functions = lines([raw(aptLibrary), readOnlyFunctions]);
+const functions = lines([registerFragment(raw(aptLibrary)), readOnlyFunctions]);
 
 const repair = raw(repairScript);
 

@@ -1,6 +1,13 @@
 /** @module Builds the queries for dpkg and apt, and parses their output. See dpkg-query(1) and apt-cache(8). */
 
-import { lines, ResponseError, raw, type Script, script } from "../../../framework/index.ts";
+import {
+  lines,
+  ResponseError,
+  raw,
+  registerFragment,
+  type Script,
+  script,
+} from "../../../framework/index.ts";
 import {
   absentPackage,
   type InstalledPackageSnapshot,
@@ -10,7 +17,7 @@ import {
 import readOnlyLibrary from "./read-only.sh";
 
 /** The shell function `c3x_read_only`, which runs apt commands without updating apt's cache files. */
-export const readOnlyFunctions = raw(readOnlyLibrary);
+export const readOnlyFunctions = registerFragment(raw(readOnlyLibrary));
 
 /**
  * Returns a script that queries the state of all packages with a single dpkg-query process. It exits with 1 if some
