@@ -1,7 +1,7 @@
 /** @module Decodes source files, which are stored as UTF-8 with an optional byte order mark. */
 import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
 import { SourceFile } from "./source.ts";
-import { systemErrorText } from "./system-error.ts";
+import { systemErrorSentence } from "./system-error.ts";
 
 /**
  * Decodes the bytes of a source file as UTF-8.
@@ -28,5 +28,5 @@ export const unreadableFileError = (name: string, error: unknown): Diagnostic =>
     `Failed to read ${name}`,
     error instanceof TypeError
       ? "The file is not valid UTF-8. Save it with the UTF-8 encoding."
-      : `${systemErrorText(error).replace(/^./, (first) => first.toUpperCase())}.`,
+      : systemErrorSentence(error).replace(/^./, (first) => first.toUpperCase()),
   );
