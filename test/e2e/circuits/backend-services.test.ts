@@ -18,6 +18,8 @@ describeLab("ready-made circuits for backend services", { timeout: 600_000 }, ()
   const { host, place, configure, check } = stage;
 
   beforeAll(() => prepareForServices(host()), 500_000);
+  // The transcript of the backup circuit prints this file, and the lab may assign any of its hosts.
+  beforeAll(() => host().must("echo web1 >/etc/hostname"));
 
   defineApplyAndRepairTests(stage);
 
