@@ -38,7 +38,7 @@ export const sysv: InitSystem = {
   query: (units) => script`for u in ${units}; do
   e=missing r=stopped b=disabled
   case $u in ${runlevelScripts}) ;; *)
-    if [ -e "/etc/init.d/$u" ]; then
+    if [ -x "/etc/init.d/$u" ]; then
       e=exists
       if "/etc/init.d/$u" status </dev/null >/dev/null 2>&1; then r=running; fi
     fi
