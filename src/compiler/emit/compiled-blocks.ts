@@ -14,10 +14,18 @@ import {
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
+import { barrierType, buildBarrierInput, getBarrierName } from "../removal-barrier.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
 import { relocateBlock } from "./relocate-block.ts";
-import { localsBlock, moduleBlock, movedBlock, resourceBlock, valueBlock } from "./resource-block.ts";
+import {
+  localsBlock,
+  moduleBlock,
+  movedBlock,
+  resourceBlock,
+  valueBlock,
+  withLabels,
+} from "./resource-block.ts";
 import { shareLogins } from "./share-logins.ts";
 
 /** A block that the compiler generates. */
@@ -99,17 +107,31 @@ const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): re
   ),
 ];
 
-function buildMemberBlocks({ facts, sequence }: Circuit, configuration: Configuration): readonly Block[] {
+function buildMemberBlocks(circuit: Circuit, configuration: Configuration): readonly Block[] {
   const { resources, calls } = configuration.beforeOverrides ?? {
     resources: configuration.resources,
     calls: [...configuration.modules.values()],
   };
   const modules = new Map(calls.map((call) => [call.name, call]));
   const byAddress = new Map(resources.map((resource) => [resource.address, resource]));
-  return (facts === undefined ? sequence : [facts, ...sequence]).map((address) => {
+  const { facts, sequence } = circuit;
+  const barrier = getBarrierName(circuit);
+  const members = (facts === undefined ? sequence : [facts, ...sequence]).map((address) => {
     const [type, name = ""] = address.split(".");
-    return type === "module" ? moduleBlock(modules.get(name)!) : resourceBlock(byAddress.get(address)!);
+    const withBarrier = <M extends { readonly dependsOn: readonly string[] }>(member: M): M =>
+      barrier !== undefined && address === sequence[0]
+        ? { ...member, dependsOn: [...member.dependsOn, `${barrierType}.${barrier}`] }
+        : member;
+    return type === "module"
+      ? moduleBlock(withBarrier(modules.get(name)!))
+      : resourceBlock(withBarrier(byAddress.get(address)!));
   });
+  if (barrier === undefined) return members;
+  const build = buildAt(circuit.range);
+  const block = build.block("resource", [
+    build.attribute("input", buildBarrierInput(circuit, configuration)),
+  ]);
+  return [withLabels(block, [barrierType, barrier]), ...members];
 }
 
 /** Formats a source location without its directory, so that the output does not depend on the working directory. */

@@ -19,6 +19,7 @@ import {
 import type { StateOutput } from "../state/state.ts";
 import { encodeOutput, outputValue } from "../state/stored-object.ts";
 import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context.ts";
+import { storeBarriers } from "./store-barriers.ts";
 
 /** Saves the outputs and check results after the last task. */
 export function storeFinalResults(context: ApplyContext): void {
@@ -28,6 +29,7 @@ export function storeFinalResults(context: ApplyContext): void {
   const changesOutputs = mode === "normal" || (mode === "destroy" && !isPartial);
   if (changesOutputs && hasGlobalValues(context)) storeOutputs(context);
   storeChecks(context);
+  storeBarriers(context);
   context.store.reencrypt();
 }
 

@@ -36,6 +36,7 @@ import { precomputeHosts } from "./hosts/precompute-hosts.ts";
 import { checkCircuitHosts } from "./hosts/validate-hosts-argument.ts";
 import { expandCall } from "./modules/expand-module-call.ts";
 import { withCallSettings } from "./modules/inherit-module-settings.ts";
+import { listBarriers } from "./modules/list-barriers.ts";
 import {
   createRootModule,
   listCallers,
@@ -319,6 +320,7 @@ function loadResources(
     string,
     Omit<LoadedResource, "allPredecessors" | "dependencies" | "createBeforeDestroy">
   >();
+  const barriers = new Map<string, readonly string[]>();
   for (const module of modules) {
     const callers = listCallers(module);
     const callWaits = callers.flatMap(({ module: from, call }) =>
@@ -331,6 +333,7 @@ function loadResources(
       const waits = [...index.resolveDependsOn(module, resource.dependsOn), ...callWaits];
       const after = [...new Set([...waits, ...referred.references])];
       const named = qualifyResource(withCallSettings(resource, callers), module);
+      barriers.set(named.address, listBarriers(module, resource.address));
       partial.set(named.address, {
         ...shared,
         ...referred,
@@ -354,7 +357,10 @@ function loadResources(
       const allPredecessors = [...all.get(address)!].sort(compareText);
       const order = {
         allPredecessors,
-        dependencies: toStoredDependencies(allPredecessors),
+        dependencies: toStoredDependencies([
+          ...allPredecessors,
+          ...[address, ...allPredecessors].flatMap((one) => barriers.get(one)!),
+        ]),
         createBeforeDestroy: created.has(address),
       };
       return [address, { ...partial.get(address)!, ...order }];
@@ -376,14 +382,9 @@ function findCreateBeforeDestroy(
   return found;
 }
 
-/**
- * Removes module instance keys from dependency addresses. If no address is in a module, the original array is returned
- * so that thousands of instances can share it.
- */
+/** Returns dependencies as the state lists them: sorted, and without module instance keys. */
 const toStoredDependencies = (addresses: readonly string[]): readonly string[] =>
-  addresses.some((address) => address.startsWith("module."))
-    ? [...new Set(addresses.map(withoutModuleKeys))].sort(compareText)
-    : addresses;
+  [...new Set([...new Set(addresses)].map(withoutModuleKeys))].sort(compareText);
 
 function unknownTypeError({ type, range }: Resource, types: Iterable<string>) {
   const near = findClosestName(type, types);

@@ -4,6 +4,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#change-representation
  */
 
+import { isBarrier } from "../../compiler/index.ts";
 import { BigFloat } from "../../values/big-float.ts";
 import { CompactEntries, getLayout } from "../../values/compact-entries.ts";
 import { objectOfType } from "../../values/concrete-type.ts";
@@ -131,6 +132,10 @@ export const hasSupportedFormatVersion = (json: Json | undefined): json is Json 
 
 /** Returns the resources of a module and all of its descendant modules in a JSON state. */
 export const listModuleResources = (module: Json): readonly Json[] => [
-  ...arrayAt(module, "resources"),
+  ...withoutBarriers(arrayAt(module, "resources")),
   ...arrayAt(module, "child_modules").flatMap(listModuleResources),
 ];
+
+/** Drops the barriers (rule C23) from the resources or the resource changes of a JSON plan or state. */
+export const withoutBarriers = (resources: readonly Json[]): readonly Json[] =>
+  resources.filter((resource) => !isBarrier(textAt(resource, "type"), textAt(resource, "name")));

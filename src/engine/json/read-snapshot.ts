@@ -17,6 +17,7 @@ import {
   hasSupportedFormatVersion,
   listModuleResources,
   unknownSchema,
+  withoutBarriers,
 } from "./plan-values.ts";
 
 export interface SnapshotFile {
@@ -58,7 +59,7 @@ function parseSnapshot(file: string, text: string): SnapshotFile | Diagnostic {
     resource,
     trees: { known: fieldOf(resource, "values"), sensitive: fieldOf(resource, "sensitive_values") },
   }));
-  const planned = arrayAt(json, "resource_changes").map((resource) => {
+  const planned = withoutBarriers(arrayAt(json, "resource_changes")).map((resource) => {
     const { after, after_unknown, after_sensitive } = objectAt(resource, "change");
     return { resource, trees: { known: after, unknown: after_unknown, sensitive: after_sensitive } };
   });

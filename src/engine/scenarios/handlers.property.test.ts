@@ -214,12 +214,14 @@ async function apply(fleet: Fleet): Promise<Readonly<Record<string, string>>> {
 function readRevisions({ statePath }: Fleet): ReadonlyMap<string, string> {
   const state = JSON.parse(readFileSync(statePath, "utf8")) as StoredState;
   return new Map(
-    state.resources.flatMap(({ type, name, instances }) =>
-      instances.map(({ index_key, attributes }) => [
-        `${type}.${name}["${index_key}"]`,
-        String(attributes.revision),
-      ]),
-    ),
+    state.resources
+      .filter(({ type }) => type !== "terraform_data")
+      .flatMap(({ type, name, instances }) =>
+        instances.map(({ index_key, attributes }) => [
+          `${type}.${name}["${index_key}"]`,
+          String(attributes.revision),
+        ]),
+      ),
   );
 }
 

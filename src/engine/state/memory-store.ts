@@ -19,6 +19,7 @@ export function createMemoryStore(): StateStore {
     remove: (resource, key, deposed) => state.remove(resource, key, deposed),
     setOutputs: (outputs) => state.setOutputs(outputs),
     setSharded: () => {},
+    setBarriers: () => {},
     needsReencryption: false,
     notes: [],
     addNote: () => {},

@@ -1,6 +1,6 @@
 /** @module Parses a state file in OpenTofu's format version 4. Invalid files are rejected and never repaired. */
 
-import { providerSource as defaultSource } from "../../compiler/index.ts";
+import { providerSource as defaultSource, isBarrier } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../values/address.ts";
@@ -103,7 +103,7 @@ function readFile(scanner: JsonScanner): StateFile {
   let lineage: string | undefined;
   let outputs: ReadonlyMap<string, StateOutput> = new Map();
   const resources = new Map<string, StateResource>();
-  const foreign: UnmanagedStateResource[] = [];
+  const unmanaged: UnmanagedStateResource[] = [];
   let providerSource = defaultSource;
   let checkResults = "null";
   scanner.object((name) => {
@@ -116,7 +116,7 @@ function readFile(scanner: JsonScanner): StateFile {
     else if (name === "serial") serial = expectCount(scanner, "serial");
     else if (name === "lineage") lineage = expectString(scanner, "lineage");
     else if (name === "outputs") outputs = readOutputs(scanner);
-    else if (name === "resources") providerSource = readResources(scanner, resources, foreign);
+    else if (name === "resources") providerSource = readResources(scanner, resources, unmanaged);
     else if (name === "check_results") checkResults = detachString(scanner.raw());
     else scanner.skip();
   });
@@ -129,7 +129,12 @@ function readFile(scanner: JsonScanner): StateFile {
     throw corruptStateError('The "terraform_version" field is not a valid version number.');
   }
   const provider = providerSource === defaultSource ? {} : { providerSource };
-  return { toolVersion, serial, lineage, outputs, resources, ...provider, foreign, checkResults };
+  const barriers = unmanaged.filter(({ type, name }) => isBarrier(type, name));
+  const others = {
+    foreign: unmanaged.filter((one) => !barriers.includes(one)),
+    ...(barriers.length > 0 && { barriers }),
+  };
+  return { toolVersion, serial, lineage, outputs, resources, ...provider, ...others, checkResults };
 }
 
 /** Reads the `outputs` field of a state. */

@@ -75,6 +75,8 @@ export interface StateFile {
    */
   readonly providerSource?: string;
   readonly foreign: readonly UnmanagedStateResource[];
+  /** The barriers of the circuits (rule C23), which no command shows. Absent if there are none. */
+  readonly barriers?: readonly UnmanagedStateResource[];
   /** The `check_results` field, as JSON text. */
   readonly checkResults: string;
 }
@@ -174,8 +176,8 @@ export class MutableState {
     this.#checkResults = text;
   }
 
-  setForeignResources(foreign: readonly UnmanagedStateResource[]): void {
-    this.#base = { ...this.#base, foreign };
+  setUnmanagedResources(resources: Partial<Pick<StateFile, "foreign" | "barriers">>): void {
+    this.#base = { ...this.#base, ...resources };
   }
 
   /** Returns the state as a `StateFile`. The result is not a copy, so serialise it before modifying the state again. */

@@ -26,7 +26,7 @@ import {
 } from "./journal/journal.ts";
 import { type UnrecordedChange, UnrecordedChanges } from "./journal/unrecorded-changes.ts";
 import { withShardedMarker } from "./sharded-marker.ts";
-import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
+import type { MutableState, StateFile, StateInstance, StateOutput, UnmanagedStateResource } from "./state.ts";
 import { BackendError, type StateBackend } from "./state-backend.ts";
 import type { StateStore, StateVersionIdentity } from "./store.ts";
 import type { UnfinishedChanges } from "./unfinished-changes.ts";
@@ -142,7 +142,12 @@ export class StateStoreWriter implements StateStore {
   }
 
   setSharded(isSharded: boolean): void {
-    this.state.setForeignResources(withShardedMarker(this.file, isSharded).foreign);
+    this.state.setUnmanagedResources({ foreign: withShardedMarker(this.file, isSharded).foreign });
+    this.#changed = true;
+  }
+
+  setBarriers(barriers: readonly UnmanagedStateResource[]): void {
+    this.state.setUnmanagedResources({ barriers });
     this.#changed = true;
   }
 

@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import type { MutableState, StateFile, StateInstance, StateOutput } from "./state.ts";
+import type { MutableState, StateFile, StateInstance, StateOutput, UnmanagedStateResource } from "./state.ts";
 import type { UnfinishedChanges } from "./unfinished-changes.ts";
 
 /** Provides read and write access to a state and its crash recovery journal while the state lock is held. */
@@ -44,6 +44,8 @@ export interface StateStore {
   setCheckResults(text: string): void;
   /** Adds or removes the marker of a sharded workspace. It is saved with the state, and not in the journal. */
   setSharded(isSharded: boolean): void;
+  /** Replaces the barriers of the circuits. They are not written to the journal either. */
+  setBarriers(barriers: readonly UnmanagedStateResource[]): void;
   /** The notes that this store has written, or that it has kept from the journal of an interrupted run. */
   readonly notes: readonly string[];
   /** Appends a note to the journal. It becomes durable together with the changes that precede it. */

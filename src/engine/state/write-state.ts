@@ -60,7 +60,7 @@ function* resourcesParts(state: StateFile, instanceText: typeof serializeInstanc
     const sortKey = { ...resource, mode: "managed" };
     found.push({ sortKey, parts: () => resourceParts(resource, provider, instanceText) });
   }
-  for (const foreign of state.foreign) {
+  for (const foreign of [...state.foreign, ...(state.barriers ?? [])]) {
     found.push({ sortKey: foreign, parts: () => [indentJson(escapeLikeGo(foreign.json), 2)] });
   }
   if (found.length === 0) {

@@ -37,7 +37,11 @@ export function readComparableState(
 ): unknown {
   const path = join(directory, "terraform.tfstate");
   if (!existsSync(path)) return undefined;
-  const text = maskRevisions(readFileSync(path, "utf8"));
+  // Each engine chooses its own ID for a barrier (rule C23).
+  const text = maskRevisions(readFileSync(path, "utf8")).replace(
+    /"(?:conn3x_\w+__steps|[0-9a-f-]{36})",(?=\s*"input")/g,
+    '"ID",',
+  );
   const { outputs, resources } = JSON.parse(text, withoutUnsetLoginSettings) as StateJson;
   return {
     outputs,

@@ -36,6 +36,7 @@ import {
   listModuleResources,
   type PlanValueWithMasks,
   unknownSchema,
+  withoutBarriers,
 } from "../../json/plan-values.ts";
 import { hideSensitiveFileDiffs } from "../../plan/sensitive-file-diffs.ts";
 import { previousEndpoint } from "../../plan/stored/host-address-changes.ts";
@@ -121,7 +122,7 @@ export function buildPlan(json: Json, source: PlanConversionInput): Plan {
 }
 
 const listManagedChanges = (json: Json, name: string): readonly Json[] =>
-  arrayAt(json, name).filter((change) => textAt(change, "mode") === "managed");
+  withoutBarriers(arrayAt(json, name)).filter((change) => textAt(change, "mode") === "managed");
 
 interface ChangeConversionContext extends PlanConversionInput {
   /** The `resource_drift` entries of the instances that the refresh found to be missing, keyed by address. */

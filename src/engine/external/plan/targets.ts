@@ -15,6 +15,7 @@ import { displayName } from "../../../values/step-name.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
+import { withoutBarriers } from "../../json/plan-values.ts";
 import type { Plan, PlannedChange, SelectedStepAndHostCounts } from "../../plan.ts";
 import type { StateResourcesByAddress } from "../../select/selectable-resources.ts";
 import { createSelection } from "../../select/selection.ts";
@@ -209,7 +210,7 @@ function unselectedStepsError(unselected: readonly PlannedChange[], names: RunFi
 }
 
 function listInstances(plan: Json, subjects: InstanceIdentityResolver) {
-  return arrayAt(plan, "resource_changes")
+  return withoutBarriers(arrayAt(plan, "resource_changes"))
     .filter((change) => textAt(change, "mode") === "managed" && textAt(change, "deposed") === undefined)
     .map((change) => {
       const [type, name] = [textAt(change, "type") ?? "", textAt(change, "name") ?? ""];

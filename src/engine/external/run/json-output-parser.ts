@@ -2,6 +2,7 @@
  * @module Converts an external engine's machine-readable output, which has one JSON object per line, to events.
  * Source: https://opentofu.org/docs/internals/machine-readable-ui/
  */
+import { isBarrier } from "../../../compiler/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { parseJson } from "../../../values/json/json-text.ts";
 import type { Json, JsonObject } from "../../../values/json/json-tree.ts";
@@ -49,6 +50,7 @@ export function createJsonOutputParser({
   const hook = (type: string, json: Json): Event | undefined => {
     const at = now();
     const resource = objectAt(json, "resource");
+    if (isBarrier(textAt(resource, "resource_type"), textAt(resource, "resource_name"))) return undefined;
     const address = textAt(resource, "addr") ?? "";
     const subject = subjects({
       address,

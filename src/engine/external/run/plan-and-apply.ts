@@ -1,6 +1,6 @@
 /** @module Runs the `plan` and `apply` commands of OpenTofu or Terraform. */
 
-import type { Configuration } from "../../../compiler/index.ts";
+import { barrierType, type Configuration, getBarrierName } from "../../../compiler/index.ts";
 import { keepObject, providerSchema, removesObject } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { writeFileSync } from "../../../platform/files/write.ts";
@@ -73,7 +73,9 @@ export async function runEnginePlan(
     `-out=${file}`,
     ...(mode === "destroy" ? ["-destroy"] : mode === "refresh-only" ? ["-refresh-only"] : []),
     ...(refresh ? [] : ["-refresh=false"]),
-    ...replace.map((address) => `-replace=${address}`),
+    ...[...replace, ...(targets.length > 0 && mode === "normal" ? listRootBarriers(settings) : [])].map(
+      (address) => `-replace=${address}`,
+    ),
     ...targetArguments(engine.program, file, targets),
     ...engine.variableArguments,
     ...(lock === "locked" ? [] : ["-lock=false"]),
@@ -84,6 +86,12 @@ export async function runEnginePlan(
     ? { ...streamed, diagnostics: [...streamed.diagnostics, tooManyTargetsError(engine.program, targets)] }
     : streamed;
 }
+
+/** A barrier has one instance for all hosts, so a targeted run replaces it in case an earlier run has updated it (rule C23). */
+const listRootBarriers = ({ configuration }: SharedEngineCommandSettings): readonly string[] =>
+  configuration.circuits
+    .flatMap((circuit) => getBarrierName(circuit) ?? [])
+    .map((name) => `${barrierType}.${name}`);
 
 /** The exit status that is reported when the OpenTofu or Terraform process could not be started. */
 const startFailureStatus = 127;

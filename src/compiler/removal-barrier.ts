@@ -1,0 +1,69 @@
+/**
+ * @module Builds the resource that makes the handlers of a circuit wait for its removals under OpenTofu and Terraform
+ * (rule C23).
+ *
+ * These engines order a deletion only by the dependencies in the state, and a pending handler is not in the state.
+ * However, an update waits for the deletion of everything that depended on the updated resource. The barrier therefore
+ * precedes the circuit's first step, and its input changes whenever a step or one of its keys goes.
+ */
+
+import { findReferences } from "../lang/eval/references.ts";
+import type { Expression } from "../lang/hcl/syntax-tree.ts";
+import { memoize } from "../values/memoize.ts";
+import { buildAt } from "./lower/syntax-builder.ts";
+import type { Circuit, Configuration, ModuleCall, Resource } from "./model.ts";
+
+/** A built-in resource type serves as the barrier, because it has no host and Conn3x does not show it. */
+export const barrierType = "terraform_data";
+
+/** Checks whether a resource of a plan or a state is a barrier. */
+export const isBarrier = (type: string | undefined, name: string | undefined): boolean =>
+  type === barrierType && /^conn3x_.+__steps$/.test(name ?? "");
+
+/** Returns the name of a circuit's barrier, or undefined if no handler can follow the steps of the circuit. */
+export function getBarrierName({ name, isCalled, handlers, sequence }: Circuit): string | undefined {
+  const callsModules = sequence.some((address) => address.startsWith("module."));
+  return isCalled || callsModules || handlers.length > 0 ? `conn3x_${name}__steps` : undefined;
+}
+
+/** Builds the `input` of a barrier, which is a hash of the circuit's steps and module calls and of their keys. */
+export function buildBarrierInput(circuit: Circuit, configuration: Configuration): Expression {
+  const build = buildAt(circuit.range);
+  const members = indexMembers(configuration);
+  const entries = circuit.sequence.toSorted().flatMap((address) => {
+    const member = members.get(address)!;
+    if ("origin" in member && member.origin!.role === "handler") return [];
+    const keyed = "origin" in member && !member.origin!.ownKeys ? undefined : member.forEach;
+    if (keyed === undefined || dependsOnResources(keyed, configuration)) return [build.string(address)];
+    const keys = build.forTuple({ keyName: "k", valueName: "v", collection: keyed, value: build.path("k") });
+    // The member itself reports an invalid `for_each`.
+    return [build.string(address), build.call("try", keys, build.nullValue())];
+  });
+  return build.call("sha1", build.call("jsonencode", build.tuple(entries)));
+}
+
+const indexMembers = memoize(
+  ({ resources, modules }: Configuration) =>
+    new Map<string, Resource | ModuleCall>([
+      ...resources.map((resource) => [resource.address, resource] as const),
+      ...[...modules].map(([name, call]) => [`module.${name}`, call] as const),
+    ]),
+);
+
+/** Checks whether an expression needs more than variables, in which case the barrier could form a cycle with a step. */
+function dependsOnResources(expression: Expression, { locals }: Configuration): boolean {
+  // The loop also visits the expressions that it adds.
+  const reachable = new Set([expression]);
+  for (const one of reachable) {
+    for (const {
+      root,
+      steps: [first],
+    } of findReferences(one)) {
+      const local =
+        root === "local" && first && "attribute" in first ? locals.get(first.attribute) : undefined;
+      if (local !== undefined) reachable.add(local.expression);
+      else if (root !== "var") return true;
+    }
+  }
+  return false;
+}
