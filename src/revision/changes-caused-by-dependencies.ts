@@ -2,6 +2,7 @@
 
 import { compareText } from "../values/set-order.ts";
 import type { Value } from "../values/value.ts";
+import { listRevisions, pendingTrigger } from "./handler-triggers.ts";
 import { getMaintenancePhase } from "./maintenance-action.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
 import { getFields } from "./proposed-new-state.ts";
@@ -56,7 +57,8 @@ export const mayCause = (
  * the change was not caused by a dependency.
  */
 export function withCauses(decision: Decision, isHandler: boolean, references: InstanceReferences): Decision {
-  if (isHandler && isNew({ decision })) return withHandlerReason(decision, references.all());
+  if (isHandler && (isNew({ decision }) || wasPending(decision)))
+    return withHandlerReason(decision, references.all());
   if (!decision.reasons.some(({ kind }) => dependencyReasonKinds.has(kind))) return decision;
   const isNotified = isHandler && decision.reasons.some(({ kind }) => kind === "triggers");
   const changing = references.changing().filter((cause) => !(isNotified && keepsRevision(cause)));
@@ -71,7 +73,7 @@ export function withCauses(decision: Decision, isHandler: boolean, references: I
 }
 
 /**
- * Determines the reason to display for a handler that is not in the state yet:
+ * Determines the reason to display for a handler that is new or pending:
  *
  * - `create` if all steps that notify it are new
  * - `triggers` if any of those steps changes
@@ -87,6 +89,11 @@ function withHandlerReason(decision: Decision, notifying: readonly ReferencedIns
 /** Checks whether an instance is unchanged or is only updated in the state, so that it notifies no handler. */
 const keepsRevision = ({ decision: { action }, after }: ReferencedInstance): boolean =>
   action === "none" || (action === "update" && typeof getFields(after)?.get("revision")?.data === "string");
+
+const wasPending = ({ action, reasons, edits }: Decision): boolean =>
+  action === "replace" &&
+  reasons.some(({ kind }) => kind === "triggers") &&
+  edits.some(({ before }) => before !== undefined && listRevisions(before).includes(pendingTrigger));
 
 const isNew = ({ decision: { action, reasons } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "create");

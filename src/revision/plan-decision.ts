@@ -47,7 +47,7 @@ export type ChangeReasonKind =
   | "dependency_replaced"
   /** A value in the resource's `triggers` has changed or will change during the apply. */
   | "triggers"
-  /** The handler is not in the state although its notifying steps are: it is new, or an earlier apply left it pending. */
+  /** The handler has not run for the current revisions of its steps: it is new, or an earlier apply left it pending. */
   | "pending"
   /** An earlier apply left the host in maintenance, so this `after` action is pending. */
   | "maintenance"
@@ -140,7 +140,20 @@ export interface HandlerSkip {
   readonly reason: string;
   /** If it is false, the apply reads the host, and runs the handler unless the reason holds. */
   readonly isCertain: boolean;
+  /** Set if a removal notifies a handler that is deleted or disabled. Unless it is skipped, it has a final run (rule C22). */
+  readonly isFinal?: true;
 }
+
+/** Checks whether a deleted or disabled handler runs once more, provided that the host meets its need. */
+export const hasFinalRun = ({ skip }: Pick<Decision, "skip"> = {}): boolean =>
+  skip?.isFinal === true && !skip.isCertain;
+
+/** Returns the decision for a handler with the result of the review. */
+export const withSkip = (decision: Decision, skip: HandlerSkip): Decision => ({
+  ...decision,
+  skip,
+  ...(hasFinalRun({ skip }) && { runs: true }),
+});
 
 /** The planned action for one instance, with its reasons and the details that the plan displays. */
 export interface Decision {

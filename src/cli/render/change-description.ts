@@ -6,7 +6,7 @@ import type { PlannedChange } from "../../engine/index.ts";
 import { classifyEffect } from "../../engine/json/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
-import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
+import { hasFinalRun, type KeepOnHostReason, type Reason } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { describeCreationDoubt } from "./creation-doubt.ts";
@@ -164,7 +164,8 @@ function describeHandler(change: PlannedChange, names: ChangeReasonLookups): str
   if (runsBeforeAction(change)) return withReasons("will run first", reasons, names);
   if (action !== "update" && classifyEffect(change) === "recorded")
     return "will be recorded in the state without running";
-  if (runs && action === "update") return "will run because a step that notified it was removed";
+  if (hasFinalRun(change.decision) || (runs && action === "update"))
+    return "will run because a step that notified it was removed";
   switch (action) {
     case "create":
       return withReasons(isFirstRun(reasons) ? "will run for the first time" : "will run", reasons, names);

@@ -199,8 +199,8 @@ function isHidden(
 ): boolean {
   const { subject, action, runs } = event;
   if (!isAction(subject)) return action === "delete" && effects?.get(subject.address) === "runs";
-  if (action === "delete") return runs !== true;
   if ("skipReason" in event) return false;
+  if (action === "delete") return runs !== true;
   return action === "create" && runs === false && effects?.get(subject.address) === "runs";
 }
 

@@ -351,7 +351,7 @@ function checkNotifications(circuit: CircuitDeclaration, report: DiagnosticCallb
       warningDiagnostic(
         "unused-handler",
         `Unused handler "${handler.name}"`,
-        `No step or module notifies the handler, so only -replace can run it. Add notify = [handler.${handler.name}] to the steps that should trigger it, or remove the handler.`,
+        `No step or module notifies the handler, so only -replace can run it. Add notify = [handler.${handler.name}] to the steps that should trigger it. If you have just removed those steps, their removal still runs the handler, so keep it until you have applied that change.`,
         { range: handler.nameRange },
       ),
     );

@@ -83,8 +83,7 @@ function buildTriggerEntry(
  * it.
  *
  * A step whose `when` has become false still notifies, because removing its file or package is a change. However, the
- * condition is false if the module that contains the handler is disabled, since the service that the handler would
- * restart may have been removed too.
+ * condition is false if the module that contains the handler is disabled, which leaves it at most a final run (rule C22).
  *
  * @param callerApplied the same condition for the steps of the module's caller, if the handler is exposed
  * @returns undefined if the condition is always true because a notifying step runs unconditionally on every host

@@ -5,9 +5,11 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
 import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { HostCheck } from "../../resources/framework/host-check.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
 import { needsFinalRun } from "../../resources/framework/triggers.ts";
 import { hasOnlyOnboardedRevisions } from "../../revision/onboarded-revision.ts";
+import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -28,6 +30,7 @@ import {
 import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { getFinalRunNeed, getHandlerObject } from "../review/final-runs.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
@@ -82,6 +85,7 @@ async function applyAction(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { prior, planned } = request;
+  if (hasFinalRun(request.decision)) return applyFinalRun(context, kind, request);
   if (isNull(planned)) return deleteAction(context, kind, request);
   const warnings: Diagnostic[] = [];
   try {
@@ -103,15 +107,60 @@ async function applyAction(
         { settings: withWriteOnly(kind.schema, plain, request.config), login: getSshBlock(planned) },
         warnings,
       );
-    const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
-    return {
-      state: assignRevision(object, () => createRevision(request, isRecorded || !hasToRun)),
-      private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
-      diagnostics: warnings,
-      ...(idle && { idle }),
-    };
+    const recorded = await recordAction(context, kind, request, isRecorded || !hasToRun);
+    return { ...recorded, diagnostics: warnings, ...(idle && { idle }) };
   } catch (error) {
     return prependDiagnostics(warnings, failureResponse(request, toDiagnostic(error)));
+  }
+}
+
+async function recordAction(
+  context: ProviderContext,
+  kind: ActionKind,
+  request: ApplyRequest,
+  hasNotRun: boolean,
+): Promise<Pick<ApplyResponse, "state" | "private">> {
+  const { planned } = request;
+  const plain = plainObject(planned);
+  const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
+  return {
+    state: assignRevision(object, () => createRevision(request, hasNotRun)),
+    private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
+  };
+}
+
+/**
+ * Runs a handler that is being deleted or disabled (rule C22). It is not verified, because its checks were written for
+ * the removed objects.
+ */
+async function applyFinalRun(
+  context: ProviderContext,
+  kind: ActionKind,
+  request: ApplyRequest,
+): Promise<ApplyResponse> {
+  const { type, prior: before, planned: after } = request;
+  const object = getHandlerObject({ before, after });
+  const login = request.login ?? getSshBlock(object);
+  const warnings: Diagnostic[] = [];
+  try {
+    const idle = await reportsProblem(context, login, getFinalRunNeed({ type, before, after })!.check!);
+    if (!idle)
+      await runAction(
+        context,
+        kind,
+        request,
+        { settings: plainObject(object), login, isFinal: true },
+        warnings,
+      );
+    const recorded = isNull(after)
+      ? deletedResponse(request)
+      : await recordAction(context, kind, request, idle);
+    return { ...recorded, diagnostics: warnings, ...(idle && { idle }) };
+  } catch (error) {
+    const advice = `The handler runs because a step that notified it was removed. It stays pending. To discard it, run: conn3x state rm '${request.instance?.address}'`;
+    const failure = toDiagnostic(error);
+    const detail = `${failure.detail}\n\n${advice}`;
+    return prependDiagnostics(warnings, failureResponse(request, { ...failure, detail }));
   }
 }
 
@@ -126,8 +175,15 @@ async function hasUnmetNeed(
   const check = kind
     .needs?.(toConfigRequest(kind, plainObject(planned)))
     .find(({ reason }) => reason === skip.reason)?.check;
-  if (check === undefined) return skip.isCertain;
-  const session = getSession(context, getSshBlock(planned));
+  return check === undefined ? skip.isCertain : reportsProblem(context, getSshBlock(planned), check);
+}
+
+async function reportsProblem(
+  context: ProviderContext,
+  login: Value | undefined,
+  check: HostCheck,
+): Promise<boolean> {
+  const session = getSession(context, login);
   return check.evaluate(await context.facts.read(session, check.kind, check.object, "verify")).length > 0;
 }
 
@@ -162,7 +218,11 @@ async function runAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
-  { settings: desired, login }: { readonly settings: PlainObject; readonly login: Value | undefined },
+  {
+    settings: desired,
+    login,
+    isFinal,
+  }: { readonly settings: PlainObject; readonly login: Value | undefined; readonly isFinal?: true },
   warnings: Diagnostic[],
 ): Promise<void> {
   if (isSkippedInImage(kind, desired)) return;
@@ -174,10 +234,10 @@ async function runAction(
   assertWritesAllowed(context.writes.refusal(host));
   const renewal = kind.restarts?.(toObjectRequest(kind, desired));
   const fresh = renewals.recentStart(host, renewal);
-  const checks = kind.verify?.(desired) ?? [];
+  const checks = (!isFinal && kind.verify?.(desired)) || [];
   // The next handler must not start before the verification has succeeded.
   const mayOverlap = onWatching !== undefined && checks.length === 0;
-  const { run, watch } = renewals.isRedundant(host, renewal)
+  const { run, watch } = renewals.isRedundant(host, renewal, isFinal)
     ? { run: [], watch: [] }
     : ((mayOverlap
         ? kind.runInParts?.({ ...toObjectRequest(kind, desired), started: fresh })

@@ -14,8 +14,10 @@ export interface RestartTracker {
   /**
    * Checks whether a handler has nothing to do. That is the case for a reload if the service was restarted after the last
    * change to the host, and for any action if a step has started the whole service and verified it a moment ago.
+   *
+   * @param isFinal whether it is the final run of a handler (rule C22), for which a restart is enough too
    */
-  isRedundant(host: string, renewal: ServiceRestart | undefined): boolean;
+  isRedundant(host: string, renewal: ServiceRestart | undefined, isFinal?: boolean): boolean;
   /**
    * Returns the host's change counter, which is incremented at the start and end of each change. Service restarts and
    * reloads do not count as changes.
@@ -82,13 +84,13 @@ export function createRestartTracker(now: () => number = () => performance.now()
       if (renewal.isRestart) host.renewed.set(renewal.serviceKey, before);
       return result;
     },
-    isRedundant(name, renewal) {
+    isRedundant(name, renewal, isFinal = false) {
       if (renewal === undefined) return false;
       const { renewed, started, changes } = getHost(name);
       const last = started.get(renewal.serviceKey);
       const isVerified = last?.verifiedAt !== undefined && now() - last.verifiedAt < verificationValidMs;
       if (isVerified && last.changes === changes && last.start.isComplete) return true;
-      return !renewal.isRestart && renewed.get(renewal.serviceKey) === changes;
+      return (isFinal || !renewal.isRestart) && renewed.get(renewal.serviceKey) === changes;
     },
     changeCount: (name) => getHost(name).changes,
     recordStart(name, start, before) {

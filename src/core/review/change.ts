@@ -36,6 +36,8 @@ export interface Change {
   readonly outside?: "foreign" | "unselected" | undefined;
   /** Whether the instance may contradict others, as the steps of a procedure do. */
   readonly mayContradict?: boolean | undefined;
+  /** Whether a handler that is not in the state may be pending. External engines delete a handler to make it so (rule C17). */
+  readonly mayBePending?: boolean | undefined;
   /** The canonical names that the host reported for either object, such as `/run/x` for `/var/run/x`. */
   readonly realNames?: RealNames | undefined;
   /** The canonical names that the refresh reported. */

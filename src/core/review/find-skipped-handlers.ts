@@ -27,11 +27,14 @@ import {
   toRemoval,
 } from "../forecast/instance-transition.ts";
 import { imageSkip, isSkippedInImage } from "../hosts/image-hosts.ts";
+import { removesObject } from "../objects/object-removal.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { Change } from "./change.ts";
+import { decideFinalRun, findNotifiedByRemovals, getHandlerObject, type HostSteps } from "./final-runs.ts";
 
 /**
- * Returns the reason for skipping each such handler, and each handler or step that an image skips (rule D7).
+ * Returns the reason for skipping each such handler, and each handler or step that an image skips (rule D7). It also
+ * returns the condition for each final run (rule C22).
  *
  * @param changes the instances that change, with shared objects already marked as kept
  * @param all every instance of the plan
@@ -42,30 +45,39 @@ export function findSkippedHandlers<C extends Change>(
 ): ReadonlyMap<C, HandlerSkip> {
   const skipped = new Map<C, HandlerSkip>();
   for (const change of changes) if (isImageEvent(change)) skipped.set(change, imageSkip);
+  const ending = new Set(findNotifiedByRemovals(changes, all));
   const handlers = groupBy(
-    changes.filter((change) => !skipped.has(change) && listNeeds(change).length > 0),
-    ({ type, after }) => findHost(type, after),
+    changes.filter((change) => !skipped.has(change) && (ending.has(change) || listNeeds(change).length > 0)),
+    (change) => findHost(change.type, getHandlerObject(change)),
   );
   if (handlers.size === 0) return skipped;
   const declared = groupBy(
     all.filter(({ after }) => !isNull(after)),
     ({ type, after }) => findHost(type, after),
   );
-  const removed = groupBy(changes.filter(deletesObject), ({ type, before }) => findHost(type, before));
+  const removed = groupBy(
+    changes.filter((change) => removesObject(change) !== "no"),
+    ({ type, before }) => findHost(type, before),
+  );
   for (const [host, local] of handlers) {
     if (host === undefined) continue;
-    const { steps, withdrawn } = describeHost(declared.get(host) ?? [], removed.get(host) ?? []);
+    const steps = describeHost(declared.get(host) ?? [], removed.get(host) ?? []);
     for (const handler of local) {
-      const need = listNeeds(handler).find(({ claims, check }) =>
-        check
-          ? isWithdrawn(steps, withdrawn, claims)
-          : claims.some((claim) => isContradicted(steps, toApply(handler), claim)),
-      );
-      if (need !== undefined)
-        skipped.set(handler, { reason: need.reason, isCertain: need.check === undefined });
+      const skip = ending.has(handler) ? decideFinalRun(handler, steps) : findUnmetNeed(handler, steps);
+      if (skip !== undefined) skipped.set(handler, skip);
     }
   }
   return skipped;
+}
+
+function findUnmetNeed(handler: Change, host: HostSteps): HandlerSkip | undefined {
+  const steps = [...host.steps, ...host.remains];
+  const need = listNeeds(handler).find(({ claims, check }) =>
+    check
+      ? isWithdrawn(steps, host.withdrawn, claims)
+      : claims.some((claim) => isContradicted(steps, toApply(handler), claim)),
+  );
+  return need && { reason: need.reason, isCertain: need.check === undefined };
 }
 
 const isRunning = (change: Change): boolean =>
@@ -89,12 +101,10 @@ function listNeeds(change: Change): readonly HandlerNeed[] {
   return isRunning(change) && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
 }
 
-/** Returns the steps that are in effect on a host, and the claims of those that are disabled or removed. */
-function describeHost(declared: readonly Change[], removed: readonly Change[]) {
-  const withdrawn = [
-    ...removed.flatMap((change) => toRemoval(change).stored),
-    ...declared.flatMap(listDisabledClaims),
-  ];
+function describeHost(declared: readonly Change[], removed: readonly Change[]): HostSteps {
+  const deletions = removed.filter(deletesObject);
+  const listStored = (change: Change) => toRemoval(change).stored;
+  const withdrawn = [...removed.flatMap(listStored), ...declared.flatMap(listDisabledClaims)];
   const steps = declared.flatMap((change): readonly Step[] => {
     const kind = kinds.get(change.type);
     // Most steps only manage paths, and can then only matter as the successor of a withdrawn one.
@@ -104,7 +114,12 @@ function describeHost(declared: readonly Change[], removed: readonly Change[]) {
     const isDoubtful = change.wanted === undefined || hasLiveCondition(getFields(change.after)!);
     return [isDoubtful ? { ...step, isCertain: false } : step];
   });
-  return { steps: [...steps, ...removed.flatMap(describeRemains)], withdrawn };
+  return {
+    steps,
+    remains: deletions.flatMap(describeRemains),
+    withdrawn,
+    deleted: deletions.flatMap(listStored),
+  };
 }
 
 /** Returns the state that a removal leaves, such as a stopped unit, as a step. */

@@ -6,6 +6,7 @@
  * unchanged resources, so failing the plan is the only way to prevent the deletion.
  */
 import { createConflictCheck } from "../conflicts/find-conflicts.ts";
+import { createMissedHandlerCheck } from "./missed-handlers.ts";
 import { createHazardCheck } from "./removal-hazards.ts";
 
 /** An index of changes that arrive in any order. Each one is compared only with those on the same objects. */
@@ -15,4 +16,7 @@ export class PartialView {
 
   /** Records what a change declares and removes, and reports the removals of anything that is still declared. */
   readonly addHazards = createHazardCheck();
+
+  /** Records a removal or an ending handler, and reports the handlers that will miss a removal. */
+  readonly addMissedHandlers = createMissedHandlerCheck();
 }

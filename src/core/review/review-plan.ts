@@ -1,12 +1,14 @@
 /** @module Runs the checks that need more than one instance of a plan. Every engine calls them only through this module. */
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { markIdle } from "../../revision/forecast.ts";
+import { withSkip } from "../../revision/plan-decision.ts";
 import { findConflicts } from "../conflicts/find-conflicts.ts";
 import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { type Change, isCompared } from "./change.ts";
 import { findSkippedHandlers } from "./find-skipped-handlers.ts";
 import { findUnmetNeeds } from "./find-unmet-needs.ts";
+import { withdrawFinalRuns } from "./missed-handlers.ts";
 import { PartialView } from "./partial-view.ts";
 import { retainShared } from "./retain-shared.ts";
 import type { Verdict } from "./verdict.ts";
@@ -15,15 +17,16 @@ import type { Verdict } from "./verdict.ts";
  * How much of the plan the caller sees and controls.
  *
  * - `complete`: the changes are the whole plan, and the apply follows the verdicts.
+ * - `external`: the same, but OpenTofu or Terraform decides on the order of the apply.
  * - `final`: the changes are a saved plan. Its removals are already decided, so the verdicts only describe it.
  * - A {@link PartialView}: the changes are added to those of earlier calls. There are no verdicts.
  */
-export type PlanView = "complete" | "final" | PartialView;
+export type PlanView = "complete" | "external" | "final" | PartialView;
 
 export interface PlanReview {
   /** The errors for instances that cannot both be up to date. If there are any, no other check runs. */
   readonly conflicts: readonly Diagnostic[];
-  /** The removals that a complete view would have prevented, but that a partial view can only report. */
+  /** The problems that the embedded engine would have prevented, but that the caller can only report. */
   readonly hazards: readonly Diagnostic[];
   /** The verdicts for the changes that the rest of the plan affects. */
   readonly verdicts: ReadonlyMap<Change, Verdict>;
@@ -38,23 +41,19 @@ export function reviewPlan(changes: readonly Change[], view: PlanView): PlanRevi
   const compared = changes.filter(isCompared);
   if (view instanceof PartialView) {
     const conflicts = compared.flatMap((change) => view.addConflicts(change));
-    const hazards = hasErrors(conflicts) ? [] : changes.flatMap((change) => view.addHazards(change));
+    const hazards = hasErrors(conflicts)
+      ? []
+      : changes.flatMap((change) => [...view.addHazards(change), ...view.addMissedHandlers(change)]);
     return { conflicts, hazards, verdicts: new Map() };
   }
-  if (view === "final") return { conflicts: [], hazards: [], verdicts: addForecasts(changes, new Map()) };
-  const conflicts = findConflicts(compared);
-  return {
-    conflicts,
-    hazards: [],
-    verdicts: hasErrors(conflicts) ? new Map() : addForecasts(changes, retainShared(changes)),
-  };
+  const conflicts = view === "final" ? [] : findConflicts(compared);
+  if (hasErrors(conflicts)) return { conflicts, hazards: [], verdicts: new Map() };
+  const verdicts = addForecasts(changes, view === "final" ? new Map() : retainShared(changes));
+  return { conflicts, hazards: view === "complete" ? [] : withdrawFinalRuns(changes, verdicts), verdicts };
 }
 
 /** Adds what follows from the order of the apply: idle changes, certain failures and the diffs of shared files. */
-function addForecasts(
-  changes: readonly Change[],
-  verdicts: Map<Change, Verdict>,
-): ReadonlyMap<Change, Verdict> {
+function addForecasts(changes: readonly Change[], verdicts: Map<Change, Verdict>): Map<Change, Verdict> {
   const sequence = changes
     .filter(({ decision, outside }) => !outside && decision.action !== "none")
     .map((change) => ({ ...change, ...verdicts.get(change), change }));
@@ -73,7 +72,7 @@ function addForecasts(
   for (const [{ change }, errors] of failing) revise(change, () => ({ errors }));
   // The plan checks of a handler do not apply if it is skipped.
   for (const [{ change }, skip] of findSkippedHandlers(sequence, changes))
-    revise(change, ({ decision }) => ({ decision: { ...decision, skip }, errors: undefined }));
+    revise(change, ({ decision }) => ({ decision: withSkip(decision, skip), errors: undefined }));
   for (const [{ change }, fileDiffs] of diffEditsInSequence(sequence))
     revise(change, ({ decision }) => ({ decision: { ...decision, fileDiffs } }));
   return verdicts;

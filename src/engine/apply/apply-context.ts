@@ -273,7 +273,7 @@ function getRunsField(instance: PlannedInstance, action: ApplyEventAction, objec
   }
   if (subject.role !== "handler") return {};
   if (action !== "delete" && decision.skip?.isCertain) return { runs: false };
-  if (action === "update") return decision.runs ? { runs: true } : {};
+  if (action === "update" || decision.action === "delete") return decision.runs ? { runs: true } : {};
   return action === "create" && !decision.runs && object !== undefined && isSkipped(object)
     ? { runs: false }
     : {};

@@ -1,9 +1,12 @@
+import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import { withMaintenanceOutcome } from "../maintenance/maintenance-outcome.ts";
+import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { outputValues } from "../state/stored-object.ts";
 import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context.ts";
 import { createApplyContext, hostBatchKey } from "./create-apply-context.ts";
 import { createDurableEvents } from "./durable-events.ts";
+import { isStoredAsPending } from "./handler-invalidation.ts";
 import { withPendingHandlers } from "./pending-handlers.ts";
 import { readAgain } from "./preflight.ts";
 import { withLateReads } from "./retry-failed-reads.ts";
@@ -60,16 +63,22 @@ export function retryFailedReads(
   });
 }
 
-/** Lists the planned handlers that are missing from the state. */
+/** Lists the planned handlers that are pending, or that still have to be deleted after their final run. */
 export function findUnrecordedHandlers({
   decided,
   store,
-}: Pick<ApplyContext, "decided" | "store">): Pick<ApplyOutcome, "unrecordedHandlers"> {
-  const unrecordedHandlers = decided.others
-    .filter(
-      ({ subject, resource, key }) =>
-        subject.role === "handler" && store.state.get(resource, key) === undefined,
-    )
+  failureTracker,
+}: Pick<ApplyContext, "decided" | "store" | "failureTracker">): Pick<ApplyOutcome, "unrecordedHandlers"> {
+  const isPending = (handler: PlannedInstance): boolean => {
+    const stored = store.state.get(handler.resource, handler.key);
+    if (hasFinalRun(handler.decision)) return failureTracker.isFailedOrSkipped(handler);
+    return (
+      !["none", "delete"].includes(handler.decision.action) &&
+      (stored === undefined || isStoredAsPending(stored))
+    );
+  };
+  const unrecordedHandlers = [...decided.deletes, ...decided.others]
+    .filter((one) => one.subject.role === "handler" && isPending(one))
     .map(({ subject }) => subject.address);
   return unrecordedHandlers.length === 0 ? {} : { unrecordedHandlers };
 }

@@ -3,6 +3,7 @@
 import type { StepBatchProviderMethods } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
+import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import {
@@ -67,14 +68,14 @@ export interface TaskGraphInput {
 
 /**
  * Returns the resource instances that are deleted before any create or update starts. These are the removed instances
- * and the destroy-before-create replacements, except for those of handlers.
+ * and the destroy-before-create replacements, except for those of handlers and for handlers with a final run.
  */
 export const listEarlyDeletions = ({
   deletes,
   others,
   loaded,
 }: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
-  ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded)),
+  ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded) && !hasFinalRun(instance.decision)),
   ...others.filter((instance) => isDeletedFirst(instance) && !isDeletedLate(instance)),
 ];
 

@@ -7,6 +7,7 @@ import { ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter } from "../event.ts";
@@ -22,7 +23,8 @@ import {
   skipIfBlocked,
   storeInstance,
 } from "./apply-context.ts";
-import { listDependents } from "./apply-task.ts";
+import { isDeletedLate, listDependents } from "./apply-task.ts";
+import { storeAsPending } from "./handler-invalidation.ts";
 import { recordIdleRevisions } from "./untriggered-handler.ts";
 
 export async function destroyInstance(context: ApplyContext, instance: PlannedInstance): Promise<void> {
@@ -72,15 +74,16 @@ export async function destroyObject(
     existing === undefined
       ? response.diagnostics
       : withoutSecrets(response.diagnostics, existing.object, existing.marks);
-  if (isNull(response.state)) store.remove(resource, key, deposed);
+  if (isNull(response.state) && isDeletedLate(instance)) storeAsPending(store, instance);
+  else if (isNull(response.state)) store.remove(resource, key, deposed);
   else if (deposed === undefined)
     storeInstance(context, instance, response, existing!.marks, existing!.stored.tainted);
-  // Flush the handler's removal from the state to storage before anything else runs on the host. After a crash, the next
+  // Flush the pending handler to storage before anything else runs on the host. After a crash, the next
   // run then sees that the handler still has to run.
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
     const change = toActionChange(instance);
-    const because = `${subject.address} ${runsBeforeAction(change) ? "failed" : "could not be destroyed"}`;
+    const because = `${subject.address} ${runsBeforeAction(change) || hasFinalRun(decision) ? "failed" : "could not be destroyed"}`;
     failureTracker.recordFailure(instance, because);
     // A retry needs the other circuits as they were, for example a load balancer that still lists the host.
     if (drainsRemovedHost(change)) failureTracker.blockOtherCircuits(instance, because);
@@ -93,7 +96,7 @@ export async function destroyObject(
   reportAll(context, locateDiagnostics(instance, problems));
   if (decision.action === "delete") recordIdleRevisions(context, instance, response);
   const kept = decision.keeps !== undefined || response.kept === true || isForgotten;
-  emitEnd("apply_complete", { kept });
+  emitEnd("apply_complete", { kept, idle: response.idle === true });
   if (decision.action === "delete") context.counter.count(kept ? "kept" : "deleted");
   else if (deposed === undefined && !kept && subject.role !== "handler")
     context.counter.recordOldObjectDeleted(instance);
@@ -115,6 +118,7 @@ const requestDelete = (
     onProgress: createProgressReporter(events, subject),
     checked: true,
     kept: shared,
+    ...(hasFinalRun(decision) && { decision }),
     ...((decision.keeps === "host_replaced" || (subject.role === "handler" && isIdle(decision))) && {
       kept: [ownObject],
     }),

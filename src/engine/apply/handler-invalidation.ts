@@ -1,12 +1,13 @@
 /**
  * @module Makes a handler pending just before the first step that notifies it starts (rule C17).
  *
- * A handler that is missing from the state runs in the next apply. Removing it at the start of the run would restart a
- * service after a failure that changed nothing, and removing it after the step would lose it if the run is killed.
+ * Doing so at the start of the run would restart a service after a failure that changed nothing, and doing so after the
+ * step would lose the handler if the run is killed.
  */
 
 import { hasLaterEdits } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
+import { markAsPending, pendingTrigger } from "../../revision/handler-triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
@@ -18,9 +19,10 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateInstance } from "../state/state.ts";
 import type { StateStore } from "../state/store.ts";
+import { encodeInstance } from "../state/stored-object.ts";
 import { isDeletedLate } from "./apply-task.ts";
 
-/** A handler's instance that has been removed from the state, and the number of started steps that notify it. */
+/** The instance of a handler before it became pending, and the number of started steps that notify it. */
 interface InvalidatedHandler {
   readonly stored: StateInstance;
   starts: number;
@@ -37,7 +39,7 @@ export class HandlerInvalidation {
   }
 
   /**
-   * Removes the handlers that a step notifies from the state.
+   * Makes the handlers that a step notifies pending.
    *
    * @returns whether the step notifies a handler. If so, the state must be durable before the step changes its host.
    */
@@ -47,7 +49,7 @@ export class HandlerInvalidation {
       const known = this.#invalidated.get(handler);
       const stored = known?.stored ?? this.#store.state.get(handler.resource, handler.key);
       if (stored === undefined) continue;
-      if (known === undefined) this.#store.remove(handler.resource, handler.key);
+      if (known === undefined) storeAsPending(this.#store, handler);
       // A refresh finds only the change records of steps that the state has (rule C19).
       if (known === undefined && isNewStep(step)) this.#store.requireInBackend();
       this.#invalidated.set(handler, { stored, starts: (known?.starts ?? 0) + 1 });
@@ -65,6 +67,31 @@ export class HandlerInvalidation {
       this.#invalidated.delete(handler);
     }
   }
+}
+
+/**
+ * Records that a replaced handler must run. Its instance stays in the state, so that it still runs if it is deleted from
+ * the configuration in the meantime (rule C22). Any other action is pending while it is missing from the state.
+ */
+export function storeAsPending(
+  store: StateStore,
+  { resource, key, type, loaded, existing }: PlannedInstance,
+): void {
+  const origin = loaded?.resource.origin;
+  if (origin === undefined || origin.maintenance !== undefined) {
+    store.remove(resource, key);
+    return;
+  }
+  const { module, name } = splitResourceAddress(resource);
+  const { stored, object, marks, private: data } = existing!;
+  const encoded = { ...stored, key, type: type.objectType, schema: type.schema, marks, private: data };
+  store.put(type.name, name, encodeInstance({ ...encoded, object: markAsPending(object) }), module);
+}
+
+/** Checks whether {@link storeAsPending} has written the instance of a handler. */
+export function isStoredAsPending({ attributes }: StateInstance): boolean {
+  const triggers: unknown = JSON.parse(attributes).triggers?.value;
+  return Array.isArray(triggers) && triggers.includes(pendingTrigger);
 }
 
 /** Maps each step that may change its host to the replaced handlers that it notifies. */

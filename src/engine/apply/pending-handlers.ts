@@ -7,6 +7,7 @@
 import { maintenanceRecordType } from "../../compiler/index.ts";
 import { isHostLevelDiagnostic, meetsHandlerNeed } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
+import { isMarkedAsPending } from "../../revision/handler-triggers.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -80,7 +81,7 @@ function wasPending(
   done: readonly PlannedChange[],
   { resources }: LoadedConfiguration,
 ): boolean {
-  const { action } = handler.decision;
+  const wasNotified = handler.decision.action === "create" || isMarkedAsPending(handler.before);
   if (handler.circuit !== step.circuit) return false;
   const [handlerResource, stepResource] = [
     resources.get(getResourceAddress(handler)),
@@ -95,10 +96,10 @@ function wasPending(
   const { notifiers, allPredecessors } = handlerResource;
   if (notifiers.includes(getResourceAddress(step)) || !allPredecessors.includes(getResourceAddress(step)))
     return false;
-  // A handler that is not in the state was notified in an earlier run, so its notifying steps count even if they are
+  // A pending handler was notified in an earlier run, so its notifying steps count even if they are
   // unchanged now.
   return done
-    .filter(({ decision }) => action === "create" || decision.action !== "none")
+    .filter(({ decision }) => wasNotified || decision.action !== "none")
     .map(getResourceAddress)
     .some((resource) => notifiers.includes(resource) && stepResource.allPredecessors.includes(resource));
 }

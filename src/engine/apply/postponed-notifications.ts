@@ -4,15 +4,13 @@
  * if that step were removed before the handler runs.
  */
 import type { ApplyResponse } from "../../core/index.ts";
-import { getPath, isElements, setPath } from "../../values/nested-values.ts";
+import { markAsPending } from "../../revision/handler-triggers.ts";
+import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { boolValue, isNull, stringValue, tupleValue } from "../../values/value.ts";
+import { boolValue, isNull } from "../../values/value.ts";
 import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { type ApplyContext, storeInstance } from "./apply-context.ts";
-
-/** An entry of `triggers` that no step ever has, so that the next plan of the handler finds a removed trigger. */
-const pendingTrigger = stringValue("pending");
 
 /** Marks the excluded handlers of a step that has just been applied as pending. */
 export function postponeNotifications(
@@ -27,16 +25,13 @@ export function postponeNotifications(
   if (revision === previous || context.idleRevisions.has(revision)) return;
   for (const handler of handlers)
     if (handler.loaded!.notifiers.includes(resource) && !getSeenRevisions(handler).has(previous))
-      markAsPending(context, handler);
+      postpone(context, handler);
 }
 
-function markAsPending(context: ApplyContext, handler: PlannedInstance): void {
+function postpone(context: ApplyContext, handler: PlannedInstance): void {
   const { object, marks, stored, private: data } = handler.existing!;
-  const triggered = setPath(object, at("triggers"), ({ data: entries }) =>
-    tupleValue([...(isElements(entries) ? entries : []), pendingTrigger]),
-  );
   // A skipped handler has no final run (see `needsFinalRun`).
-  const state = setPath(triggered, at("skipped"), (skipped) =>
+  const state = setPath(markAsPending(object), at("skipped"), (skipped) =>
     isNull(skipped) ? skipped : boolValue(false),
   );
   storeInstance(context, handler, { state, private: data, diagnostics: [] }, marks, stored.tainted);

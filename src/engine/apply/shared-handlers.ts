@@ -6,6 +6,7 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isMarkedAsPending } from "../../revision/handler-triggers.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
@@ -37,8 +38,8 @@ export function listSharedHandlerTasks(
   const seen = getSeenRevisions(instance);
   const { notifiers } = instance.loaded!;
   const allSteps = [
-    ...deletes.filter((step) =>
-      instance.existing === undefined ? notifiers.includes(step.resource) : seen.has(getOldRevision(step)),
+    ...deletes.filter(
+      (step) => seen.has(getOldRevision(step)) || (isPending(instance) && notifiers.includes(step.resource)),
     ),
     ...others.filter(({ resource, decision }) => decision.action !== "none" && notifiers.includes(resource)),
   ];
@@ -56,6 +57,9 @@ export function listSharedHandlerTasks(
     ...(batch === batches.at(-1) && { allSteps: allSteps.filter(isRelevant) }),
   }));
 }
+
+const isPending = ({ existing }: PlannedInstance): boolean =>
+  existing === undefined || isMarkedAsPending(existing.object);
 
 const getOldRevision = ({ existing }: PlannedInstance): unknown =>
   existing && getRevision(existing.object)?.data;
@@ -99,7 +103,7 @@ async function applyInProcedure(
 
 /** Checks whether a step of the batch has changed its host, or whether an earlier run has left the handler pending. */
 function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHandlerTask): boolean {
-  const wasPending = instance.existing === undefined || instance.existing.stored.tainted;
+  const wasPending = isPending(instance) || instance.existing!.stored.tainted;
   const completed = steps.filter((step) => !context.failureTracker.isFailedOrSkipped(step));
   if (wasPending && batch === 0 && steps.length === 0)
     return instance.decision.onboarding?.outcome !== "recorded";

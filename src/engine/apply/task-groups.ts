@@ -19,6 +19,7 @@ import {
 } from "./apply-task.ts";
 import { createStepBatchTasks, findStepBatches } from "./batching/find-step-batches.ts";
 import { buildDeposedGroups } from "./deposed-object-tasks.ts";
+import { withFinalRuns } from "./final-run-tasks.ts";
 import {
   allAppliedBarrierName,
   appliedBarrierName,
@@ -32,7 +33,9 @@ import { listSharedHandlerTasks } from "./shared-handlers.ts";
 
 export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
   const deleteGroups = buildDeleteGroups(work);
-  const applyGroups = buildApplyGroups(work);
+  const applyGroups = withFinalRuns(buildApplyGroups(work), work, (circuit, batch) =>
+    listBatchStart(getCircuitFleet(work, circuit), batch),
+  );
   const deposedGroups = buildDeposedGroups(work);
   return [
     ...deleteGroups,
@@ -153,6 +156,13 @@ const interleaveHosts = (instances: readonly PlannedInstance[]): readonly Planne
     .sort((a, b) => a.position - b.position)
     .map(({ instance }) => instance);
 
+/** Returns the groups that precede the creates and updates of a host batch. */
+const listBatchStart = (fleet: HostRolloutSchedule | undefined, batch: number): readonly string[] => [
+  allDeletedBarrier,
+  ...(fleet === undefined ? [] : [deletedBarrierName(fleet.circuit, batch)]),
+  ...(fleet !== undefined && batch > 0 ? [gateName(fleet.circuit, batch)] : []),
+];
+
 function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
   const { loaded } = work;
   const unread = (work.reads ?? []).flatMap(({ instance, object }) =>
@@ -183,12 +193,9 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
       const before = after.flatMap((other) =>
         listPrerequisiteGroups(work, resource, partition, loaded.resources.get(other)),
       );
-      const gate =
-        fleet !== undefined && partition.batch > 0 ? [gateName(fleet.circuit, partition.batch)] : [];
-      const ended = fleet === undefined ? [] : [deletedBarrierName(fleet.circuit, partition.batch)];
       groups.push({
         name,
-        after: [allDeletedBarrier, ...ended, ...gate, ...before],
+        after: [...listBatchStart(fleet, partition.batch), ...before],
         tasks: tasks.get(name) ?? [],
       });
     }

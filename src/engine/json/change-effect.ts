@@ -6,6 +6,7 @@ import { kinds } from "../../resources/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
+import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { isObservable } from "../../values/schema/schema.ts";
@@ -52,7 +53,7 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (change.importing !== undefined && (action === "none" || action === "update"))
     return classifyImport(change);
   if (action === "none") return change.movedFrom === undefined ? "none" : "recorded";
-  if (runsBeforeAction(change)) return "runs";
+  if (runsBeforeAction(change) || hasFinalRun(decision)) return "runs";
   // A sharded run decodes the objects of unchanged steps only if they are read.
   const { before, after } = change;
   // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.

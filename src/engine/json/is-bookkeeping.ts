@@ -19,7 +19,7 @@ export function isBookkeeping(change: PlannedChange): boolean {
       return decision.skip === undefined && !isRecordedWithoutRunning(decision) && !leavesAccess(change);
     case "kept":
     case "forgotten":
-      return !leavesAccess(change);
+      return decision.skip === undefined && !leavesAccess(change);
     default:
       return false;
   }

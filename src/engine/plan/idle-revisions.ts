@@ -6,10 +6,9 @@
 import { decodePrivate } from "../../core/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
+import { listTriggers } from "../../revision/handler-triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { isEntries } from "../../values/compact-entries.ts";
-import { isElements } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
@@ -59,18 +58,8 @@ export function hasRunFor(handler: PlannedInstance, steps: readonly PlannedInsta
 }
 
 /** Returns the revisions in the stored triggers of a handler. */
-export function getSeenRevisions({ existing }: PlannedInstance): ReadonlySet<unknown> {
-  // The record of a maintenance block has no triggers.
-  const triggers = existing && getFields(existing.object)!.get("triggers");
-  return new Set(triggers && listRevisions(triggers));
-}
-
-/** Returns the revisions in the `triggers` of a handler. */
-export function listRevisions({ data }: Value): readonly string[] {
-  if (typeof data === "string") return [data];
-  if (isElements(data)) return data.flatMap(listRevisions);
-  return isEntries(data) ? [...data.values()].flatMap(listRevisions) : [];
-}
+export const getSeenRevisions = ({ existing }: PlannedInstance): ReadonlySet<unknown> =>
+  new Set(existing && listTriggers(existing.object));
 
 /**
  * Checks whether a handler is planned to run because of its triggers, although the known revisions in its old and new
@@ -87,7 +76,7 @@ export function hasOnlyIdleTriggerChanges(
   const isTriggered = decision.action === "replace" ? decision.requiresReplace.length > 0 : decision.runs;
   if (!isTriggered || existing === undefined) return false;
   const [old, now] = [existing.object, after].map((object) =>
-    listRevisions(getFields(object)!.get("triggers")!)
+    listTriggers(object)
       .filter((revision) => !idle.has(revision))
       .sort()
       .join(),

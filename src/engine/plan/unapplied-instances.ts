@@ -1,10 +1,10 @@
 /** @module Handles dependencies on instances that a targeted run excludes. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { listTriggers } from "../../revision/handler-triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, planSkippedFields } from "../../revision/skipped-instances.ts";
-import { isEntries } from "../../values/compact-entries.ts";
-import { getPath, isElements } from "../../values/nested-values.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { objectOfSchema } from "../../values/schema/schema.ts";
 import { displayName } from "../../values/step-name.ts";
@@ -143,8 +143,9 @@ export function checkMissedNotifications(
   const byRevision = new Map(removals.map((one) => [getPath(one.before, at("revision"))?.data, one]));
   const errors = new Map<string, Diagnostic>();
   for (const { role, member, decision, before } of changes) {
-    if (role !== "handler" || decision.action === "none" || decision.action === "delete") continue;
-    for (const revision of collectStrings(getPath(before, at("triggers")))) {
+    if (role !== "handler" || decision.action === "none" || (decision.action === "delete" && !decision.runs))
+      continue;
+    for (const revision of listTriggers(before)) {
       const removal = byRevision.get(revision);
       if (removal === undefined) continue;
       const summary = `Handler "${member}" would miss the removal of "${removal.member}"`;
@@ -154,10 +155,4 @@ export function checkMissedNotifications(
     }
   }
   return [...errors.values()];
-}
-
-function collectStrings(value: Value | undefined): readonly string[] {
-  const data = value?.data ?? null;
-  if (typeof data === "string") return [data];
-  return isElements(data) || isEntries(data) ? [...data.values()].flatMap(collectStrings) : [];
 }

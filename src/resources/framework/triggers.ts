@@ -3,6 +3,7 @@
  * C9, C13).
  */
 
+import { pendingTrigger } from "../../revision/handler-triggers.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { splitHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
@@ -66,11 +67,14 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
 }
 
 /** Checks whether a handler must run one final time because the last step that notified it has been removed. */
-export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
-  after.when === false &&
-  after.suppressed !== true &&
-  before.skipped !== true &&
-  hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
+export function needsFinalRun(before: PlainObject, after: PlainObject): boolean {
+  if (after.when !== false || after.suppressed === true || before.skipped === true) return false;
+  const [stored, now] = [before.triggers ?? null, after.triggers ?? null];
+  if (!Array.isArray(stored) || stored.at(-1) !== pendingTrigger) return hasRemovedTrigger(stored, now);
+  // The step that made the handler pending may never have been among its triggers.
+  const seen = stored.slice(0, -1);
+  return hasRemovedTrigger(seen, now) || areTriggersEquivalent(seen, now);
+}
 
 /** Checks whether any trigger entry in `before`, including entries of nested maps, is missing from `after`. */
 function hasRemovedTrigger(before: Plain, after: Plain): boolean {

@@ -4,9 +4,9 @@
  * attribute of each notifying step.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
+import { listTriggers } from "../../../revision/handler-triggers.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
-import { isEntries } from "../../../values/compact-entries.ts";
-import { getPath, isElements } from "../../../values/nested-values.ts";
+import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 
@@ -24,21 +24,9 @@ export function createRemovedTriggerFinder(
       return revision !== undefined && isRemovedOrSkipped(after) ? [[revision, address]] : [];
     }),
   );
-  return ({ before }) => {
-    if (removed.size === 0) return [];
-    const triggers = isNull(before) ? undefined : getPath(before, at("triggers"));
-    return triggers === undefined
-      ? []
-      : collectLeafValues(triggers).flatMap((revision) => removed.get(revision) ?? []);
-  };
+  return ({ before }) =>
+    removed.size === 0 ? [] : listTriggers(before).flatMap((revision) => removed.get(revision) ?? []);
 }
-
-/**
- * Flattens a nested `triggers` value into a list of scalars. The value is nested if a handler is notified by a module
- * or by a step with `for_each`.
- */
-const collectLeafValues = ({ data }: Value): readonly unknown[] =>
-  isElements(data) || isEntries(data) ? [...data.values()].flatMap(collectLeafValues) : [data];
 
 const isRemovedOrSkipped = (after: Value): boolean => isNull(after) || isSkipped(after);
 

@@ -11,7 +11,7 @@ import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
-import type { Reason } from "../../../revision/plan-decision.ts";
+import { hasFinalRun, type Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import type { Path } from "../../../values/path.ts";
@@ -94,6 +94,7 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
     if (context.tense === "past") return action;
     return describeProcedureAction(action, condition, describeRunConditions(change));
   }
+  if (decision.skip?.isFinal && effect !== "runs") return `${be} skipped because ${decision.skip.reason}`;
   const why = joinReasonClauses(selectUserFacingReasons(change), context);
   const kept =
     decision.keeps !== undefined && decision.keeps !== "no_object" ? keepReasonTexts[decision.keeps] : "";
@@ -170,7 +171,7 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
   if (runsBeforeAction(change)) return withReason(`${run} first`, why);
   if (getActionPhase(change) === "after" && decision.reasons.some(({ kind }) => kind === "triggers"))
     return `${run} to end the maintenance`;
-  if (decision.runs && decision.action === "update")
+  if (hasFinalRun(decision) || (decision.runs && decision.action === "update"))
     return withReason(
       run,
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),

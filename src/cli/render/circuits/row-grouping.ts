@@ -146,7 +146,7 @@ export function groupIntoSections(
   maxVariants = Number.POSITIVE_INFINITY,
 ): readonly CircuitPlanSection[] {
   return [...groupBy(all, getSectionTitle)].flatMap(([circuit, changes]) => {
-    const ordered = inExecutionOrder(changes);
+    const ordered = inExecutionOrder(changes).toSorted((a, b) => +followsSteps(a) - +followsSteps(b));
     const byFirstChange = new Map<PlannedChange, PlanStepRow>();
     // The steps are described one at a time, because the diffs of a whole fleet are several times as large as its plan.
     for (const [name, instances] of groupBy(ordered, createRowNamer(changes))) {
@@ -164,6 +164,10 @@ export function groupIntoSections(
     return [{ circuit, hosts, tally, ...(expand ? { rows, folded: "" } : foldBookkeeping(rows, isApplied)) }];
   });
 }
+
+/** A deleted handler that a removal notifies belongs after the steps, although the plan lists deletions first. */
+const followsSteps = ({ decision }: PlannedChange): boolean =>
+  decision.action === "delete" && decision.skip !== undefined;
 
 /** Moves the `before` actions that run to the front. The plan lists them last, in the order in which they are created. */
 function inExecutionOrder(changes: readonly PlannedChange[]): readonly PlannedChange[] {

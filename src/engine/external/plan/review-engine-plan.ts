@@ -11,6 +11,7 @@ import {
   withDeliveredFiles,
 } from "../../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { withSkip } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
@@ -44,7 +45,7 @@ export async function reviewEnginePlan(
       outside: "unselected",
     }),
   );
-  const review = reviewPlan([...changes, ...unselected], "complete");
+  const review = reviewPlan([...changes, ...unselected], "external");
   if (hasErrors(review.conflicts)) return { plan, errors: review.conflicts };
   for (const [{ type, before, subject }, { retention, kept, decision }] of review.verdicts) {
     if (decision.skip !== undefined) log.approved.skips.set(subject.address, decision.skip);
@@ -85,10 +86,10 @@ const applyReview = (
   changes: plan.changes.map((change, i) => {
     const verdict = review.verdicts.get(changes[i]!);
     const skip = approved.skips.get(change.address);
-    if (skip !== undefined) return { ...change, decision: { ...change.decision, skip } };
+    if (skip !== undefined) return { ...change, decision: withSkip(change.decision, skip) };
     return verdict === undefined ? change : { ...change, decision: verdict.decision };
   }),
-  diagnostics: [...plan.diagnostics, ...describeRetentions(review)],
+  diagnostics: [...plan.diagnostics, ...describeRetentions(review), ...review.hazards],
 });
 
 function toChange(change: PlannedChange, log: ProviderSideChannel, { resources }: Resources): Change {
@@ -107,6 +108,7 @@ function toChange(change: PlannedChange, log: ProviderSideChannel, { resources }
     range: loaded?.resource.range,
     // The provider did not plan this instance. A later run that targets it will check it for conflicts.
     mayContradict: desired === undefined || loaded === undefined,
+    mayBePending: true,
     realNames: mergeRealNames(priorRealNames, desired?.realNames),
     deferredErrors: loaded && desired?.deferredErrors,
     removalErrors: decision.action === "none" ? undefined : log.removalErrors(type, before),

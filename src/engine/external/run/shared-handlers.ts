@@ -1,7 +1,9 @@
 /** @module Adds shared handlers to the host batches of a rollout under OpenTofu or Terraform (rule C6). */
+
+import { listRevisions } from "../../../revision/handler-triggers.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
-import { getRevision, listRevisions } from "../../plan/idle-revisions.ts";
+import { getRevision } from "../../plan/idle-revisions.ts";
 import type { PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 

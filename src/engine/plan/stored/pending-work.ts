@@ -2,6 +2,7 @@
 
 import { decodePrivate, isLiveReadType } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
+import { listRevisions } from "../../../revision/handler-triggers.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isRevision } from "../../../revision/revision.ts";
@@ -9,7 +10,7 @@ import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { UnfinishedChanges } from "../../state/unfinished-changes.ts";
-import { getRevision, listRevisions } from "../idle-revisions.ts";
+import { getRevision } from "../idle-revisions.ts";
 import type { ConfiguredInstance } from "./configured-instances.ts";
 import type { RefreshedInstance, RefreshedInstances } from "./refresh.ts";
 

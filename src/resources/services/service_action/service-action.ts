@@ -63,7 +63,7 @@ export const serviceActionKind = defineAction({
   name: "service",
   inImage: "skip",
   description:
-    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan warns if the name looks misspelled or the service does not support reloading. For a restart, the plan does not read the host. Removing the handler does not change the host.",
+    "Restarts or reloads a service. In a circuit, the handler runs only when a step that notifies it has changed the host. As a standalone resource, it runs on creation and whenever `triggers` changes. The handler fails if systemd reports that the service failed within one second of the action. For a reload, the plan warns if the name looks misspelled or the service does not support reloading. For a restart, the plan does not read the host. If a handler is deleted or disabled together with a step that notifies it, it runs once more, provided that the service is running.",
   example: `step "config" {
   file {
     path    = "/etc/nginx/nginx.conf"
@@ -82,6 +82,7 @@ handler "reload" {
   id: { from: ["name"], format: ({ settings }) => settings.name },
   plan: { modify: runAgainOnTriggers, check: checkReload },
   needs: listNeeds,
+  finalRun: needRunningService,
   run: ({ settings, started }) => runAction(settings, started),
   runInParts: ({ settings, started }) => runInParts(settings, started),
   restarts: ({ settings: { name, action } }) => ({
@@ -125,7 +126,6 @@ const missingServiceError = (name: string, facts: ServiceFacts): Diagnostic =>
 
 function listNeeds({ config: { name } }: ValidateRequest<ServiceActionSettings>): readonly HandlerNeed[] {
   if (typeof name !== "string") return [];
-  const files = [name, `${name}.service`].map((file) => pathKey(`${unitDirectory}/${file}`));
   const evaluate = (found: ReadResult<ServiceFacts>) =>
     found.state === "present" && !found.facts.exists ? [missingServiceError(name, found.facts)] : [];
   return [
@@ -136,12 +136,39 @@ function listNeeds({ config: { name } }: ValidateRequest<ServiceActionSettings>)
       ],
       reason: "the configuration masks the service",
     },
-    {
-      claims: [[getUnitKey(name)], ...files].map((key) => ({ key, role: "needs", setting: "name" })),
+    // The files of a package are not known in the plan, but most services have the name of their package.
+    ...[
+      needUnit(name),
+      [{ key: [`package:${name.replace(/\.service$/, "")}`], role: "needs", setting: "name" } as const],
+    ].map((claims) => ({
+      claims,
       reason: "the service does not exist",
       check: defineHostCheck(serviceReader, { object: { name }, evaluate }),
-    },
+    })),
   ];
+}
+
+/** Returns the claims on the keys under which a step can supply or manage a service. */
+function needUnit(name: string): HandlerNeed["claims"] {
+  const files = [name, `${name}.service`].map((file) => pathKey(`${unitDirectory}/${file}`));
+  return [[getUnitKey(name)], ...files].map((key) => ({ key, role: "needs", setting: "name" }));
+}
+
+/** A restart would start a stopped service, which a handler must not do on its way out. */
+function needRunningService({
+  config: { name },
+}: ValidateRequest<ServiceActionSettings>): HandlerNeed | undefined {
+  if (typeof name !== "string") return undefined;
+  const reason = "the service is not running";
+  const evaluate = (found: ReadResult<ServiceFacts>) =>
+    found.state === "present" && !(found.facts.exists && found.facts.running)
+      ? [errorAt("name", "service-not-found", "Service not found", reason)]
+      : [];
+  return {
+    claims: needUnit(name),
+    reason,
+    check: defineHostCheck(serviceReader, { object: { name }, evaluate }),
+  };
 }
 
 const reloadUnsupportedWarning = (name: string): Diagnostic =>

@@ -1,0 +1,107 @@
+/** @module Warns about the final runs (rule C22) that OpenTofu or Terraform cannot perform. */
+
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { kinds } from "../../resources/index.ts";
+import { isMarkedAsPending, listTriggers } from "../../revision/handler-triggers.ts";
+import { hasFinalRun } from "../../revision/plan-decision.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { appliesObject, findHost } from "../forecast/instance-transition.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import type { Change } from "./change.ts";
+import {
+  endsHandler,
+  getFinalRunNeed,
+  getHandlerObject,
+  getStoredRevision,
+  isSuppressed,
+  removesStep,
+  skipFinalRun,
+} from "./final-runs.ts";
+import type { Verdict } from "./verdict.ts";
+
+/**
+ * Withdraws the final runs of deleted handlers, because these engines delete a handler before the steps that notify it.
+ *
+ * @param verdicts the verdicts for `changes`, which are updated
+ * @returns a warning for each service that no other handler restarts or reloads
+ */
+export function withdrawFinalRuns(
+  changes: readonly Change[],
+  verdicts: Map<Change, Verdict>,
+): readonly Diagnostic[] {
+  const deleted = [...verdicts].filter(
+    ([, { decision }]) => hasFinalRun(decision) && decision.action === "delete",
+  );
+  if (deleted.length === 0) return [];
+  const running = groupBy(
+    changes.filter((change) => appliesObject(change) && change.decision.action !== "update"),
+    getServiceOnHost,
+  );
+  return deleted.flatMap(([handler]) => {
+    const isCovered = running
+      .get(getServiceOnHost(handler))
+      ?.some((other) => getRestart(other)!.isRestart || !getRestart(handler)!.isRestart);
+    const skip = skipFinalRun("this engine deletes it before its steps");
+    verdicts.set(handler, { decision: { ...handler.decision, ...(!isCovered && { skip }) } });
+    const remedy =
+      "To run it, apply without -engine. Alternatively, keep the handler for one more apply, in which you remove its steps or set when = false on its module.";
+    return isCovered ? [] : missedHandlerWarning(handler, remedy);
+  });
+}
+
+/**
+ * Returns a function to call for each change that the provider plans in a direct run. A handler is reported once both
+ * its own change and the removal that notifies it have been seen.
+ */
+export function createMissedHandlerCheck(): (change: Change) => readonly Diagnostic[] {
+  const removed = new Set<unknown>();
+  const waiting = new Map<unknown, Change[]>();
+  const reported = new Set<string | undefined>();
+  const report = (handler: Change): readonly Diagnostic[] => {
+    if (reported.has(getServiceOnHost(handler))) return [];
+    reported.add(getServiceOnHost(handler));
+    const remedy =
+      'If the service stays on the host, run "conn3x apply" instead, or perform the action yourself after the apply.';
+    return [missedHandlerWarning(handler, remedy)];
+  };
+  return (change) => {
+    if (removesStep(change)) {
+      removed.add(getStoredRevision(change));
+      return waiting.get(getStoredRevision(change))?.flatMap(report) ?? [];
+    }
+    if (
+      !endsHandler(change) ||
+      change.decision.runs ||
+      isSuppressed(change.after) ||
+      !getFinalRunNeed(change)
+    )
+      return [];
+    const triggers = listTriggers(change.before);
+    for (const revision of triggers) waiting.set(revision, [...(waiting.get(revision) ?? []), change]);
+    return isMarkedAsPending(change.before) || triggers.some((one) => removed.has(one)) ? report(change) : [];
+  };
+}
+
+function getRestart(change: Change) {
+  const kind = kinds.get(change.type);
+  if (kind?.role !== "action") return undefined;
+  return kind.restarts?.(toObjectRequest(kind, plainObject(getHandlerObject(change))));
+}
+
+function getServiceOnHost(change: Change): string | undefined {
+  const restart = getRestart(change);
+  return restart && `${restart.serviceKey} ${findHost(change.type, getHandlerObject(change))}`;
+}
+
+/** The summary names the service, because OpenTofu and Terraform collapse warnings with the same summary. */
+function missedHandlerWarning(handler: Change, remedy: string): Diagnostic {
+  const { serviceKey, isRestart } = getRestart(handler)!;
+  const { host } = handler.subject;
+  return warningDiagnostic(
+    "handler-not-run",
+    `Handler will not ${isRestart ? "restart" : "reload"} ${serviceKey}`,
+    `The handler is removed or disabled together with a step that notifies it, and this engine cannot run it. If the service is running, it keeps the removed configuration. ${remedy}`,
+    host === undefined ? {} : { host },
+  );
+}
