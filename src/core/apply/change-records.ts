@@ -80,18 +80,18 @@ export async function recordIndirectChange(work: StepApplyContext): Promise<void
 }
 
 /**
- * Returns the records that the result of an apply accounts for, or undefined if the instance uses no records.
+ * Returns the records that the result of an apply accounts for. A run that writes no records stores this too, because
+ * the next run may use another engine or backend, and the record of its repair can only be found by the stored hash.
  *
  * @param outcome `failed` if the instance keeps its prior settings
  */
 export function acknowledgeRecords(
   work: StepApplyContext,
   outcome: "applied" | "failed",
-): KnownChangeRecords | undefined {
+): KnownChangeRecords {
   const { context, session, kind, request, changeRecord } = work;
   const { changeRecords: known, unsettled } = decodePrivate(kind.schema, request.plannedPrivate);
   const earlier = findChangeRecords(context, session, listRecordKeys(request.prior, known));
-  if (known === undefined && !needsRecord(work) && earlier.length === 0) return undefined;
   const settings = (outcome === "failed" && known?.settings) || hashSettings(work);
   const own = changeRecord.name === undefined ? (known?.names ?? []) : [changeRecord.name];
   const found = [

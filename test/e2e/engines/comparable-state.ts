@@ -17,7 +17,7 @@ interface StateJson {
 /** Replaces each quoted revision in a state file or in the CLI's output with a constant. */
 export const maskRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');
 
-/** Change records have random names, and the embedded engine needs none with a local state (rule C19). */
+/** Change records have random names, and the embedded engine writes none with a local state (rule C19). */
 function withoutChangeRecords(encoded: string | undefined): string | undefined {
   if (encoded === undefined) return undefined;
   const { change_records: _, ...others } = JSON.parse(Buffer.from(encoded, "base64").toString());

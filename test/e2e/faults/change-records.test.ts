@@ -15,15 +15,26 @@ import { createKindFixture } from "../kind-fixture.ts";
 
 const getRevision = ({ state }: StoredInstance) => getFields(state)!.get("revision")!.data;
 
-async function inNewRun<T>(kind: string, task: (driver: EngineSimulator) => Promise<T>): Promise<T> {
-  const provider = createProvider({ sessions: createSessionPool(), engine: "standalone" });
+type Engine = "standalone" | "embedded";
+
+async function inNewRun<T>(
+  kind: string,
+  engine: Engine,
+  task: (driver: EngineSimulator) => Promise<T>,
+): Promise<T> {
+  const provider = createProvider({ sessions: createSessionPool(), engine });
   return task(createDriver(provider, `conn3x_${kind}`)).finally(() => provider.close());
 }
 
 describeLab("change records", () => {
   const { host, ssh } = createKindFixture();
-  const apply = (kind: string, settings: PlainObject | undefined, stored?: StoredInstance) =>
-    inNewRun(kind, async (driver) => {
+  const apply = (
+    kind: string,
+    settings: PlainObject | undefined,
+    stored?: StoredInstance,
+    engine: Engine = "standalone",
+  ) =>
+    inNewRun(kind, engine, async (driver) => {
       const read = stored && (await driver.read(stored));
       return driver.apply(
         read && !isNull(read.state) ? read : undefined,
@@ -55,6 +66,19 @@ describeLab("change records", () => {
       expect(await listRecords()).toBe("");
     });
   });
+
+  test.each(["standalone", "embedded"] as const)(
+    "the %s engine finds the lost repair of a file that the embedded engine created",
+    async (engine) => {
+      const settings = { path, content: "a" };
+      const saved = await apply("file", settings, undefined, "embedded");
+      await host().must(`rm ${path}`);
+      await apply("file", settings, saved);
+      const recovered = await apply("file", settings, saved, engine);
+      expect(getRevision(recovered)).not.toBe(getRevision(saved));
+      expect((await apply("file", settings, recovered)).decision.action).toBe("none");
+    },
+  );
 
   test("a lost repair that has made its own live condition false gets a new revision", async () => {
     const settings = { path, content: "a", live_when: true, when: true };
