@@ -89,6 +89,61 @@ test.each(engines)("%s gets its hosts from a command", { timeout: 180_000 }, asy
   expect(existsSync(site.path("web1"))).toBe(true);
 });
 
+test.each(engines.slice(1))(
+  "%s forgets the host of a module instance",
+  { timeout: 180_000 },
+  async (_, engine) => {
+    const { site, put, reply, conn3x } = await openProject(engine!);
+    mkdirSync(join(site.directory, "app"));
+    put(
+      "app/main.circuit.hcl",
+      `variable "name" {}
+variable "machine" {}
+
+circuit "web" {
+  hosts           = { (var.name) = var.machine }
+  on_host_removed = "forget"
+
+  ssh {
+    private_key_file = "key"
+    host_key         = "${site.host.hostKey}"
+    agent            = false
+  }
+
+  step "note" {
+    file {
+      path    = "${site.path("note")}"
+      content = "kept"
+    }
+  }
+}
+`,
+    );
+    site.write(`data "conn3x_inventory" "all" {
+  command = ["cat", "reply.json"]
+}
+
+module "app" {
+  source   = "./app"
+  for_each = { for name, host in data.conn3x_inventory.all.hosts : name => host if contains(host.groups, "web") }
+  name     = each.key
+  machine  = each.value
+}
+`);
+    for (const [hosts, summary] of [
+      [["web1"], "1 created"],
+      [[], "1 forgotten"],
+    ] as const) {
+      reply(hosts);
+      expect(await conn3x("apply", "-auto-approve")).toEqual({
+        status: 0,
+        output: expect.stringContaining(summary),
+      });
+    }
+    expect(readFileSync(site.path("note"), "utf8")).toBe("kept");
+  },
+);
+
 test.each(engines)("%s requires on_host_removed in a module", { timeout: 120_000 }, async (_, engine) => {
   const { site, put, conn3x } = await openProject(engine!);
   mkdirSync(join(site.directory, "app"));

@@ -190,7 +190,7 @@ async function checkAndNarrowPlan(
   if (hasErrors(refusals)) return { refusals };
   const selected = new Set(fullPlan.changes.map(({ address }) => address));
   const excluded = everything?.changes.filter(({ address }) => !selected.has(address));
-  const retained = keepRetainedObjects({ ...fullPlan, changes }, loaded, log);
+  const retained = keepRetainedObjects({ ...fullPlan, changes }, loaded, log, everything);
   const reachable = options.refresh
     ? warnAboutRemovedHosts(retained, (change) => isHostListed(loaded, change))
     : retained;

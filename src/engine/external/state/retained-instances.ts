@@ -67,10 +67,20 @@ function listForgottenObjects(
 
 const toKey = (type: string, object: Value): string => `${type} ${valueKey(object)}`;
 
-/** Marks the deletions that must not touch their host, and instructs the provider to skip them. */
-export function keepRetainedObjects(plan: Plan, loaded: LoadedConfiguration, log: ProviderSideChannel): Plan {
+/**
+ * Marks the deletions that must not touch their host, and instructs the provider to skip them.
+ *
+ * @param fullPlan the plan without filters such as `-step`, which shows the instances that the configuration keeps
+ */
+export function keepRetainedObjects(
+  plan: Plan,
+  loaded: LoadedConfiguration,
+  log: ProviderSideChannel,
+  fullPlan = plan,
+): Plan {
   const isDeleted = ({ decision }: PlannedChange) => decision.action === "delete";
-  const own = plan.changes.filter(({ type }) => providerSchema.resources.has(type));
+  const isOwn = ({ type }: PlannedChange) => providerSchema.resources.has(type);
+  const own = plan.changes.filter(isOwn);
   if (!own.some(isDeleted)) return plan;
   const retained = findRetainedInstances(
     loaded,
@@ -81,7 +91,9 @@ export function keepRetainedObjects(plan: Plan, loaded: LoadedConfiguration, log
       isConfigured: !isDeleted(change),
       reason: isDeleted(change) ? change.decision.reasons[0] : undefined,
     }),
-    own.map((change) => ({ subject: change, object: unmarkDeep(change.after).value })),
+    fullPlan.changes
+      .filter((change) => isOwn(change) && !isDeleted(change))
+      .map((change) => ({ subject: change, object: unmarkDeep(change.after).value })),
   );
   const changes = plan.changes.map((change): PlannedChange => {
     const keeps = retained.get(change);

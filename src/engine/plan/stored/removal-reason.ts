@@ -40,14 +40,21 @@ export const isHostListed = (
  * Determines why an instance is deleted whose resource is not in the configuration. Either the resource was removed, or
  * the key of an enclosing module instance was removed from the `for_each` of its call.
  */
-export function resourceRemovalReason({ modules }: LoadedConfiguration, address: string): Reason {
+export function resourceRemovalReason(loaded: LoadedConfiguration, address: string): Reason {
+  const removed = findRemovedModuleInstance(loaded, address);
+  return typeof removed?.key === "string" && removed.expansion.kind === "each"
+    ? { kind: "removed", moduleKeyRemoved: true }
+    : { kind: "removed" };
+}
+
+/** Returns the outermost module key in an address that its call is known to lack, with the call's current instances. */
+export function findRemovedModuleInstance({ modules }: LoadedConfiguration, address: string) {
   let module = modules[0];
   for (const { name, key } of parseAddress(address)?.modules ?? []) {
     const called = module?.called(name);
     if (called === undefined || called.expansion === "unknown") break;
     module = called.instances.get(key);
-    if (module === undefined && typeof key === "string" && called.expansion.kind === "each")
-      return { kind: "removed", moduleKeyRemoved: true };
+    if (module === undefined) return { key, expansion: called.expansion };
   }
-  return { kind: "removed" };
+  return undefined;
 }

@@ -9,15 +9,17 @@ import type { Decision, Reason } from "../../../revision/plan-decision.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
 import type { Value } from "../../../values/value.ts";
-import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
-
-type CircuitHost = Pick<InstanceIdentity, "circuit" | "host">;
+import {
+  type CircuitHost,
+  createForgottenHostFilter,
+  listForgettingBlocks,
+} from "./forgotten-host-filter.ts";
 
 /** An instance in the state. */
 export interface StoredInstance {
-  readonly subject: CircuitHost;
+  readonly subject: CircuitHost & Pick<InstanceIdentity, "address">;
   /** The stored object, without marks. */
   readonly object: Value;
   /** Whether the configuration still has the instance. */
@@ -26,31 +28,23 @@ export interface StoredInstance {
   readonly reason?: Reason | undefined;
 }
 
-/** Checks whether any circuit sets `on_host_removed = "forget"`. */
-const forgetsRemovedHosts = ({ circuits }: LoadedConfiguration): boolean =>
-  [...circuits.values()].some(({ circuit }) => circuit.forgetsRemovedHosts);
+type PlannedObject = Pick<StoredInstance, "subject" | "object">;
 
 /**
  * Finds the instances that would connect to a host which was removed from a circuit with `on_host_removed = "forget"`.
  * A step with `run_on` is only included if it acts on such a host, whichever host it belongs to.
+ *
+ * @param planned the instances that remain after the apply
  */
 export function findForgottenInstances<T>(
   loaded: LoadedConfiguration,
   instances: readonly T[],
   describe: (instance: T) => StoredInstance,
+  planned: readonly PlannedObject[] = [],
 ): ReadonlySet<T> {
-  if (!forgetsRemovedHosts(loaded)) return new Set();
+  if (listForgettingBlocks(loaded).size === 0) return new Set();
   const all = instances.map((instance) => ({ instance, ...describe(instance) }));
-  // If `hosts` depends on a resource, only the plan shows which hosts were removed.
-  const removedByPlan = new Set(
-    all.filter(({ reason }) => reason?.kind === "host_removed").map(({ subject }) => toKey(subject)),
-  );
-  const isForgottenHost = ({ circuit, host }: CircuitHost): boolean => {
-    if (circuit === undefined || host === undefined) return false;
-    if (!loaded.circuits.get(circuit)?.circuit.forgetsRemovedHosts) return false;
-    const listed = getInventory(loaded).circuits.get(circuit);
-    return listed === undefined ? removedByPlan.has(toKey({ circuit, host })) : !listed.has(host);
-  };
+  const isForgottenHost = createForgottenHostFilter(loaded, all, planned);
   const endpointOf = ({ object }: StoredInstance) => getEndpoint(getPath(object, at("ssh")));
   const own = all.filter(({ object }) => !isDelegated(object));
   const forgotten = own.filter(({ subject }) => isForgottenHost(subject));
@@ -73,9 +67,9 @@ export function findRetainedInstances<T>(
   loaded: LoadedConfiguration,
   instances: readonly T[],
   describe: (instance: T) => StoredInstance,
-  planned: Iterable<Pick<StoredInstance, "subject" | "object">>,
+  planned: readonly PlannedObject[],
 ): ReadonlyMap<T, "host_removed" | "module_kept"> {
-  const forgotten = findForgottenInstances(loaded, instances, describe);
+  const forgotten = findForgottenInstances(loaded, instances, describe, planned);
   const scopes = new Map<string | undefined, RemovalScopes>();
   const getScopes = ({ circuit }: CircuitHost): RemovalScopes =>
     scopes.get(circuit) ?? scopes.set(circuit, new RemovalScopes()).get(circuit)!;
@@ -91,8 +85,6 @@ export function findRetainedInstances<T>(
   }
   return retained;
 }
-
-const toKey = ({ circuit, host }: CircuitHost): string => `${circuit} ${host}`;
 
 /**
  * Checks whether a result of {@link findRetainedInstances} replaces the provider's decision. A module's `on_remove` only
