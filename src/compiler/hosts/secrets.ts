@@ -12,6 +12,7 @@ import {
   entryNameSegments,
   formatEntryName,
   jumpHostSecrets,
+  moduleForgetsMarker,
   moduleSecretMarker,
   secretInModuleError,
   secretSettings,
@@ -90,7 +91,7 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
   checkSecretExpressions(context);
   if (isModule || circuit.isCalled) {
     const sharedEntry: CircuitSshSecrets["sharedEntry"] = (...login) =>
-      buildModuleEntryName(...login, context.report);
+      buildModuleEntryName(...login, context);
     return { entries: [], entry: (_member, ...login) => sharedEntry(...login), sharedEntry };
   }
   const inCircuit = mayHaveSecrets(circuit.ssh) && !hasPerHostSecrets(circuit.ssh);
@@ -143,9 +144,11 @@ function buildModuleEntryName(
   sources: SshSettingSources,
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
-  report: DiagnosticCallback,
+  { circuit, report }: SshSecretsContext,
 ): Expression | undefined {
-  const inheritedEntry = sources.host?.inheritedSetting?.("login", build).expression;
+  const inheritedEntry =
+    sources.host?.inheritedSetting?.("login", build).expression ??
+    (circuit.fleet.forgetsRemovedHosts ? build.string(moduleForgetsMarker) : undefined);
   const secrets = buildSecretsObject(sources, scope, build, report);
   if (secrets.kind === "object" && secrets.items.length === 0) return inheritedEntry;
   const isUnset = build.equal(build.path("secret"), build.nullValue());

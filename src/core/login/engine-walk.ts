@@ -4,8 +4,9 @@
  * state that the plan has found to be outdated.
  */
 
+import { getLoginName } from "../../host/login/index.ts";
 import { generateRevision } from "../../revision/revision.ts";
-import { getStringAt } from "../../values/nested-values.ts";
+import { getPath, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
@@ -86,4 +87,4 @@ const toKey = ({ type, prior }: StoredObject): string => `${type} ${valueKey(pri
 
 /** A circuit names the host in `login`. For other resources, the object's own ID is the only link to its replacement. */
 const getHostName = (type: string, object: Value): string =>
-  getStringAt(object, at("ssh", "login")) ?? `${type} ${getStringAt(object, at("id"))}`;
+  getLoginName(getPath(object, at("ssh"))) ?? `${type} ${getStringAt(object, at("id"))}`;

@@ -31,7 +31,7 @@ export function checkRemovalIsUnambiguous(context: ProviderContext, stored: Valu
 
 const ambiguityAdvice = {
   unlisted:
-    'The provider cannot list the hosts, because their names come from resource attributes, module outputs or conn3x_inventory. Run this command through Conn3x, as in "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform".',
+    'The provider cannot list the hosts, because the circuit is in a module or their names come from resource attributes, module outputs or conn3x_inventory. Run this command through Conn3x, as in "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform".',
   unnamed:
     "The state does not have the name of the host yet, because the instance was last applied without the setting. Undo the removal, apply the setting, and then repeat the removal.",
 };

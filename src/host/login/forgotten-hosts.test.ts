@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { nullValue, objectValue, stringValue, tupleValue } from "../../values/value.ts";
-import { createForgottenHostCheck } from "./forgotten-hosts.ts";
+import { createForgottenHostCheck, moduleForgetsMarker } from "./forgotten-hosts.ts";
 
 const strings = (entries: Readonly<Record<string, string>>) =>
   objectValue(Object.fromEntries(Object.entries(entries).map(([name, text]) => [name, stringValue(text)])));
@@ -34,6 +34,7 @@ test.for([
   [{ login: "web/web1" }, "no"],
   [{ login: "web/web2" }, "yes"],
   [{ login: "db/db1" }, "unlisted"],
+  [{ login: moduleForgetsMarker }, "unlisted"],
   [{ address: "10.0.0.5" }, "unnamed"],
 ] as const)("for the login %j and hosts from resources, returns %s", ([ssh, expected]) => {
   const web = objectValue({ web1: nullValue(stringValue("").type) });

@@ -15,6 +15,9 @@ import { parseEntryName } from "./login-secrets-map-key.ts";
  */
 export const allCircuitsKey = "*";
 
+/** The value of `ssh.login` in a child module's circuit that forgets hosts, which the provider's configuration cannot list. */
+export const moduleForgetsMarker = "(forgets hosts in a module)";
+
 /**
  * Checks whether a stored `ssh` block belongs to a host that was removed from a circuit with
  * `on_host_removed = "forget"`. It must not be called for delegated steps, which connect to another host.
@@ -36,11 +39,14 @@ export function createForgottenHostCheck(
   forgets: Value | undefined,
 ): ForgottenHostCheck {
   const [listed, forgetting] = [circuitHosts && toPlain(circuitHosts), forgets && toPlain(forgets)];
-  if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting)) return () => "no";
+  const isInModule = (ssh: Value | undefined) => getStringAt(ssh, at("login")) === moduleForgetsMarker;
+  if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting))
+    return (ssh) => (isInModule(ssh) ? "unlisted" : "no");
   const addresses = new Set<Plain | undefined>(
     Object.values(listed).flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [null])),
   );
   return (ssh) => {
+    if (isInModule(ssh)) return "unlisted";
     const { circuit, host } = parseEntryName(getStringAt(ssh, at("login")) ?? "");
     // An instance that was last applied without the setting has no `login`, so only its address identifies the host.
     if (host === undefined) {

@@ -50,7 +50,12 @@ export {
 } from "./jump-host-settings.ts";
 
 // SSH secrets, which are passed in the provider's `circuit_logins` map to keep them out of the state.
-export { findCircuitLogin, hasUnknownSecret, missingEntryAdvice } from "./login-secrets-lookup.ts";
+export {
+  findCircuitLogin,
+  getLoginName,
+  hasUnknownSecret,
+  missingEntryAdvice,
+} from "./login-secrets-lookup.ts";
 export { entryMember, entryNameSegments, formatEntryName } from "./login-secrets-map-key.ts";
 export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.ts";
 
@@ -66,6 +71,11 @@ export {
 } from "./login-files.ts";
 export { getHostIdentity } from "./host-identity.ts";
 export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.ts";
-export { allCircuitsKey, createForgottenHostCheck, type ForgottenHostCheck } from "./forgotten-hosts.ts";
+export {
+  allCircuitsKey,
+  createForgottenHostCheck,
+  type ForgottenHostCheck,
+  moduleForgetsMarker,
+} from "./forgotten-hosts.ts";
 export { unavailableTransport } from "./unavailable-transport.ts";
 export { isImageLogin } from "./is-image-login.ts";

@@ -8,9 +8,11 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isEntries } from "../../values/compact-entries.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getStringAt, isWhollyKnown } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
-import { isNull, isUnknown } from "../../values/value.ts";
+import { isUnknown } from "../../values/value.ts";
+import { moduleForgetsMarker } from "./forgotten-hosts.ts";
 import { getMemberName, listFallbackNames, parseEntryName } from "./login-secrets-map-key.ts";
 import type { LoginSettingsProblem } from "./login-settings.ts";
 
@@ -60,10 +62,10 @@ export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undef
   return `${subject} was removed from the configuration together with its login secrets, which are not stored in the state. Conn3x needs them to log in and destroy its objects. Add it back to the configuration, run "conn3x destroy -circuit=${circuit} -limit=${host}${stepFlag}" (with -engine=tofu or -engine=terraform if you use that engine), and then remove it again.${forgetAdvice}`;
 }
 
-function getLoginName(ssh: Value | undefined): string | undefined {
-  if (ssh === undefined || isNull(ssh) || isUnknown(ssh)) return undefined;
-  const login = getEntries(ssh)?.get("login");
-  return login === undefined || isNull(login) || isUnknown(login) ? undefined : (login.data as string);
+/** Returns the `circuit_logins` key of an `ssh` block, if it has one. */
+export function getLoginName(ssh: Value | undefined): string | undefined {
+  const name = getStringAt(ssh, at("login"));
+  return name === moduleForgetsMarker ? undefined : name;
 }
 
 function findEntry(name: string, logins: Value | undefined): Value | undefined {
