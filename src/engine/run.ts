@@ -10,6 +10,7 @@ import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
 import { checkMaintenance } from "./maintenance-warnings.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import { collectFileDiffs, restoreFileDiffs } from "./plan/saved-file-diffs.ts";
+import { warnAboutEmptiedCircuits } from "./plan/stored/emptied-circuits.ts";
 import type { Plan } from "./plan.ts";
 import { loadForRun, type PlanStateOptions, planState } from "./plan-state.ts";
 import { applyProcedure } from "./procedure/apply-procedure.ts";
@@ -166,6 +167,7 @@ async function planUnderLock(
   const diagnostics = [
     ...decided.plan.diagnostics,
     ...unfinished,
+    ...warnAboutEmptiedCircuits(decided.plan, loaded),
     ...runOnceWarnings(decided.plan, loaded, options),
     ...checkMaintenance(decided.plan, loaded, drainedByProcedures),
   ];

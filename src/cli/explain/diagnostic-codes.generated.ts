@@ -70,6 +70,7 @@ export const diagnosticCodes: readonly string[] = [
   "check-without-assertion",
   "checksum-requires-url",
   "circuit-copy-failed",
+  "circuit-emptied",
   "circuit-hosts-missing",
   "circuit-logins-conflict",
   "circuit-without-hosts",

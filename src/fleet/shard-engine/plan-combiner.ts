@@ -11,6 +11,7 @@ import { checkMaintenance } from "../../engine/maintenance-warnings.ts";
 import { buildHostSchedules } from "../../engine/plan/host-schedules.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import { sortForDestroy } from "../../engine/plan/stored/destroy-order.ts";
+import { warnAboutEmptiedCircuits } from "../../engine/plan/stored/emptied-circuits.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
 import { checkForDeadlock } from "../../engine/run-blocking-checks.ts";
 import { runOnceWarnings } from "../../engine/select/run-once.ts";
@@ -175,6 +176,7 @@ export class PlanCombiner {
       ...{ outputs: [], diagnostics: [], stateChanged: false },
     };
     problems.reportAll([
+      ...warnAboutEmptiedCircuits(plan, loaded),
       ...runOnceWarnings(plan, loaded, selection),
       ...checkMaintenance(plan, loaded, drainedByProcedures),
     ]);

@@ -13,6 +13,7 @@ import { checkMaintenance } from "../../maintenance-warnings.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { checkSkippedReplacements, replacesSkippedInstance } from "../../plan/requested-handlers.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
+import { warnAboutEmptiedCircuits } from "../../plan/stored/emptied-circuits.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { isHostListed } from "../../plan/stored/removal-reason.ts";
@@ -205,7 +206,11 @@ async function checkAndNarrowPlan(
   return {
     plan: {
       ...plan,
-      diagnostics: [...plan.diagnostics, ...runOnceWarnings(plan, loaded, options)],
+      diagnostics: [
+        ...plan.diagnostics,
+        ...warnAboutEmptiedCircuits(plan, loaded),
+        ...runOnceWarnings(plan, loaded, options),
+      ],
     },
     taken: { ...whole, changes: whole.changes.slice(0, fullPlan.changes.length) },
   };
