@@ -17,7 +17,7 @@ const layers = parseTable({
   diagnostics: "values",
   "platform/files": "",
   "platform/v8": "platform/files",
-  "platform/process": "diagnostics platform/files",
+  "platform/process": "values diagnostics platform/files",
   "platform/http": "",
   "platform/grpc": "diagnostics platform/files",
   "lang/regexp": "",
