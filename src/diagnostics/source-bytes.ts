@@ -1,4 +1,5 @@
 /** @module Decodes source files, which are stored as UTF-8 with an optional byte order mark. */
+import { capitalise } from "./capitalise.ts";
 import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
 import { SourceFile } from "./source.ts";
 import { systemErrorSentence } from "./system-error.ts";
@@ -28,5 +29,5 @@ export const unreadableFileError = (name: string, error: unknown): Diagnostic =>
     `Failed to read ${name}`,
     error instanceof TypeError
       ? "The file is not valid UTF-8. Save it with the UTF-8 encoding."
-      : systemErrorSentence(error).replace(/^./, (first) => first.toUpperCase()),
+      : capitalise(systemErrorSentence(error)),
   );

@@ -1,6 +1,7 @@
 /** @module Writes the compiler's generated files to a directory. */
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
+import { capitalise } from "../../diagnostics/capitalise.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { makeDirectory } from "../../platform/files/make-directory.ts";
@@ -83,5 +84,3 @@ const fileOperationError = (operation: string, path: string, error: unknown): Di
     `Failed to ${operation} ${path}`,
     capitalise(systemErrorSentence(error)),
   );
-
-const capitalise = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`;

@@ -1,6 +1,7 @@
 /** @module Evaluates `for_each`, `count` and `enabled` to determine the instances of a resource or module call. */
 
 import { isHostsLocalName } from "../../../compiler/index.ts";
+import { capitalise } from "../../../diagnostics/capitalise.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
@@ -193,7 +194,7 @@ function expandEnabled(value: Value, range: Expression): InstanceExpansionResult
       "The plan shows whether the instance exists, so the value cannot be sensitive. If it is safe to reveal, wrap it in nonsensitive().",
     );
   const converted = convert(value, boolType);
-  if (isConversionError(converted)) return fail(`${capitalize(converted.error)}.`);
+  if (isConversionError(converted)) return fail(`${capitalise(converted.error)}.`);
   if (converted.value.data === null) return fail("The value is null, but it must be true or false.");
   if (isUnknown(converted.value)) return fail(notKnownYetDetail);
   return { expansion: { kind: "single", isDisabled: converted.value.data === false }, diagnostics: [] };
@@ -215,7 +216,7 @@ function expandCount(value: Value, range: Expression): InstanceExpansionResult {
       range,
       "invalid-count",
       'Invalid "count" argument',
-      `${capitalize(converted.error)}.`,
+      `${capitalise(converted.error)}.`,
     );
   if (converted.value.data === null)
     return expansionError(
@@ -341,5 +342,3 @@ const expansionError = (
 /** Checks whether the compiler generated this `for_each` expression from a `hosts` argument. */
 const isHostsExpression = (forEach: Expression): boolean =>
   forEach.kind === "attributeAccess" && isHostsLocalName(forEach.name);
-
-const capitalize = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
