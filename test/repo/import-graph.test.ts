@@ -59,8 +59,8 @@ const layers = parseTable({
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval secrets
     lang/regexp host/ssh host/login revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history survey/report`,
-  migrate: `values values/schema diagnostics platform/files lang/regexp lang/hcl lang/eval lang/jinja host/shell host/inventory
-    resources compiler`,
+  migrate: `values values/schema diagnostics platform/files platform/process lang/regexp lang/hcl lang/eval lang/jinja host/shell
+    host/inventory resources compiler`,
   "test-runner": `values values/schema diagnostics platform/files platform/process lang/hcl lang/eval host/shell host/ssh host/login
     revision resources compiler core engine engine/json analyzers`,
   scan: "values diagnostics lang/regexp lang/hcl resources compiler analyzers survey",

@@ -1,5 +1,6 @@
 import { statSync } from "node:fs";
-import { hostname, userInfo } from "node:os";
+import { hostname } from "node:os";
+import { getLocalUser } from "../../platform/process/local-user.ts";
 import { type Expr, template } from "../expression/expr.ts";
 import type { Frame } from "../frame.ts";
 import { abandon } from "../migration-error.ts";
@@ -18,7 +19,7 @@ export function expandManagedText({ run, template: source }: Frame): Expr {
     );
     const { mtime, uid } = statSync(source.path);
     if (placeholder === "{host}") return hostname();
-    if (placeholder === "{uid}") return uid === userInfo().uid ? userInfo().username : String(uid);
+    if (placeholder === "{uid}") return uid === process.geteuid?.() ? getLocalUser().name : String(uid);
     const time = new Date(mtime.getTime() - mtime.getTimezoneOffset() * 60_000).toISOString().split(/\D/);
     return time[["%Y", "%m", "%d", "%H", "%M", "%S"].indexOf(placeholder)] ?? reject(placeholder);
   };

@@ -6,13 +6,14 @@
  */
 import { realpath } from "node:fs/promises";
 import type { AddressInfo, Server, Socket } from "node:net";
-import { tmpdir, userInfo } from "node:os";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AuthContext, Connection, ParsedKey, ServerConfig } from "ssh2";
 import ssh2 from "ssh2";
 import type { SshLoginSettings } from "../../../host/ssh/index.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { chmodSync, mkdtempSync, rm, rmSync, writeFile } from "../../../platform/files/write.ts";
+import { getLocalUser } from "../../../platform/process/local-user.ts";
 import type { ChannelCommandRunner, ChannelCommandSettings } from "./command-runner.ts";
 import { createCommandRunner } from "./command-runner.ts";
 import { generateKeyPair } from "./key-pair.ts";
@@ -65,7 +66,7 @@ export async function startDemoHost(options: DemoHostOptions = {}): Promise<Demo
   // Plans do not show the content of files below a directory that only its owner can enter.
   chmodSync(root, 0o710);
   removeAtExit(root);
-  const user = userInfo().username;
+  const user = getLocalUser().name;
   const hostKey = generateKeyPair();
   const userKey = generateKeyPair();
   await populateRoot(root, options.units ?? []);
