@@ -1,4 +1,14 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, utimesSync } from "node:fs";
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
@@ -19,6 +29,14 @@ test("reads a cache only if its identity matches and other users have no access 
   expect(cache("b").open()).toBeUndefined();
   chmodSync(path("a.cache"), 0o644);
   expect(cache("a").open()).toBeUndefined();
+});
+
+test("treats an entry that cannot be read as missing", () => {
+  cache("a").write(content);
+  // An offset that is not a number makes the read fail, as a stale NFS handle does.
+  const damaged = readFileSync(path("a.cache"), "latin1").replace('"module":[0,', '"module":["x",');
+  writeFileSync(path("a.cache"), damaged, "latin1");
+  expect(cache("a").open()!.get("module")).toBeUndefined();
 });
 
 test("keeps only the eight newest caches", () => {

@@ -91,13 +91,25 @@ function openValidCache(path: string, stamp: Buffer): IndexedEntries | undefined
   try {
     descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
     const entries = isPrivate(fstatSync(descriptor)) ? openEntries(descriptor) : undefined;
-    if (entries?.get("stamp")?.equals(stamp)) return entries;
+    if (entries?.get("stamp")?.equals(stamp)) return withoutReadErrors(entries);
   } catch {
     // The file is missing, or its index is damaged.
   }
   if (descriptor !== undefined) closeSync(descriptor);
   return undefined;
 }
+
+/** Treats an entry that cannot be read as missing. NFS reports ESTALE after another machine has replaced the file. */
+const withoutReadErrors = (entries: IndexedEntries): IndexedEntries => ({
+  ...entries,
+  get(name) {
+    try {
+      return entries.get(name);
+    } catch {
+      return undefined;
+    }
+  },
+});
 
 /**
  * Writes a cache file atomically. It calls `fsync` because V8 does not detect corrupt bytecode, and uses synchronous

@@ -61,7 +61,11 @@ export function createModuleLoader(
   }
 
   function collectEntries(): Map<string, Buffer> {
-    const entries = new Map(cached?.listNames().map((id) => [id, cached.get(id)!]));
+    const entries = new Map<string, Buffer>();
+    for (const id of cached?.listNames() ?? []) {
+      const entry = cached?.get(id);
+      if (entry !== undefined) entries.set(id, entry);
+    }
     for (const { id, script, runs } of incomplete)
       entries.set(id, Buffer.concat([script.createCachedData(), Buffer.of(runs + 1)]));
     return entries;
