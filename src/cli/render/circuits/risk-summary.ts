@@ -9,6 +9,7 @@ import type { PlanSectionRenderOptions } from "./plan-sections.ts";
 import { describeRunConditions, getKindPhrase } from "./planned-action-text.ts";
 import { type DescribedInstanceList, groupIntoSections, type PlanStepRow } from "./row-grouping.ts";
 import { stateAppearances } from "./status-labels.ts";
+import { objectTitle } from "./step-title.ts";
 import { wrapPlanLine } from "./wrap-plan-line.ts";
 
 /** The gravest risks come last, next to the approval prompt. */
@@ -48,7 +49,8 @@ function renderEntry(
   const hosts = [...collectHosts(row.changes)];
   const where = hosts.length > maxNamedHosts ? formatHostCount(hosts.length) : hosts.join(" ");
   // The first line of a script rarely explains its purpose.
-  const subject = risk === "command" && where !== "" ? `${row.name}  ${row.subject}` : row.subject;
+  const object = risk === "deletion" ? nameDeletedObject(row) : row.subject;
+  const subject = risk === "command" && where !== "" ? `${row.name}  ${object}` : object;
   const title = sanitizeLine(`${subject}  ${where === "" ? `(${row.name})` : `on ${where}`}`);
   const doubts = row.changes.map((change) => describeCreationDoubt(change).trim());
   const condition = row.state === "removed" && !doubts.includes("") ? doubts : [];
@@ -66,6 +68,15 @@ function renderEntry(
           ...details.flatMap((text) => wrapPlanLine("      ", text, "          ", width)),
         ];
   return color === "plain" ? lines : lines.map((line) => colors[color](line));
+}
+
+/** Returns the title of the object that a row deletes. For a replacement, that is the old object unless it is kept. */
+function nameDeletedObject({ state, subject, changes }: PlanStepRow): string {
+  if (state !== "replaced") return subject;
+  const [first, ...others] = new Set(
+    changes.map((one) => objectTitle(one.decision.keeps === undefined ? { ...one, after: one.before } : one)),
+  );
+  return others.length === 0 ? first! : `${first} (and similar)`;
 }
 
 /** Returns the parts of a row that its symbol and title do not convey. */
