@@ -1,5 +1,7 @@
 /** @module Parses the addresses of resources, instances and modules in `moved`, `removed` and `import` blocks. */
 
+import { SourceFile } from "../diagnostics/source.ts";
+import { parseExpression } from "../lang/hcl/parse/parse.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { literalString } from "./hosts/literal-expressions.ts";
@@ -35,6 +37,29 @@ export function parseAddress(
   if (type === undefined) return modules.length === 0 ? undefined : { modules, resource: undefined };
   if (name === undefined || extra !== undefined || type.key !== undefined) return undefined;
   return { modules, resource: { type: type.name, ...name } };
+}
+
+/**
+ * Parses a name as plans show it, such as `web / site["blog"] / config`. In HCL, that is a chain of divisions.
+ *
+ * @returns undefined if the expression is not such a name
+ */
+export function parseFullName(expression: Expression): readonly AddressSegment[] | undefined {
+  const text = literalString(expression);
+  if (text !== undefined) {
+    const parsed = parseExpression(new SourceFile("name", text));
+    return parsed.diagnostics.length === 0 ? parseFullName(parsed.expression) : undefined;
+  }
+  if (expression.kind !== "binary" || expression.operator !== "/") return undefined;
+  const parsePart = (part: Expression) => {
+    const segments = parseSegments(part, literalInstanceKey);
+    return segments?.length === 1 ? segments : undefined;
+  };
+  const [left, right] = [
+    parseFullName(expression.left) ?? parsePart(expression.left),
+    parsePart(expression.right),
+  ];
+  return left && right && [...left, ...right];
 }
 
 function parseSegments(

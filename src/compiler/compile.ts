@@ -10,6 +10,7 @@ import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-module-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
+import { lowerNamedMoves } from "./calls/named-moves.ts";
 import { withModuleHandlers } from "./calls/notify-module-handlers.ts";
 import { removeCircuitCycles } from "./check/circuit-cycles.ts";
 import { type DependencyCycles, findCycles } from "./check/cycles.ts";
@@ -140,10 +141,14 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     if (!reported.has(positionKey(problem))) report(problem);
   };
   checkReferences(declared, skipped, options.kinds, { report, reportNew });
-  const moved = [...circuits.flatMap((lowered) => lowered.circuit.moved), ...found.moved];
+  const compiled = circuits.map(({ circuit }) => {
+    const { moves } = found.circuits.find(({ name }) => name === circuit.name)!;
+    const named = moves.filter((move) => move.of === "name");
+    return { ...circuit, moved: [...circuit.moved, ...lowerNamedMoves(named, declared, report)] };
+  });
+  const moved = [...compiled.flatMap((circuit) => circuit.moved), ...found.moved];
   checkMoved(moved, report);
   checkCreateBeforeDestroy(declared).forEach(report);
-  const compiled = circuits.map((lowered) => lowered.circuit);
   checkTopLevelCalls([...declared.modules.values()], report);
   if (options.isModule) warnAboutAnalyzersInModule(declared.analyzers, report);
   else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);

@@ -58,6 +58,21 @@ const cases: Readonly<Record<string, ErrorCase>> = {
     summary: "Cycle in moved blocks",
     detail: "These moves form a cycle: ",
   },
+  "rejects a full name whose step does not exist": {
+    text: inWeb(move("old / a", "«web / b»")),
+    summary: 'Unknown step "b"',
+    detail: 'Circuit "web" has no step, handler or module with this name.',
+  },
+  "rejects a full name in a module that is no longer called": {
+    text: inWeb(move("«web / m / a»", "web / a")),
+    summary: 'Unknown module "m"',
+    detail: "use the top-level moved block that the plan suggests",
+  },
+  "rejects a full name with the key of a step": {
+    text: inWeb(move('«web / x["k"]»', "web / a")),
+    summary: "Unsupported key in a step name",
+    detail: 'web__x["HOST/k"]',
+  },
   "rejects a label on a moved block": {
     text: inWeb(move("host.x", "host.y", 'moved «"z"»')),
     summary: 'Unexpected label on "moved" block',

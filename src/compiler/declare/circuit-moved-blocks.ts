@@ -7,6 +7,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { parseFullName } from "../address.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { mayHaveSkippedMember } from "../source/syntax-error-ranges.ts";
 import { readBody } from "./body-reader.ts";
@@ -17,6 +18,8 @@ import type {
   StepOrModuleRenameBlock,
 } from "./declaration.ts";
 import { checkNoLabels, formatFileAndLine } from "./labels.ts";
+
+type RenameBlock = Exclude<CircuitMovedBlock, { of: "name" }>;
 
 const movableTypes = ["step", "handler", "module", "host", "circuit"] as const;
 
@@ -51,6 +54,12 @@ export function declareCircuitMove(block: Block, report: DiagnosticCallback): Ci
       ),
     );
   }
+  const [source, target] = ["from", "to"].map((name) => {
+    const range = attributes.get(name)?.expression;
+    const path = range && parseFullName(range);
+    return path && { path, range };
+  });
+  if (source && target) return { of: "name", from: source, to: target, block };
   const [from, to] = ["from", "to"].map((name) => readEndpoint(attributes.get(name), report));
   if (from === undefined || to === undefined) return undefined;
   if (from.type !== to.type) {
@@ -87,7 +96,7 @@ function readEndpoint(
     errorDiagnostic(
       "invalid-move-address",
       `Invalid "${attribute.name}" address`,
-      "Inside a circuit, the address must be step.NAME, handler.NAME, module.NAME, host.NAME or circuit.NAME. For other addresses, use a moved block outside the circuit.",
+      "Inside a circuit, the address must be step.NAME, handler.NAME, module.NAME, host.NAME or circuit.NAME. Alternatively, both addresses can be full names, such as web / nginx / config. For other addresses, use a moved block outside the circuit.",
       { range: expression },
     ),
   );
@@ -104,7 +113,7 @@ function splitAddress(expression: Expression): readonly [string, string] | undef
 }
 
 /**
- * Returns the valid `moved` blocks of a circuit. It is an error if `to` does not exist, if `from` still exists, or if
+ * Returns the valid renames within a circuit. It is an error if `to` does not exist, if `from` still exists, or if
  * two blocks have the same `from`.
  */
 export function checkMoves(
@@ -112,8 +121,9 @@ export function checkMoves(
   circuits: ReadonlyMap<string, CircuitDeclaration>,
   report: DiagnosticCallback,
 ): readonly CircuitMovedBlock[] {
-  const first = new Map<string, CircuitMovedBlock>();
+  const first = new Map<string, RenameBlock>();
   return circuit.moves.filter((move) => {
+    if (move.of === "name") return false;
     const [from, to] = formatEndpoints(move);
     const earlier = first.get(from);
     if (earlier !== undefined) {
@@ -129,7 +139,7 @@ export function checkMoves(
 }
 
 /** Formats the source and destination of a move as addresses such as `host.web1` or `step.config`. */
-const formatEndpoints = (move: CircuitMovedBlock): readonly [from: string, to: string] =>
+const formatEndpoints = (move: RenameBlock): readonly [from: string, to: string] =>
   move.of === "member"
     ? [`${move.from.role}.${move.from.name}`, `${move.to.role}.${move.to.name}`]
     : [`${move.of}.${move.from}`, `${move.of}.${move.to}`];

@@ -1,7 +1,9 @@
 /** @module Defines the types that represent a parsed `circuit` block, before it is compiled to OpenTofu resources. */
+
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import type { ModulePathSegment } from "../../values/address.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
@@ -81,7 +83,25 @@ export type HostExecutionSettings = Pick<
 >;
 
 /** A `moved` block nested in a `circuit` block. It renames a step, handler, module, host or the enclosing block. */
-export type CircuitMovedBlock = StepOrModuleRenameBlock | HostRenameBlock | CircuitRenameBlock;
+export type CircuitMovedBlock =
+  | StepOrModuleRenameBlock
+  | HostRenameBlock
+  | CircuitRenameBlock
+  | NamedMoveBlock;
+
+/** A `moved` block between the full names of two steps, handlers or modules. */
+export interface NamedMoveBlock {
+  readonly of: "name";
+  readonly from: FullName;
+  readonly to: FullName;
+  readonly block: Block;
+}
+
+/** A name such as `web / site["blog"] / config`, which consists of a circuit, any module calls and a member. */
+export interface FullName {
+  readonly path: readonly ModulePathSegment[];
+  readonly range: SourceRange;
+}
 
 /** A `moved` block that renames a step, handler or module. */
 export interface StepOrModuleRenameBlock {
