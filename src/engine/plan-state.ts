@@ -9,11 +9,13 @@ import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
 import { ownsInstance, type ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
 import { buildPlan } from "./plan/build-plan.ts";
 import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
+import { findImplicitMoves } from "./plan/moves/implicit-moves.ts";
 import type { PlanningResult } from "./plan/planning-result.ts";
 import type { PlanningOptions } from "./plan/planning-state.ts";
 import { loadWithHostData } from "./plan/read-host-data.ts";
 import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
 import {
+  addMoves,
   applyCountMoves,
   applyMovedBlocks,
   applySelectedMoves,
@@ -132,13 +134,13 @@ async function prepareState(
 }
 
 /**
- * Moves instances in the state to reflect `moved` blocks and an added or removed `count`. With options such as
- * `-target`, only the selected instances are moved.
+ * Moves instances in the state to reflect `moved` blocks, an added or removed `count`, and steps that have another
+ * address (rule C21). With options such as `-target`, only the selected instances are moved.
  */
 function applyMoves(
   options: PlanStateOptions,
   loaded: LoadedConfiguration,
-  { state }: PriorState,
+  { state, begun }: PriorState,
   problems: DiagnosticCollector,
 ): StateAfterMoves {
   const everywhere = applyCountMoves(
@@ -146,9 +148,16 @@ function applyMoves(
     loaded,
   );
   const selection = createSelection(options, loaded, everywhere.state, options.mode);
-  return selection.isPartial
+  const explicit = selection.isPartial
     ? applySelectedMoves(state, everywhere.moves, createMoveFilter(selection, loaded))
     : everywhere;
+  if (options.mode !== "normal") return explicit;
+  const isSelected = createInstanceFilter(options, loaded, explicit.state);
+  // An unfinished create is recorded under its address, and may concern another object.
+  const mayMove: InstanceFilter = (resource, key, expansion) =>
+    !begun.has(resource, key) && isSelected(resource, key, expansion);
+  const { provider } = options;
+  return addMoves(explicit, findImplicitMoves({ loaded, provider, state: explicit.state, mayMove }));
 }
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */

@@ -461,6 +461,7 @@ export const diagnosticCodes: readonly string[] = [
   "missing-loop-variable",
   "missing-map-element",
   "missing-module-source",
+  "missing-moved-block",
   "missing-newline",
   "missing-on-host-removed",
   "missing-opening-brace",

@@ -7,8 +7,10 @@ import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/maintenance-change.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
+import { nullValue } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import {
   getRevision,
@@ -29,9 +31,14 @@ import type { ApplyTimePlan } from "./apply-time-plan.ts";
 export async function skipUntriggeredHandler(
   { provider, idleRevisions }: Pick<ApplyContext, "provider" | "idleRevisions">,
   instance: PlannedInstance,
-  { config }: ApplyTimePlan,
+  plan: ApplyTimePlan,
 ): Promise<ApplyResponse | undefined> {
   const { decision, subject, existing, type } = instance;
+  const { config } = plan;
+  const isUntriggered = () =>
+    !instance.hasPendingNotification && hasOnlyIdleTriggerChanges(instance, config, idleRevisions);
+  if (instance.movedRevisions !== undefined && isInactive(instance))
+    return isUntriggered() ? recordWithoutRunning({ provider, idleRevisions }, instance, plan) : undefined;
   // An empty `requiresReplace` means that the user forced the replacement or the last apply failed, so the handler must
   // run.
   const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
@@ -39,10 +46,9 @@ export async function skipUntriggeredHandler(
   // A `before` action has already run when its instance was deleted, so it needs the new revision.
   if (!isIdle(decision) && getActionPhase(toActionChange(instance)) === "before") return undefined;
   const { object, private: priorPrivate } = existing!;
-  const prior =
-    !instance.hasPendingNotification && hasOnlyIdleTriggerChanges(instance, config, idleRevisions)
-      ? setPath(object, at("triggers"), () => getPath(config, at("triggers"))!)
-      : object;
+  const prior = isUntriggered()
+    ? setPath(object, at("triggers"), () => getPath(config, at("triggers"))!)
+    : object;
   const { planned, requiresReplace, ...response } = await provider.planResource({
     type: type.name,
     prior,
@@ -60,6 +66,27 @@ export async function skipUntriggeredHandler(
     planned,
     plannedPrivate: response.private,
   });
+}
+
+const isInactive = ({ existing }: PlannedInstance): boolean =>
+  existing === undefined || isSkipped(existing.object);
+
+/** Creates the instance of a handler that inherits all its notifications from other handlers (rule C21). */
+async function recordWithoutRunning(
+  { provider, idleRevisions }: Pick<ApplyContext, "provider" | "idleRevisions">,
+  { type, decision }: PlannedInstance,
+  { config, planned, plannedPrivate }: ApplyTimePlan,
+): Promise<ApplyResponse> {
+  const response = await provider.applyResource({
+    type: type.name,
+    prior: nullValue(type.objectType),
+    config,
+    planned,
+    plannedPrivate,
+    decision: { ...decision, skip: { reason: "another handler has already run", isCertain: true } },
+  });
+  idleRevisions.add(getRevision(response.state)?.data);
+  return response;
 }
 
 /**

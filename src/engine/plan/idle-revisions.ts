@@ -38,7 +38,7 @@ const wasRefreshed = ({ unread, object }: RefreshedInstance): boolean =>
   !unread && parseDriftPolicy(getFields(object)!).mode !== "disabled";
 
 /** Checks whether an object may have changed since it got its revision, through drift or an unfinished apply. */
-function hasUnrevisedChange({ existing, type, unsettled }: PlannedInstance): boolean {
+export function hasUnrevisedChange({ existing, type, unsettled }: PlannedInstance): boolean {
   if (existing === undefined) return false;
   const data = decodePrivate(type.schema, existing.private);
   return unsettled || existing.stored.tainted || data.unsettled === true || data.applied.size > 0;
@@ -53,7 +53,9 @@ export function hasRunFor(handler: PlannedInstance, steps: readonly PlannedInsta
   const seen = getSeenRevisions(handler);
   return steps.every((step) => {
     const revision = step.existing && getRevision(step.existing.object)?.data;
-    return !hasUnrevisedChange(step) && (typeof revision !== "string" || seen.has(revision));
+    const isSeen =
+      typeof revision !== "string" || seen.has(revision) || handler.movedRevisions?.has(revision);
+    return isSeen && !hasUnrevisedChange(step);
   });
 }
 
@@ -63,21 +65,21 @@ export const getSeenRevisions = ({ existing }: PlannedInstance): ReadonlySet<unk
 
 /**
  * Checks whether a handler is planned to run because of its triggers, although the known revisions in its old and new
- * triggers differ only in order and in idle revisions.
+ * triggers differ only in order, in idle revisions and in moved ones.
  *
  * @param after the handler's new attributes
  * @param idle the old and new revisions of the steps whose changes perform no operation
  */
 export function hasOnlyIdleTriggerChanges(
-  { decision, existing }: Pick<PlannedInstance, "decision" | "existing">,
+  { decision, existing, movedRevisions }: Pick<PlannedInstance, "decision" | "existing" | "movedRevisions">,
   after: Value,
   idle: ReadonlySet<unknown>,
 ): boolean {
   const isTriggered = decision.action === "replace" ? decision.requiresReplace.length > 0 : decision.runs;
-  if (!isTriggered || existing === undefined) return false;
-  const [old, now] = [existing.object, after].map((object) =>
-    listTriggers(object)
-      .filter((revision) => !idle.has(revision))
+  if (existing === undefined ? movedRevisions === undefined : !isTriggered) return false;
+  const [old, now] = [existing?.object, after].map((object) =>
+    (object === undefined ? [] : listTriggers(object))
+      .filter((revision) => !idle.has(revision) && !movedRevisions?.has(revision))
       .sort()
       .join(),
   );

@@ -79,7 +79,7 @@ function findIdleHandlers(
     if (!hasOnlyIdleTriggerChanges(handler, handler.planned, revisions)) continue;
     if (!findReferencedInstances(handler, notifying).every((one) => idle.has(one))) continue;
     idle.add(handler);
-    revisions.add(getRevision(handler.existing!.object)?.data);
+    revisions.add(handler.existing && getRevision(handler.existing.object)?.data);
   }
   return [...idle];
 }

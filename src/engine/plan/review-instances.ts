@@ -14,6 +14,7 @@ import { compareKeys } from "../state/write-state.ts";
 import { blameHost } from "./failed-hosts.ts";
 import { withInstanceLocation } from "./instance-diagnostics.ts";
 import { markIdleHandlers } from "./mark-idle-handlers.ts";
+import { withMovedNotifications } from "./moves/moved-notifications.ts";
 import { describeRetentions } from "./objects/retained-object-warnings.ts";
 import { findUnselectedObjects } from "./objects/untargeted-step-objects.ts";
 import { objectName, type PlannedInstance } from "./planned-instance.ts";
@@ -55,13 +56,18 @@ export async function reviewInstances(
   problems.withdrawWarnings(
     ({ code, address = "" }) => code === "user-in-use" && verdicts.get(address)?.retention !== undefined,
   );
-  problems.reportAll(describeRetentions(review));
   const getSuccessor = (instance: PlannedInstance) => {
     const verdict = verdicts.get(objectName(instance));
     return verdict?.retainedBy;
   };
   const notifiers = planning.shard?.importNotifiers(decided.filter((one) => !isDeletion(one)));
-  return { instances: markIdleHandlers(decided, getSuccessor, notifiers), verdicts };
+  const notified = withMovedNotifications(decided, planning.moves, getSuccessor);
+  const instances = markIdleHandlers(notified, getSuccessor, notifiers);
+  const final = instances.map(({ decision }, i) =>
+    decision === own[i]!.decision ? own[i]! : { ...own[i]!, decision },
+  );
+  problems.reportAll(describeRetentions(review, final));
+  return { instances, verdicts };
 }
 
 function toChange(instance: PlannedInstance, planning: PlannerWorkingState): Change {

@@ -14,6 +14,7 @@ import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-
 import { hasFinalRun, type Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
+import { withKey } from "../../../values/address.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import {
@@ -76,12 +77,14 @@ export function describeRowAction(
  * Describes where a resource was moved from, such as `host web1`, `step old` or `step old on host web1`. Falls back to
  * the previous address.
  */
-function formerName({ member, role, host }: PlannedChange, movedFrom: string): string {
+function formerName({ circuit, member, ownKey, role, host }: PlannedChange, movedFrom: string): string {
   const old = instanceFromAddress(movedFrom);
   if (old === undefined) return movedFrom;
   const { host: oldHost, member: oldMember = old.name } = old;
-  const otherMember =
-    role !== undefined && oldMember !== member ? [`${role} ${formatMemberPath(oldMember)}`] : [];
+  const prefix = old.circuit === undefined || old.circuit === circuit ? "" : `${old.circuit} / `;
+  const name = prefix + withKey(formatMemberPath(oldMember), old.ownKey);
+  const isSame = prefix === "" && oldMember === member && old.ownKey === ownKey;
+  const otherMember = role === undefined || isSame ? [] : [`${role} ${name}`];
   const otherHost = oldHost !== undefined && oldHost !== host ? [`host ${oldHost}`] : [];
   return [...otherMember, ...otherHost].join(" on ") || movedFrom;
 }

@@ -89,7 +89,7 @@ const applyReview = (
     if (skip !== undefined) return { ...change, decision: withSkip(change.decision, skip) };
     return verdict === undefined ? change : { ...change, decision: verdict.decision };
   }),
-  diagnostics: [...plan.diagnostics, ...describeRetentions(review), ...review.hazards],
+  diagnostics: [...plan.diagnostics, ...describeRetentions(review, changes), ...review.hazards],
 });
 
 function toChange(change: PlannedChange, log: ProviderSideChannel, { resources }: Resources): Change {

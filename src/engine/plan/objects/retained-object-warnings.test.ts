@@ -1,78 +1,114 @@
 import { expect, test } from "vitest";
-import type { PlanReview } from "../../../core/index.ts";
+import { type Change, type PlanReview, providerSchema } from "../../../core/index.ts";
+import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
+import { fromPlain, type PlainObject } from "../../../values/plain-data.ts";
+import { schemaType } from "../../../values/schema/schema.ts";
+import { subjectFromAddress } from "../../step-address.ts";
 import { describeRetentions } from "./retained-object-warnings.ts";
 
-const pair = (address: string, retainedBy: string) => ({ address, retainedBy });
-function warningTexts(
-  ...staying: readonly { address: string; retainedBy: string; keeps?: string; action?: string }[]
-) {
-  const verdicts = new Map(
-    staying.map(({ address, action, retainedBy, keeps = "shared" }) => [
-      { subject: { address }, decision: { action } },
-      { retention: keeps, retainedBy },
-    ]),
+function change(address: string, action: Change["decision"]["action"], settings: PlainObject = {}) {
+  const type = /conn3x_\w+/.exec(address)![0];
+  const object = fromPlain(
+    { ssh: { address: "10.0.0.1" }, ...settings },
+    schemaType(providerSchema.resources.get(type)!),
   );
-  return describeRetentions({ verdicts } as unknown as PlanReview).map(
-    ({ summary, detail, address }) => `${address}: ${summary}: ${detail}`,
-  );
+  const decision = { ...noChangeDecision, action };
+  return { type, subject: subjectFromAddress(address), decision, before: object, after: object };
 }
 
-test("reports all objects of a renamed host in one warning that suggests a moved block", () => {
-  const found = warningTexts(
-    pair('conn3x_file.web__a["web1"]', 'conn3x_file.web__a["www1"]'),
-    pair('conn3x_package.web__b["web1/x"]', 'conn3x_package.web__b["www1/x"]'),
-    pair('module.m["k"].conn3x_file.web__a["web1"]', 'module.m["k"].conn3x_file.web__a["www1"]'),
-  );
-  expect(found).toHaveLength(2);
-  expect(found[0]).toContain("In circuit web, 2 instances of host web1 are being removed");
-  expect(found[0]).toContain("from = host.web1 and to = host.www1");
-  expect(found[1]).toContain('module.m["k"].web / a on web1 is being removed');
-});
+/** Returns the details of the warnings about objects that pass from the first to the second address of each pair. */
+function warn(pairs: readonly (readonly [string, string])[], ...others: ReturnType<typeof change>[]) {
+  const removed = pairs.map(([old]) => change(old, "delete", { revision: "r1" }));
+  const verdicts = new Map(removed.map((one, i) => [one, { retention: "shared", retainedBy: pairs[i]![1] }]));
+  const changes = [...removed, ...pairs.map(([, now]) => change(now, "create")), ...others];
+  return describeRetentions({ verdicts } as unknown as PlanReview, changes).map(({ detail }) => detail);
+}
 
-test("says that a renamed step can still delete the objects", () => {
-  const [found] = warningTexts(pair('conn3x_file.web__old["web1"]', 'conn3x_file.web__new["web1"]'));
-  expect(found).toContain("step new takes the objects over, and removing it later can still delete");
-});
+const block = (place: string, from: string, to: string) =>
+  `add this block ${place} to keep its state:\n\n  moved {\n    from = ${from}\n    to   = ${to}\n  }`;
+const old = 'conn3x_file.web__old["h"]';
+const inSite = (call: string) => `module.${call}.conn3x_file.site__conf["h"]`;
 
-test("uses bracket syntax for a name that is not an identifier", () => {
-  const [found] = warningTexts(pair('conn3x_file.web__a["a.b"]', 'conn3x_file.web__a["c"]'));
-  expect(found).toContain('from = host["a.b"] and to = host.c');
-});
-
-test.each([
-  [
-    "suggests a moved block for a renamed step",
-    'conn3x_file.web__new["web1"]',
-    " If you renamed step old to new,",
-  ],
-  ["does not suggest a moved block for a step in another circuit", 'conn3x_file.app__old["web1"]', undefined],
-  ["does not suggest a moved block for a step of another kind", 'conn3x_line.web__new["web1"]', undefined],
-  [
-    "does not suggest a moved block for a different for_each key",
-    'conn3x_file.web__old["web1/k"]',
-    undefined,
-  ],
-  [
-    "does not suggest a moved block for a step in another module",
-    'module.m.conn3x_file.web__old["web1"]',
-    undefined,
-  ],
-  ["does not suggest a moved block for a resource outside any circuit", "conn3x_file.plain", undefined],
-])("%s", (_, retainedBy, advice) => {
-  const [found] = warningTexts(pair('conn3x_file.web__old["web1"]', retainedBy));
-  if (advice === undefined) expect(found).not.toContain("moved block");
-  else expect(found).toContain(advice);
-});
-
-test.each([
-  ["step", "web", "conn3x_file.web__NAME"],
-  ["module", "web", 'module.web__NAME["k"].conn3x_file.role__a'],
-  ["module", "module.web__outer.role", "module.web__outer.module.role__NAME.conn3x_file.inner__a"],
-])("reports a renamed %s in circuit %s with one warning for all hosts", (noun, circuit, resource) => {
-  const on = (host: string, name: string) => `${resource.replace("NAME", name)}["${host}"]`;
-  const found = warningTexts(...["a", "b"].map((host) => pair(on(host, "old"), on(host, "new"))));
-  expect(found).toEqual([
-    expect.stringContaining(`In circuit ${circuit}, 2 instances of ${noun} old are being removed`),
+test("reports all objects of a renamed host in one warning", () => {
+  const found = warn([
+    ['conn3x_file.web__a["a.b"]', 'conn3x_file.web__a["www1"]'],
+    ['conn3x_package.web__b["a.b/x"]', 'conn3x_package.web__b["www1/x"]'],
   ]);
-  expect(found[0]).toContain(`from = ${noun}.old and to = ${noun}.new`);
+  expect(found).toEqual([expect.stringContaining(block("to circuit web", 'host["a.b"]', "host.www1"))]);
+  expect(found[0]).toContain("The same applies to 1 more.");
+});
+
+test.each([
+  ["a renamed step", old, 'conn3x_file.web__new["h"]', block("to circuit web", "step.old", "step.new")],
+  ["a renamed module", inSite("web__a"), inSite("web__b"), block("to circuit web", "module.a", "module.b")],
+  [
+    "a renamed nested module",
+    inSite("web__outer.module.role__a"),
+    inSite("web__outer.module.role__b"),
+    block("to circuit module.web__outer.role", "module.a", "module.b"),
+  ],
+  [
+    "a renamed circuit",
+    old,
+    'conn3x_file.app__old["h"]',
+    block("to circuit app", "circuit.web", "circuit.app"),
+  ],
+  [
+    "a move to another circuit",
+    old,
+    'conn3x_file.app__new["h"]',
+    block("to circuit app", "web / old", "app / new"),
+  ],
+  ["a move into a module", old, inSite("web__a"), block("to circuit web", "web / old", "web / a / conf")],
+  [
+    "another key of a module",
+    inSite('web__a["x"]'),
+    inSite('web__a["y"]'),
+    block("to circuit web", 'web / a["x"]', 'web / a["y"]'),
+  ],
+  [
+    "a move out of a deleted module",
+    inSite("web__a"),
+    old,
+    block("outside the circuits", "module.web__a.conn3x_file.site__conf", "conn3x_file.web__old"),
+  ],
+  [
+    "another key of a step",
+    old,
+    'conn3x_file.web__old["h/k"]',
+    block("outside the circuits", old, 'conn3x_file.web__old["h/k"]'),
+  ],
+])("prints the moved block for %s", (_, from, to, expected) => {
+  expect(warn([[from, to]])).toEqual([expect.stringContaining(expected)]);
+});
+
+test("moves only the step if the rest of its module stays", () => {
+  const rest = change('module.web__a.conn3x_file.site__other["h"]', "none");
+  expect(warn([[inSite("web__a"), inSite("web__b")]], rest)[0]).toContain("from = web / a / conf\n");
+});
+
+test("suggests no moved block for a step of another kind", () => {
+  expect(warn([[old, 'conn3x_line.web__new["h"]']])[0]).not.toContain("moved {");
+});
+
+test("names only the handlers that the old step notified", () => {
+  const handler = (name: string, revision: string) =>
+    change(`conn3x_service_action.web__${name}["h"]`, "replace", { triggers: [revision] });
+  const [found] = warn(
+    [[old, 'conn3x_file.web__new["h"]']],
+    handler("restart", "r1"),
+    handler("other", "r2"),
+  );
+  expect(found).toContain("to avoid running web / restart:");
+});
+
+test("warns about a renamed command, but not about another one", () => {
+  const replace = (run: string) =>
+    warn(
+      [],
+      change('conn3x_command.web__a["h"]', "delete", { run: "make" }),
+      change('conn3x_command.web__b["h"]', "create", { run }),
+    );
+  expect(replace("make")).toEqual([expect.stringContaining("to avoid running web / b:")]);
+  expect(replace("make install")).toEqual([]);
 });

@@ -1,18 +1,24 @@
 /**
- * @module Warns when a file or other object is not deleted because another resource still manages it. If a rename
- * affects many objects, they are reported in a single warning.
+ * @module Warns when a file or other object is not deleted because another resource still manages it. If the cause looks
+ * like a rename, one warning covers all affected instances and prints the `moved` block (rule C21).
  */
 
-import { splitResourceName } from "../../../compiler/index.ts";
-import type { PlanReview } from "../../../core/index.ts";
+import { type Change, type PlanReview, providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../../diagnostics/name-list.ts";
+import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
+import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
-import { type InstanceAddress, parseAddress, splitHostKey, withKey } from "../../../values/address.ts";
+import { getFields } from "../../../revision/proposed-new-state.ts";
+import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { isIdentifier } from "../../../values/lexical-rules.ts";
+import { isObservable } from "../../../values/schema/schema.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { subjectFromAddress } from "../../step-address.ts";
+import { getRevision, listRevisions } from "../idle-revisions.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
+import { type SuggestedMove, splitName, suggestMovedBlock } from "../moves/suggest-moved-block.ts";
+import { identifyAction } from "../moves/work-identity.ts";
 
 /**
  * An object, such as a file, that is not deleted because a second instance also manages it. It includes the addresses
@@ -21,6 +27,7 @@ import { instanceLocation } from "../instance-diagnostics.ts";
 interface RetainedObject {
   readonly address: string;
   readonly retainedBy: string;
+  /** It is absent for a command or handler, which has no object. */
   readonly keeps?: KeepOnHostReason;
   /**
    * The planned action for the resource that stops managing the object. This is `update` if the step is being disabled
@@ -29,31 +36,33 @@ interface RetainedObject {
   readonly action?: InstancePlanAction;
 }
 
-/** Returns the warnings about the objects that a review leaves to other instances. */
-export function describeRetentions({ verdicts }: PlanReview): readonly Diagnostic[] {
+/** The parts of a planned change that the warnings depend on. */
+type ReviewedChange = Pick<Change, "type" | "subject" | "decision" | "before" | "after">;
+
+/**
+ * Returns the warnings about the objects that a review leaves to other instances, and about apparent renames.
+ *
+ * @param changes all instances with their final decisions
+ */
+export function describeRetentions(
+  { verdicts }: PlanReview,
+  changes: readonly ReviewedChange[],
+): readonly Diagnostic[] {
   const retained = [...verdicts].flatMap(([{ subject, decision }, { retention, retainedBy }]) =>
     retention === undefined
       ? []
       : { keeps: retention, retainedBy: retainedBy!, address: subject.address, action: decision.action },
   );
+  // Do not warn when a `when` condition becomes false. Two steps with opposite conditions may deliberately manage the
+  // same object.
+  const same = retained.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
   return [
-    ...retainedObjectWarnings(retained),
+    ...renameWarnings([...same, ...findRenamedActions(changes)], changes),
+    ...retained.filter(({ keeps }) => keeps === "managed_contents").map(retainedDirectoryWarning),
     ...[...verdicts].flatMap(([{ subject }, { retention, retainedBy }]) =>
       retention === undefined ? previousObjectWarning(subject.address, retainedBy) : [],
     ),
   ];
-}
-
-/**
- * Returns warnings for objects that are not deleted because another instance manages them. If the cause looks like a
- * renamed host, step or module, one warning covers all affected objects.
- */
-function retainedObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
-  const directories = retained.filter(({ keeps }) => keeps === "managed_contents");
-  // Do not warn when a `when` condition becomes false. Two steps with opposite conditions may deliberately manage the
-  // same object.
-  const same = retained.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
-  return [...sameObjectWarnings(same), ...directories.map(retainedDirectoryWarning)];
 }
 
 /** Returns a warning if an update moves a step to another object and leaves the previous one to another step. */
@@ -81,96 +90,103 @@ const retainedDirectoryWarning = ({ address, retainedBy }: RetainedObject): Diag
     locationFromAddress(address),
   );
 
-function sameObjectWarnings(retained: readonly RetainedObject[]): readonly Diagnostic[] {
-  const renamed = groupBy(retained, (object) => {
-    const rename = detectRename(object);
-    return rename === undefined ? "" : JSON.stringify(rename);
-  });
-  return [...renamed].flatMap(([rename, objects]) =>
-    rename === "" || objects.length === 1
-      ? objects.map(retainedObjectWarning)
-      : [renameWarning(JSON.parse(rename) as AddressRename, objects)],
-  );
-}
-
-/**
- * The old and new name of a renamed host, step or module. `circuit` is the name of the enclosing block, including its
- * module path.
- */
-interface AddressRename {
-  readonly noun: "host" | "step" | "module";
-  readonly circuit: string;
-  readonly from: string;
-  readonly to: string;
-}
-
-function retainedObjectWarning({ address, retainedBy }: RetainedObject): Diagnostic {
-  const rename = detectRename({ address, retainedBy });
-  const detail =
-    address === retainedBy
-      ? `${displayNameFromAddress(address)} is being replaced, but the old and new instances manage the same object on the host. The object will be updated in place instead of being deleted.`
-      : `${displayNameFromAddress(address)} is being removed, but ${displayNameFromAddress(retainedBy)} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${rename === undefined ? "" : movedBlockHint(rename)}`;
-  return warningDiagnostic(
-    "object-not-deleted",
-    "Object will not be deleted from the host",
-    detail,
-    locationFromAddress(address),
-  );
-}
-
-function renameWarning(rename: AddressRename, objects: readonly RetainedObject[]): Diagnostic {
-  const { noun, circuit, from, to } = rename;
-  return warningDiagnostic(
-    "object-not-deleted",
-    "Objects will not be deleted from the host",
-    `In circuit ${circuit}, ${objects.length} instances of ${noun} ${from} are being removed, but ${noun} ${to} manages the same objects. The old instances are removed from the state only, and the objects stay on the host.${movedBlockHint(rename)}`,
-    locationFromAddress(objects[0]!.address),
-  );
-}
-
-/** Returns the hint to add a `moved` block, which preserves the state across a rename. */
-const movedBlockHint = ({ noun, from, to }: AddressRename): string =>
-  ` If you renamed ${noun} ${from} to ${to}, keep its state by adding a moved block to the circuit with from = ${formatReference(noun, from)} and to = ${formatReference(noun, to)}. Without it, ${noun} ${to} takes the objects over, and removing it later can still delete those that Conn3x created.`;
-
-const formatReference = (noun: string, name: string): string =>
-  isIdentifier(name) ? `${noun}.${name}` : `${noun}[${JSON.stringify(name)}]`;
-
-/**
- * Checks whether the old and new resource addresses differ only in one host, step or module name, which suggests a
- * rename. The state does not record renames, so they must be inferred from addresses.
- */
-function detectRename({ address, retainedBy }: RetainedObject): AddressRename | undefined {
-  const [old, now] = [parseAddress(address), parseAddress(retainedBy)];
-  if (old === undefined || now === undefined || old.modules.length !== now.modules.length) return undefined;
-  const [before, after] = [splitNamedParts(old), splitNamedParts(now)];
-  const [at, ...more] = [...before.keys()].filter((i) => before[i]!.name !== after[i]!.name);
-  if (at === undefined || more.length > 0) return undefined;
-  if (before.some(({ rest }, i) => rest !== after[i]!.rest)) return undefined;
-  const [{ noun, circuit, name: from }, { name: to }] = [before[at]!, after[at]!];
-  if (from === undefined || to === undefined) return undefined;
-  const modules = old.modules.slice(0, at).map(({ name, key }) => `module.${withKey(name, key)}.`);
-  return { noun, circuit: modules.join("") + circuit, from, to };
-}
-
-/** A host, step or module name within a resource address, which a `moved` block can rename. */
-interface RenamableAddressPart extends Pick<AddressRename, "noun" | "circuit"> {
-  /** The name of the host, step or module, or undefined if it is declared outside a `circuit` block. */
-  readonly name: string | undefined;
-  /** The rest of this address segment. It must be identical in both addresses for the change to count as a rename. */
-  readonly rest: string;
-}
-
-/** Splits an address into its renameable parts: the modules (outermost first), the step and the host. */
-function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonly RenamableAddressPart[] {
-  const member = (noun: AddressRename["noun"], compiled: string, rest: unknown): RenamableAddressPart => {
-    const { circuit = compiled, member: own } = splitResourceName(compiled) ?? {};
-    return { noun, circuit, name: own, rest: JSON.stringify([circuit, rest]) };
+/** Finds the commands, reboots and handlers that run because they replace an identical one with another address. */
+function findRenamedActions(changes: readonly ReviewedChange[]): readonly RetainedObject[] {
+  const identify = ({ type: name, subject, decision, before, after }: ReviewedChange) => {
+    const object = decision.action === "delete" ? before : after;
+    const schema = providerSchema.resources.get(name);
+    if (!schema || isObservable(schema) || isSkipped(object)) return undefined;
+    const action = identifyAction({ name, schema }, object);
+    // With `run_on`, unrelated hosts perform the same action on one machine.
+    return action && (getFields(object)!.get("delegated")?.data ? action + subject.host : action);
   };
-  const step = member("step", name, type);
-  const hostKey = typeof key === "string" && step.name !== undefined ? splitHostKey(key) : undefined;
-  return [
-    ...modules.map((module) => member("module", module.name, module.key)),
-    step,
-    { noun: "host", circuit: step.circuit, name: hostKey?.host, rest: hostKey?.own ?? "" },
-  ];
+  const removed = groupBy(changes.filter(isDeleted), identify);
+  if (removed.size === 0) return [];
+  const added = groupBy(
+    changes.filter((one) => one.decision.action === "create" && willRun(one)),
+    identify,
+  );
+  return [...removed].flatMap(([action, [old, ...others]]) => {
+    const [successor, ...more] = added.get(action) ?? [];
+    if (action === undefined || successor === undefined || others.length + more.length > 0) return [];
+    return { address: old!.subject.address, retainedBy: successor.subject.address };
+  });
+}
+
+const isDeleted = ({ decision }: ReviewedChange): boolean => decision.action === "delete";
+
+const willRun = ({ decision, after }: ReviewedChange): boolean =>
+  !isIdle(decision) && !isUpToDate(decision) && !isSkipped(after) && !isRecordedWithoutRunning(decision);
+
+/** Returns one warning for all instances that the same `moved` block would cover. */
+function renameWarnings(
+  pairs: readonly RetainedObject[],
+  changes: readonly ReviewedChange[],
+): readonly Diagnostic[] {
+  if (pairs.length === 0) return [];
+  const staying = changes.filter((one) => !isDeleted(one));
+  const names = new Set(
+    staying.flatMap(({ subject }) =>
+      splitName(subject.address).map((_, i, all) => all.slice(0, i + 1).join(" / ")),
+    ),
+  );
+  const findRuns = createRunFinder(changes);
+  const suggest = (pair: RetainedObject) =>
+    suggestMovedBlock(pair.address, pair.retainedBy, (name) => !names.has(name));
+  return [...groupBy(pairs, (pair) => JSON.stringify(suggest(pair) ?? pair)).values()].map((group) => {
+    const move = suggest(group[0]!);
+    const hint =
+      move === undefined ? "" : formatHint(move, [...new Set(group.flatMap((pair) => findRuns(pair, move)))]);
+    const objects = group.filter(({ keeps }) => keeps !== undefined);
+    const { address, retainedBy } = objects[0] ?? group[0]!;
+    const [old, successor] = [address, retainedBy].map(displayNameFromAddress);
+    const location = locationFromAddress(address);
+    if (objects.length === 0) {
+      const detail = `${old} is being removed, and the new ${successor} does the same.${hint}`;
+      return warningDiagnostic(
+        "missing-moved-block",
+        "Renamed step or handler will run again",
+        detail,
+        location,
+      );
+    }
+    const more = objects.length === 1 ? "" : ` The same applies to ${objects.length - 1} more.`;
+    const detail =
+      address === retainedBy
+        ? `${old} is being replaced, but the old and new instances manage the same object on the host. The object will be updated in place instead of being deleted.`
+        : `${old} is being removed, but ${successor} manages the same object on the same host. The old instance is removed from the state only, and the object stays on the host.${more}${hint}`;
+    return warningDiagnostic(
+      "object-not-deleted",
+      "Object will not be deleted from the host",
+      detail,
+      location,
+    );
+  });
+}
+
+/** Returns a function that names the commands and handlers that run because an instance has a new address. */
+function createRunFinder(
+  changes: readonly ReviewedChange[],
+): (pair: RetainedObject, move: SuggestedMove) => readonly string[] {
+  const byAddress = new Map(changes.map((one) => [one.subject.address, one]));
+  const triggered = groupBy(
+    changes.filter((one) => (one.decision.action === "replace" || one.decision.runs) && willRun(one)),
+    ({ subject }) => subject.host,
+  );
+  const name = ({ subject }: ReviewedChange) => displayName({ ...subject, host: undefined });
+  return ({ address, retainedBy, keeps }, { isRename }) => {
+    const { before, subject } = byAddress.get(address)!;
+    const revision = getRevision(before)?.data;
+    const notified = ((isRename && triggered.get(subject.host)) || []).filter((one) => {
+      const triggers = getFields(one.before)?.get("triggers");
+      return triggers !== undefined && listRevisions(triggers).some((seen) => seen === revision);
+    });
+    return [...(keeps === undefined ? [byAddress.get(retainedBy)!] : []), ...notified].map(name);
+  };
+}
+
+function formatHint({ circuit, from, to }: SuggestedMove, runs: readonly string[]): string {
+  const place = circuit === undefined ? "outside the circuits" : `to circuit ${circuit}`;
+  const effect = runs.length === 0 ? "keep its state" : `avoid running ${formatNameList(runs)}`;
+  return `\n\nIf this is a rename or a move, add this block ${place} to ${effect}:\n\n  moved {\n    from = ${from}\n    to   = ${to}\n  }`;
 }

@@ -107,6 +107,15 @@ export function applySelectedMoves(
   return { state: workingState, moves: selected };
 }
 
+/** Applies further moves, whose destinations must be free, to a copy of the state. */
+export function addMoves(earlier: StateAfterMoves, added: readonly MovedInstance[]): StateAfterMoves {
+  if (added.length === 0) return earlier;
+  const state = new MutableState(earlier.state.toFile({ serial: 0, lineage: "" }));
+  const moves = new Map(earlier.moves);
+  for (const move of added) moveInstance(state, moves, move);
+  return { state, moves };
+}
+
 /**
  * Applies the implicit moves that result from adding or removing `count` on a resource or module. As in OpenTofu, the
  * single instance and the instance with index 0 are treated as the same object.
