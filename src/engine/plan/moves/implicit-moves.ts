@@ -4,6 +4,7 @@
  */
 
 import type { Provider } from "../../../core/index.ts";
+import { listTriggers } from "../../../revision/handler-triggers.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { type InstanceKey, splitResourceAddress } from "../../../values/address.ts";
@@ -23,7 +24,6 @@ import {
 import { getInstanceSubject, type InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import { expandBeforePlanning } from "../../select/configured-instances.ts";
 import type { MutableState } from "../../state/state.ts";
-import { listRevisions } from "../idle-revisions.ts";
 import type { MovedInstance } from "../stored/moved-blocks.ts";
 import { collectRemovedBlocks, matchesRemovedBlock } from "../stored/removed-blocks.ts";
 import { identifyAction, identifyObject } from "./work-identity.ts";
@@ -150,8 +150,10 @@ function pair(
   const pairs: [Candidate, Candidate][] = [];
   const [sources, targets] = [new Set(removed), new Set(added)];
   for (const to of added.filter(({ subject }) => subject.role === "handler")) {
-    const revisions = new Set(listTriggers(to));
-    const from = [...sources].find((one) => listTriggers(one).some((revision) => revisions.has(revision)));
+    const revisions = new Set(listTriggers(to.object));
+    const from = [...sources].find((one) =>
+      listTriggers(one.object).some((revision) => revisions.has(revision)),
+    );
     if (from === undefined) continue;
     pairs.push([from, to]);
     sources.delete(from);
@@ -164,6 +166,3 @@ function pair(
 }
 
 const isDisabled = (object: Value): boolean => isSkippedByCondition(getFields(object)!) === true;
-
-const listTriggers = ({ object }: Candidate): readonly string[] =>
-  listRevisions(getFields(object)!.get("triggers")!);

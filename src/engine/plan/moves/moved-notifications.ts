@@ -3,14 +3,14 @@
  * into a module that has its own handler (rule C21). Neither handler has to run for such a step.
  */
 
+import { listTriggers } from "../../../revision/handler-triggers.ts";
 import { getMaintenancePhase } from "../../../revision/maintenance-action.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { once } from "../../../values/memoize.ts";
 import type { Value } from "../../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "../change-reasons.ts";
-import { getRevision, getSeenRevisions, hasUnrevisedChange, listRevisions } from "../idle-revisions.ts";
+import { getRevision, getSeenRevisions, hasUnrevisedChange } from "../idle-revisions.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { MovedInstancesByAddress } from "../stored/moved-blocks.ts";
 import { identifyAction } from "./work-identity.ts";
@@ -70,12 +70,12 @@ function findMovedRevisions(
     const current = new Set(steps.map(getStoredRevision));
     return stored.filter((peer) => hasSameAction(peer, peer.existing!.object) && isUpToDate(peer, current));
   });
-  // A handler is also missing from the state while it is pending (rule C17), so a new `notify` alone proves nothing.
+  // External engines remove a pending handler from the state (rule C17), so a new `notify` alone proves nothing.
   const isInherited = (step: PlannedInstance, revision: unknown): boolean =>
     listPeers().some(
       (peer) =>
         getSeenRevisions(peer).has(revision) &&
-        (moves.has(step.subject.address) || !listPlannedRevisions(peer).includes(revision)),
+        (moves.has(step.subject.address) || !listTriggers(peer.planned).includes(revision)),
     );
   // A change may take a file away from the handler's service, for example by moving it to that of another service.
   const isReleased = (step: PlannedInstance, revision: unknown): boolean =>
@@ -98,11 +98,6 @@ function findMovedRevisions(
 }
 
 const getStoredRevision = ({ existing }: PlannedInstance): unknown => getRevision(existing!.object)?.data;
-
-function listPlannedRevisions({ planned }: PlannedInstance): readonly unknown[] {
-  const triggers = getFields(planned)?.get("triggers");
-  return triggers === undefined ? [] : listRevisions(triggers);
-}
 
 /** Checks whether a stored handler has succeeded, and has missed no change or removal of its steps since then. */
 const isUpToDate = (handler: PlannedInstance, current: ReadonlySet<unknown>): boolean =>
