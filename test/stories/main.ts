@@ -1,17 +1,16 @@
 /** @module Runs generated or saved stories on a lab host, and reports the violations. See README.md. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
-import { openLab } from "../support/lab/lab.ts";
 import { generateStories } from "./generate.ts";
 import { loadProduct } from "./product.ts";
 import { runStory, type StoryResult } from "./run-story.ts";
 import { shrinkStory } from "./shrink.ts";
-import { createStage } from "./stage.ts";
 import { type Story, withoutKills } from "./story.ts";
 import { controllerFiles } from "./themes/files.ts";
 import { themes } from "./themes/index.ts";
+import { withStage } from "./with-stage.ts";
 
 const text = { type: "string" } as const;
 const { values: options, positionals: files } = parseArgs({
@@ -87,42 +86,22 @@ async function runStories(
   return failed;
 }
 
-/** Returns a signal that aborts on SIGINT or SIGTERM. Ending the process at once would leave its lab running. */
-function watchInterrupts(): AbortSignal {
-  const controller = new AbortController();
-  for (const name of ["SIGINT", "SIGTERM"]) process.on(name, () => controller.abort());
-  return controller.signal;
-}
-
 async function main(): Promise<void> {
   const stories = selectStories();
   const product = loadProduct(resolve(options.product ?? __dirname));
   const out = resolve(options.out ?? join(tmpdir(), "conn3x-story-results"));
   mkdirSync(out, { recursive: true });
-  const interrupt = watchInterrupts();
-  const lab = await openLab({ name: `stories-${process.pid}` });
-  const directory = mkdtempSync(join(tmpdir(), "conn3x-story-"));
-  try {
-    const [host] = await lab.up(["web1"]);
-    process.chdir(directory);
+  await withStage(async (stage, interrupt) => {
     for (const [path, content] of Object.entries(controllerFiles)) {
       mkdirSync(dirname(path), { recursive: true });
       writeFileSync(path, content);
     }
-    const stage = createStage(host!, lab.keyFile);
     // The signal also interrupts the CLI, so the result of the current story is meaningless.
     const run = (story: Story) => runStory(story, product, stage).finally(() => interrupt.throwIfAborted());
-    const failed = await runStories(stories, run, out).finally(stage.close);
+    const failed = await runStories(stories, run, out);
     print(`${failed} of ${stories.length} stories failed. The transcripts are in ${out}.`);
     process.exitCode = failed === 0 ? 0 : 1;
-  } catch (error) {
-    if (!interrupt.aborted) throw error;
-    print("Interrupted.");
-    process.exitCode = 130;
-  } finally {
-    await lab.down();
-    rmSync(directory, { recursive: true, force: true });
-  }
+  });
 }
 
 void main();

@@ -1,0 +1,99 @@
+/** @module The oracle, which compares the host after an edit with a fresh one. */
+import { isDeepStrictEqual } from "node:util";
+import type { Snapshot } from "../oracle/snapshot.ts";
+import { type Configuration, expand, vendorService } from "./configuration.ts";
+import { describeFreshHost, describeObjects, describeService } from "./fresh-host.ts";
+import { packageName, type ServiceStatus } from "./services.ts";
+
+/** The verdicts, starting with the worst. */
+export const verdicts = [
+  "failed apply",
+  "wrong host",
+  "lost handler",
+  "non-empty next plan",
+  "announced lost handler",
+  "needless restart",
+  "ok",
+] as const;
+
+export type Verdict = (typeof verdicts)[number];
+
+export interface Finding {
+  readonly verdict: Verdict;
+  readonly detail: string;
+}
+
+/** The paths that the probe covers. */
+const probedPaths = new RegExp(
+  `^/etc/(passwd|group|g?shadow|sub[ug]id)$|^/var/lib/(dpkg|apt)/|^/usr/share/${packageName}`,
+);
+
+/**
+ * Compares a snapshot with that of a fresh host.
+ * @param history all configurations that were applied to the host, ending with the current one
+ */
+export function judgeHost(snapshot: Snapshot, history: readonly Configuration[]): readonly Finding[] {
+  const expected = describeFreshHost(history.at(-1)!);
+  const kept = history
+    .flatMap((configuration) => expand(configuration).steps)
+    .filter((step) => step.isKept && step.isEnabled)
+    .flatMap((step) => Object.keys(describeObjects(step)));
+  const groups = new Map(
+    Object.entries(snapshot).flatMap(([key, id]) => (key.startsWith("group:") ? [[id.trim(), key.slice(6)]] : [])),
+  );
+  const nameGroup = (id: string) => groups.get(id) ?? id;
+  const read = (key: string) =>
+    key.startsWith("group:")
+      ? snapshot[key] && nameGroup(snapshot[key].trim())
+      : snapshot[key]?.replace(/(?<=^\d+ \d+:)\d+/, nameGroup);
+  const show = (value: string | undefined) => (value === undefined ? "absent" : JSON.stringify(value));
+  return Object.keys({ ...expected, ...snapshot })
+    .filter((key) => !probedPaths.test(key) && (key in expected || !kept.includes(key)))
+    .filter((key) => read(key) !== expected[key])
+    .map((key) => ({ verdict: "wrong host", detail: `${key} is ${show(read(key))}, not ${show(expected[key])}` }));
+}
+
+/**
+ * Checks that a service runs with the current files, and was left alone if they did not change.
+ * @param configurations the configuration before the edit, followed by those that the edit applied
+ * @param output the output of the edit's applies
+ */
+export function judgeService(
+  { name, isRunning, loaded, events }: ServiceStatus,
+  configurations: readonly Configuration[],
+  output: string,
+): readonly Finding[] {
+  const states = configurations.map((configuration) => ({
+    ...describeService(configuration, name),
+    notifications: expand(configuration)
+      .steps.filter((step) => step.service === name && step.notify)
+      .map((step) => `${step.object} ${step.notify}`),
+  }));
+  const transitions = states.slice(1).map((after, index) => ({ before: states[index]!, after }));
+  const { isManaged, lines } = states.at(-1)!;
+  if (isRunning !== isManaged && (isManaged || name !== vendorService))
+    return [{ verdict: "wrong host", detail: `${name} is ${isRunning ? "still" : "not"} running` }];
+  if (!isRunning) return [];
+
+  // A removal does not notify if it includes the last step that manages the service.
+  const wasReleased = name === vendorService && transitions.some(({ before, after }) => before.isManaged && !after.isManaged);
+  if (!isDeepStrictEqual(loaded, lines) && !wasReleased) {
+    const verdict = isAnnounced(name, output) ? "announced lost handler" : "lost handler";
+    return [{ verdict, detail: `${name} has loaded [${loaded.join(", ")}], not [${lines.join(", ")}]` }];
+  }
+  const hasReason = transitions.some(
+    ({ before, after }) =>
+      !isDeepStrictEqual(before.inputs, after.inputs) ||
+      after.notifications.some((notification) => !before.notifications.includes(notification)),
+  );
+  if (events.length === 0 || hasReason) return [];
+  return [{ verdict: "needless restart", detail: `${name} logged ${events.join(", ")}` }];
+}
+
+/** Checks whether one warning has both the code `handler-not-run` and the name of the service outside a path. */
+function isAnnounced(service: string, output: string): boolean {
+  const name = new RegExp(`(?<![\\w/-])${service}(?![\\w/-])`);
+  return output
+    .split(/^(?=\W*(?:Warning|Error):)/m)
+    .some((text) => /^\W*Warning:/.test(text) && text.includes("handler-not-run") && name.test(text));
+}

@@ -1,0 +1,24 @@
+/** @module Makes seeded choices. */
+import fc from "fast-check";
+
+export interface Random {
+  /** Returns an integer from 0 to `limit - 1`. */
+  below(limit: number): number;
+  chance(percent: number): boolean;
+  /** Returns one of the items, or undefined if there are none. */
+  pick<T>(items: readonly T[]): T | undefined;
+  /** Returns the prefix with a number that no other name has. */
+  name(prefix: string): string;
+}
+
+export function createRandom(seed: number): Random {
+  const numbers = fc.sample(fc.infiniteStream(fc.nat()), { seed, numRuns: 1, unbiased: true })[0]!;
+  const below = (limit: number): number => numbers.next().value % limit;
+  let names = 0;
+  return {
+    below,
+    chance: (percent) => below(100) < percent,
+    pick: (items) => items[below(items.length)],
+    name: (prefix) => `${prefix}${++names}`,
+  };
+}

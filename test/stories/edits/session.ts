@@ -1,0 +1,105 @@
+/** @module Applies edits to a host that starts clean, and collects the findings and a transcript. */
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import { createPatch } from "diff";
+import type { Stage } from "../stage.ts";
+import { type Configuration, vendorService } from "./configuration.ts";
+import type { Engine } from "./engines.ts";
+import { describeService } from "./fresh-host.ts";
+import type { Apply, Round } from "./generate.ts";
+import { type Finding, judgeHost, judgeService, verdicts } from "./judge.ts";
+import { renderMovedBlocks } from "./moved-blocks.ts";
+import { renderFiles } from "./render.ts";
+import { faultScripts, readServices, servicesTheme } from "./services.ts";
+
+export interface Session {
+  /** Runs the applies of a round, and returns the findings, starting with the worst. */
+  play(round: Round): Promise<readonly Finding[]>;
+  /** Returns the differences between the configurations, the output of the commands and the findings so far. */
+  transcript(): string;
+}
+
+/** Restores the host, and deletes the configuration and the state from the working directory. */
+export async function startSession(stage: Stage, engine: Engine): Promise<Session> {
+  const { host } = stage;
+  const history: Configuration[] = [];
+  const transcript: string[] = [];
+  let files: Readonly<Record<string, string>> = {};
+  await stage.enter(servicesTheme);
+  for (const name of readdirSync("."))
+    if (name !== "known_hosts" && name !== "engine.tfrc") rmSync(name, { recursive: true });
+
+  function write(configuration: Configuration): void {
+    history.push(configuration);
+    const moved = engine.name === "plain" && renderMovedBlocks(history);
+    const next = { ...renderFiles(configuration, engine.name, stage), ...(moved && { "moved.tf": moved }) };
+    for (const path of Object.keys({ ...files, ...next })) {
+      const text: string | undefined = next[path as keyof typeof next];
+      if (text === files[path]) continue;
+      transcript.push(createPatch(path, files[path] ?? "", text ?? "").replace(/^.*\n.*\n/, ""));
+      if (text === undefined) rmSync(path.startsWith("modules/") ? dirname(path) : path, { recursive: true });
+      else {
+        mkdirSync(dirname(path), { recursive: true });
+        writeFileSync(path, text);
+      }
+    }
+    files = next;
+  }
+
+  async function run(...args: string[]) {
+    const result = await engine.run([...args, "-no-color"]);
+    transcript.push(`$ ${args.join(" ")}\n${result.output}[exit ${result.status}]`);
+    return result;
+  }
+
+  async function apply({ description, configuration, fault }: Apply) {
+    transcript.push(`\n=== ${description}${fault ? ` (fault: ${fault})` : ""}`);
+    write(configuration);
+    if (fault) await host.must(faultScripts[fault][0]);
+    const result = await run("apply", "-auto-approve");
+    if (fault) await host.must(faultScripts[fault][1]);
+    return result;
+  }
+
+  async function inspect(configurations: readonly Configuration[], output: string): Promise<Finding[]> {
+    const services = await readServices(host);
+    const findings = [
+      ...judgeHost(await stage.snapshot(), history),
+      ...services.flatMap((service) => judgeService(service, configurations, output)),
+    ];
+    for (const { name, events } of services)
+      if (events.length > 0) transcript.push(`${name} logged: ${events.join(", ")}`);
+    const plan = await run("plan", "-detailed-exitcode");
+    if (plan.status !== 0) findings.push({ verdict: "non-empty next plan", detail: `exit status ${plan.status}` });
+    // The user restarts the services that Conn3x was allowed to leave behind, so that the next edit is not blamed.
+    const outdated = services.filter(({ name, isRunning, loaded }) =>
+      isRunning ? !isDeepStrictEqual(loaded, describeService(history.at(-1)!, name).lines) : name === vendorService,
+    );
+    if (outdated.length > 0) {
+      const command = `systemctl restart ${outdated.map(({ name }) => name).join(" ")}`;
+      transcript.push(`$ ${command}`);
+      await host.exec(`${command}; : >/run/edits/log`);
+    }
+    return findings;
+  }
+
+  async function play(round: Round): Promise<readonly Finding[]> {
+    const before = history.at(-1) ?? { circuits: [], hasDependsOn: false };
+    const results = [];
+    for (const item of round) results.push(await apply(item));
+    const { status, output } = results.at(-1)!;
+    const findings: Finding[] =
+      status === 0
+        ? await inspect(
+            [before, ...round.map(({ configuration }) => configuration)],
+            results.map((result) => result.output).join("\n"),
+          )
+        : [{ verdict: "failed apply", detail: /Error: (.*)/.exec(output)?.[1] ?? `exit status ${status}` }];
+    findings.sort((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict));
+    transcript.push(...findings.map(({ verdict, detail }) => `!!! ${verdict}: ${detail}`));
+    return findings;
+  }
+
+  return { play, transcript: () => `${transcript.join("\n")}\n` };
+}
