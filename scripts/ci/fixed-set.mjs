@@ -38,6 +38,7 @@ export const fixedSet = findTestFiles([
   "test/integration/engine/interruption.property",
   "test/e2e/engines/embedded-revision",
   "test/e2e/faults/change-records",
+  "test/e2e/stories/edits",
 
   // Leaked secrets
   "test/contract/secrets",

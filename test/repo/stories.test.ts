@@ -2,6 +2,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { expect, test } from "vitest";
+import type { Configuration, Step } from "../stories/edits/configuration.ts";
+import { generateSequences } from "../stories/edits/generate.ts";
+import { judgeHost, judgeService } from "../stories/edits/judge.ts";
 import { generateStories } from "../stories/generate.ts";
 import { fileSample, systemSample } from "../stories/sample.ts";
 import { shrinkStory } from "../stories/shrink.ts";
@@ -24,7 +27,7 @@ test("the sample that CI runs includes every theme", () => {
 });
 
 test("the harness imports only test code", () => {
-  const files = new Set([join(root, "test/stories/main.ts")]);
+  const files = new Set(["main.ts", "edits/main.ts"].map((name) => join(root, "test/stories", name)));
   for (const file of files)
     for (const [, path] of readFileSync(file, "utf8").matchAll(/(?:from|import)[ (]"(\.[^"]+)"/g))
       files.add(join(dirname(file), path!));
@@ -47,4 +50,46 @@ test("shrinking keeps only the step that causes the failure, within its limit", 
   await shrinkStory(story!, stillFails, 2);
   expect(runs).toBe(2);
   expect(await shrinkStory(story!, stillFails, 20)).toMatchObject({ steps: [{ name: "b" }], events: [] });
+});
+
+test("a seed determines the edits, and a larger count only adds to them", () => {
+  expect(generateSequences(20, 7).slice(0, 1)).toEqual(generateSequences(10, 7));
+});
+
+/** Returns a configuration with one file for the service that the host already has. */
+function withSite(version: number): Configuration {
+  const file: Step = { kind: "file", name: "site", service: "gateway", file: "site", mode: "0644", version };
+  const handler = { id: "reload", name: "reload", service: "gateway", action: "reload" } as const;
+  return {
+    circuits: [{ id: "base", members: [{ ...file, notify: "reload" }], handlers: [handler] }],
+    hasDependsOn: false,
+  };
+}
+
+test.each([
+  [2, "site 2", "", undefined],
+  [1, "site 1", "", "needless restart"],
+  [2, "site 1", "", "lost handler"],
+  [2, "site 1", "Warning: Handler will not run\n\nReload gateway.\n", "announced lost handler"],
+  [2, "site 1", "Warning: Unused handler\n\nReload gateway.\n", "lost handler"],
+  [
+    2,
+    "site 1",
+    "Warning: Handler will not run\n\nReload shop.\n\nbase  1 of 1 host\n service gateway\n",
+    "lost handler",
+  ],
+])(
+  "the verdict for a reload after an edit to version %i, with %j loaded and the output %j, is %s",
+  (version, line, output, verdict) => {
+    const status = { name: "gateway", isRunning: true, loaded: [line, "unit 1"], events: ["reload"] };
+    expect(judgeService(status, [withSite(1), withSite(version)], output)[0]?.verdict).toBe(verdict);
+  },
+);
+
+test("a host is wrong if a file is missing, outdated or left over", () => {
+  const site = { "/etc/gateway/conf.d/site.conf": "100644 0:0 \nsite 1\n" };
+  expect(judgeHost(site, [withSite(1)])).toEqual([]);
+  expect(judgeHost({}, [withSite(1)])).toHaveLength(1);
+  expect(judgeHost(site, [withSite(2)])).toHaveLength(1);
+  expect(judgeHost({ ...site, "/etc/shop": "40755 0:0 \n" }, [withSite(1)])).toHaveLength(1);
 });

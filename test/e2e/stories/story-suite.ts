@@ -1,7 +1,7 @@
 /** @module Runs the regression stories and a fixed sample of generated ones. See test/stories/README.md. */
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { buildProgram } from "../../../scripts/bundle.mjs";
 import type { StorySample } from "../../stories/sample.ts";
@@ -18,16 +18,16 @@ function listRegressions(theme: string): readonly string[] {
     .filter((file) => (JSON.parse(readFileSync(file, "utf8")) as Story).theme === theme);
 }
 
-/** Runs the harness in its own process, because it changes the working directory and the output streams. */
-async function runHarness(args: readonly string[]) {
+/** Runs a harness in its own process, because it changes the working directory and the output streams. */
+export async function runHarness(name: "stories" | "stories/edits", args: readonly string[]) {
   const program = await bundleProgram();
-  const bundle = await sharedBundle("stories", async (target) => {
-    await buildProgram("test/stories/main.ts", join(target, "stories.cjs"), "0.0.0");
+  const bundle = await sharedBundle(basename(name), async (target) => {
+    await buildProgram(`test/${name}/main.ts`, join(target, "harness.cjs"), "0.0.0");
   });
   const out = mkdtempSync(join(tmpdir(), "conn3x-story-results-"));
   onTestFinished(() => rmSync(out, { recursive: true, force: true }));
-  const options = [`--product=${dirname(program.file)}`, `--out=${out}`, "--shrink=0", "--no-kill"];
-  return program.spawn(process.execPath, [join(bundle, "stories.cjs"), ...options, ...args], {
+  const options = [`--product=${dirname(program.file)}`, `--out=${out}`];
+  return program.spawn(process.execPath, [join(bundle, "harness.cjs"), ...options, ...args], {
     cwd: root,
     env: process.env as Record<string, string>,
   });
@@ -38,8 +38,14 @@ export function defineStoryTests(sample: StorySample): void {
   for (const [theme, { seed, count }] of Object.entries(sample))
     test(`the ${theme} stories keep the guarantees`, { timeout: 400_000 }, async () => {
       const files = listRegressions(theme);
-      const selection = [`--themes=${theme}`, `--seed=${seed}`, `--count=${count}`];
-      const { status, stdout, stderr } = await runHarness([...selection, ...files]);
+      const selection = [
+        `--themes=${theme}`,
+        `--seed=${seed}`,
+        `--count=${count}`,
+        "--shrink=0",
+        "--no-kill",
+      ];
+      const { status, stdout, stderr } = await runHarness("stories", [...selection, ...files]);
       expect(stdout + stderr).toMatch(new RegExp(`^0 of ${files.length + count} stories failed`, "m"));
       expect(status, stdout).toBe(0);
     });

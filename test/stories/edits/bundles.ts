@@ -66,14 +66,17 @@ export function createSite(random: Random, service: string): Module {
 export function createBundle(random: Random, service: string): Member[] {
   const step = (kind: Step["kind"], settings?: Partial<Step>) => createStep(random, kind, service, settings);
   const files: Member[] = [createFile(random, service)];
-  if (random.chance(40)) files.push(random.chance(50) ? createFile(random, service) : createSite(random, service));
+  if (random.chance(40))
+    files.push(random.chance(50) ? createFile(random, service) : createSite(random, service));
   const hasServiceStep = random.chance(30);
   const members =
     service === vendorService
       ? [...files, step("service")]
       : [
           // Packages are rare, because apt is slow.
-          ...(service === "shop" && random.chance(30) ? [step("package", { isKept: random.chance(50) })] : []),
+          ...(service === "shop" && random.chance(40)
+            ? [step("package", { isKept: random.chance(50) })]
+            : []),
           step("user", { isKept: random.chance(30) }),
           step("directory", { mode: "0750" }),
           ...files,

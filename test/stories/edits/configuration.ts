@@ -3,7 +3,6 @@
 export type Action = "restart" | "reload";
 
 /** The placeholder for the key of the enclosing module call with `for_each`. */
-// biome-ignore lint/suspicious/noTemplateCurlyInString: This is an HCL template.
 export const moduleKey = "${var.key}";
 
 /** The service that comes with the host, like an nginx from the image. It runs even if no step manages it. */
@@ -71,8 +70,8 @@ export interface Instance extends Step {
   readonly object: string;
   readonly address: string;
   readonly isEnabled: boolean;
-  /** The address prefix of the circuit whose handler the step notifies. */
-  readonly handlerScope: string;
+  /** The ID of the notified handler, and the address prefix of the circuit whose `notify` names it. */
+  readonly target: { readonly id: string; readonly scope: string } | undefined;
   /** The address prefixes of the circuits that contain the step. */
   readonly scopes: readonly string[];
 }
@@ -87,7 +86,13 @@ interface Expansion {
 export function expand({ circuits }: Configuration): Expansion {
   const steps: Instance[] = [];
   const handlers: Expansion["handlers"][number][] = [];
-  type Context = { path: string; scopes: string[]; isEnabled: boolean; key?: string; handlerScope?: string };
+  type Context = {
+    path: string;
+    scopes: string[];
+    isEnabled: boolean;
+    key?: string;
+    target?: Instance["target"];
+  };
 
   function visit(circuit: Circuit, context: Context): void {
     const scope = `${context.path}${circuit.id}`;
@@ -98,10 +103,11 @@ export function expand({ circuits }: Configuration): Expansion {
     for (const member of circuit.members)
       for (const key of member.keys ?? [undefined]) {
         const isEnabled = context.isEnabled && member.when !== false;
+        const id = findHandler(circuit, member)?.handler.id;
+        const target = context.target ?? (id === undefined ? undefined : { id, scope });
         if (member.kind === "module") {
           const path = `${context.path}module.${circuit.id}__${member.name}${key ? `["${key}"]` : ""}.`;
-          const caller = member.notify && { handlerScope: context.handlerScope ?? scope };
-          visit(member, { ...context, path, scopes, isEnabled, ...(key && { key }), ...caller });
+          visit(member, { ...context, path, scopes, isEnabled, target, ...(key && { key }) });
           continue;
         }
         const service = bind(member.service);
@@ -113,7 +119,7 @@ export function expand({ circuits }: Configuration): Expansion {
           object: `${member.kind} ${service} ${file}`,
           address: address(member.kind, member.name, key),
           isEnabled,
-          handlerScope: context.handlerScope ?? scope,
+          target,
           scopes,
         });
       }
@@ -150,7 +156,9 @@ export function findHandler(
   if (member.kind === "file" && member.prefersExposed)
     for (const module of listModules(circuit)) {
       const handler = search(module);
-      const isUsed = module.members.some((own) => own.service === member.service && own.notify === member.notify);
+      const isUsed = module.members.some(
+        (own) => own.service === member.service && own.notify === member.notify,
+      );
       if (handler && isUsed && module.when !== false && !module.keys) return { handler, module };
     }
   const handler = search(circuit);

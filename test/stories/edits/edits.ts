@@ -34,7 +34,9 @@ const editMember =
   (edit: (random: Random, place: Place, configuration: Configuration) => string | undefined): Edit =>
   (random, configuration) => {
     const onlyModules = random.chance(30);
-    const place = random.pick(listPlaces(configuration).filter(([{ kind }]) => !onlyModules || kind === "module"));
+    const place = random.pick(
+      listPlaces(configuration).filter(([{ kind }]) => !onlyModules || kind === "module"),
+    );
     return place && edit(random, place, configuration);
   };
 
@@ -56,7 +58,8 @@ const editService =
 
 const change = editMember((random, [step]) => {
   if (step.kind === "module" || step.kind === "package" || step.kind === "service") return undefined;
-  const setting = step.kind === "file" ? random.pick(["content", "content", "mode", "path", "notify"]) : undefined;
+  const setting =
+    step.kind === "file" ? random.pick(["content", "content", "mode", "path", "notify"]) : undefined;
   if (step.kind === "directory") step.mode = step.mode === "0750" ? "0755" : "0750";
   else if (setting === "mode") step.mode = step.mode === "0644" ? "0640" : "0644";
   else if (setting === "path") step.file = step.file!.replace(/^part\d+/, random.name("part"));

@@ -26,7 +26,8 @@ export function describeObjects(step: Instance): Readonly<Record<string, string>
   }
 }
 
-const listEnabled = (configuration: Configuration) => expand(configuration).steps.filter((step) => step.isEnabled);
+const listEnabled = (configuration: Configuration) =>
+  expand(configuration).steps.filter((step) => step.isEnabled);
 
 /** Returns the snapshot of a fresh host after an apply. */
 export const describeFreshHost = (configuration: Configuration): Readonly<Record<string, string>> =>

@@ -1,7 +1,14 @@
 /** @module Generates sequences of edits. They depend only on the seed, and not on the engine or on any result. */
 import { isDeepStrictEqual } from "node:util";
 import { bundleServices, createBundle, createSite, updateHandlers } from "./bundles.ts";
-import { type Circuit, type Configuration, expand, vendorService } from "./configuration.ts";
+import {
+  type Circuit,
+  type Configuration,
+  expand,
+  listCircuits,
+  moduleKey,
+  vendorService,
+} from "./configuration.ts";
 import { edits } from "./edits.ts";
 import { describeFreshHost } from "./fresh-host.ts";
 import { isReasonable } from "./is-reasonable.ts";
@@ -28,11 +35,18 @@ const roundsPerSequence = 10;
 
 function generateStart(random: Random): Configuration {
   for (;;) {
-    const names = random.chance(50) ? ["base"] : ["base", "web"];
+    const names = random.chance(40) ? ["base"] : ["base", "web"];
     const circuits = names.map((id): Circuit => ({ id, members: [], handlers: [] }));
     const configuration = { circuits, hasDependsOn: random.chance(50) };
     for (const circuit of [circuits[0]!, circuits.at(-1)!])
       circuit.members.push(...createBundle(random, random.pick(bundleServices)!));
+    // The second circuit often relies on an account that the first one creates.
+    for (const { members } of listCircuits(circuits.slice(1))) {
+      const index = members.findIndex(
+        (member) => member.kind === "user" && !member.service.includes(moduleKey),
+      );
+      if (index >= 0 && random.chance(70)) circuits[0]!.members.push(...members.splice(index, 1));
+    }
     const services = [vendorService, ...expand(configuration).steps.map(({ service }) => service)];
     random.pick(circuits)!.members.push(createSite(random, random.pick(services)!));
     updateHandlers(random, configuration);

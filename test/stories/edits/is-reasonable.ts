@@ -30,7 +30,8 @@ export function isReasonable(configuration: Configuration): boolean {
   return (
     configuration.circuits.every((circuit) => isWellFormed(circuit, false, 0)) &&
     steps.length <= maxInstances &&
-    steps.some((step) => step.isEnabled && step.kind === "file") &&
+    // Edits prove little if nothing runs.
+    steps.some((step) => step.isEnabled && step.kind === "systemd_unit") &&
     new Set(steps.map((step) => step.object)).size === steps.length &&
     steps.every((step) => step.service === vendorService || hasPrerequisites(step, steps))
   );
@@ -50,14 +51,17 @@ function isWellFormed(circuit: Circuit, hasKey: boolean, depth: number): boolean
         !(hasKey && module.keys) &&
         // The `notify` of a call applies to all of its steps.
         (!module.notify ||
-          listSteps(module).every((step) => step.service === module.service && step.notify === module.notify)) &&
+          listSteps(module).every(
+            (step) => step.service === module.service && step.notify === module.notify,
+          )) &&
         isWellFormed(module, hasKey || module.keys !== undefined, depth + 1),
     )
   );
 }
 
 function hasPrerequisites(step: Instance, steps: readonly Instance[]): boolean {
-  const find = (kind: Step["kind"]) => steps.find((other) => other.service === step.service && other.kind === kind);
+  const find = (kind: Step["kind"]) =>
+    steps.find((other) => other.service === step.service && other.kind === kind);
   const precedes = (other: Instance | undefined) =>
     other !== undefined && steps.indexOf(other) < steps.indexOf(step) && (other.isEnabled || !step.isEnabled);
   const unit = find("systemd_unit");
@@ -65,5 +69,7 @@ function hasPrerequisites(step: Instance, steps: readonly Instance[]): boolean {
   if (step === unit && find("package") && !precedes(find("package"))) return false;
   if (step === unit && unit.hasServiceStep && find("service")?.isEnabled !== unit.isEnabled) return false;
   // A handler runs at the end of its circuit, and needs the unit by then.
-  return !step.notify || steps.indexOf(unit) <= steps.indexOf(step) || unit.scopes.includes(step.handlerScope);
+  return (
+    !step.target || steps.indexOf(unit) <= steps.indexOf(step) || unit.scopes.includes(step.target.scope)
+  );
 }

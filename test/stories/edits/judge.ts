@@ -39,7 +39,9 @@ export function judgeHost(snapshot: Snapshot, history: readonly Configuration[])
     .filter((step) => step.isKept && step.isEnabled)
     .flatMap((step) => Object.keys(describeObjects(step)));
   const groups = new Map(
-    Object.entries(snapshot).flatMap(([key, id]) => (key.startsWith("group:") ? [[id.trim(), key.slice(6)]] : [])),
+    Object.entries(snapshot).flatMap(([key, id]) =>
+      key.startsWith("group:") ? [[id.trim(), key.slice(6)]] : [],
+    ),
   );
   const nameGroup = (id: string) => groups.get(id) ?? id;
   const read = (key: string) =>
@@ -50,7 +52,10 @@ export function judgeHost(snapshot: Snapshot, history: readonly Configuration[])
   return Object.keys({ ...expected, ...snapshot })
     .filter((key) => !probedPaths.test(key) && (key in expected || !kept.includes(key)))
     .filter((key) => read(key) !== expected[key])
-    .map((key) => ({ verdict: "wrong host", detail: `${key} is ${show(read(key))}, not ${show(expected[key])}` }));
+    .map((key) => ({
+      verdict: "wrong host",
+      detail: `${key} is ${show(read(key))}, not ${show(expected[key])}`,
+    }));
 }
 
 /**
@@ -65,9 +70,7 @@ export function judgeService(
 ): readonly Finding[] {
   const states = configurations.map((configuration) => ({
     ...describeService(configuration, name),
-    notifications: expand(configuration)
-      .steps.filter((step) => step.service === name && step.notify)
-      .map((step) => `${step.object} ${step.notify}`),
+    configuration,
   }));
   const transitions = states.slice(1).map((after, index) => ({ before: states[index]!, after }));
   const { isManaged, lines } = states.at(-1)!;
@@ -76,7 +79,8 @@ export function judgeService(
   if (!isRunning) return [];
 
   // A removal does not notify if it includes the last step that manages the service.
-  const wasReleased = name === vendorService && transitions.some(({ before, after }) => before.isManaged && !after.isManaged);
+  const wasReleased =
+    name === vendorService && transitions.some(({ before, after }) => before.isManaged && !after.isManaged);
   if (!isDeepStrictEqual(loaded, lines) && !wasReleased) {
     const verdict = isAnnounced(name, output) ? "announced lost handler" : "lost handler";
     return [{ verdict, detail: `${name} has loaded [${loaded.join(", ")}], not [${lines.join(", ")}]` }];
@@ -84,16 +88,33 @@ export function judgeService(
   const hasReason = transitions.some(
     ({ before, after }) =>
       !isDeepStrictEqual(before.inputs, after.inputs) ||
-      after.notifications.some((notification) => !before.notifications.includes(notification)),
+      hasNewNotify(name, before.configuration, after.configuration),
   );
   if (events.length === 0 || hasReason) return [];
   return [{ verdict: "needless restart", detail: `${name} logged ${events.join(", ")}` }];
 }
 
-/** Checks whether one warning has both the code `handler-not-run` and the name of the service outside a path. */
+/** Checks whether the step of an object newly notifies an action of the service, or a handler that already existed. */
+function hasNewNotify(service: string, before: Configuration, after: Configuration): boolean {
+  const { steps, handlers } = expand(before);
+  return expand(after).steps.some((step) => {
+    if (step.service !== service || step.target === undefined) return false;
+    const { id } = step.target;
+    const old = steps.find(({ object }) => object === step.object);
+    return (
+      old?.notify !== step.notify || (old?.target?.id !== id && handlers.some((handler) => handler.id === id))
+    );
+  });
+}
+
+/** The summary of the warning `handler-not-run`. Neither the normal output nor the provider protocol has codes. */
+const announcement = /^Warning: (?=.*\bhandler)(?=.*not\b.*\brun\b)/i;
+
+/** The start of a diagnostic, or of the plan or progress that follows one. */
+const sectionStart = /^(?=Warning:|Error:|\w+ +\d+ of \d+ host|Plan:|OpenTofu will|\S+\]: |Apply complete)/m;
+
+/** Checks whether a warning about a handler that will not run names the service outside a path. */
 function isAnnounced(service: string, output: string): boolean {
   const name = new RegExp(`(?<![\\w/-])${service}(?![\\w/-])`);
-  return output
-    .split(/^(?=\W*(?:Warning|Error):)/m)
-    .some((text) => /^\W*Warning:/.test(text) && text.includes("handler-not-run") && name.test(text));
+  return output.split(sectionStart).some((text) => announcement.test(text) && name.test(text));
 }

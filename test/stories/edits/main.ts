@@ -25,7 +25,9 @@ const print = (line: string) => process.stdout.write(`${line}\n`);
 /** The verdicts after which the host or the state could make later edits fail. */
 const damaging: readonly Verdict[] = ["failed apply", "wrong host", "lost handler", "non-empty next plan"];
 const isFailure = (verdict: Verdict): boolean =>
-  engineName === "embedded" ? verdict !== "ok" : damaging.includes(verdict) && verdict !== "non-empty next plan";
+  engineName === "embedded"
+    ? verdict !== "ok"
+    : damaging.includes(verdict) && verdict !== "non-empty next plan";
 
 /** Returns the rounds from `first` up to `end`, with the configuration that precedes them. */
 const slice = ({ start, rounds }: Sequence, first: number, end?: number): Sequence => ({
@@ -63,7 +65,13 @@ function report(name: string, findings: readonly Finding[], played: Sequence, se
 }
 
 /** Plays a sequence. After a damaging edit, it continues with a clean host that has the edited configuration. */
-async function runSequence(name: string, sequence: Sequence, stage: Stage, engine: Engine, signal: AbortSignal) {
+async function runSequence(
+  name: string,
+  sequence: Sequence,
+  stage: Stage,
+  engine: Engine,
+  signal: AbortSignal,
+) {
   let next = 0;
   do {
     const first = next;

@@ -38,7 +38,11 @@ function getSettings({ kind, service, version, mode, ...step }: Step): object {
     case "file":
       return { path: `/etc/${service}/conf.d/${file}.conf`, content: `${file} ${version}\n`, mode };
     case "systemd_unit":
-      return { name: `${service}.service`, content: renderUnit(service, version), ...(!step.hasServiceStep && running) };
+      return {
+        name: `${service}.service`,
+        content: renderUnit(service, version),
+        ...(!step.hasServiceStep && running),
+      };
     case "service":
       return { name: service, ...running };
   }
@@ -61,14 +65,16 @@ export function renderFiles(
   const files: Record<string, string> = {};
   const units = expand(configuration).steps.filter((step) => step.kind === "systemd_unit" && step.isEnabled);
   const exists = (service: string) =>
-    service === vendorService || units.some((unit) => unit.service.startsWith(service.replace(moduleKey, "")));
+    service === vendorService ||
+    units.some((unit) => unit.service.startsWith(service.replace(moduleKey, "")));
 
   function renderMember(member: Member, circuit: Circuit, context: Context): string {
     const target = context.callerNotifies ? undefined : findHandler(circuit, member);
     const common = [
       member.keys && `for_each = toset(${JSON.stringify(member.keys)})`,
       member.when !== undefined && `when = ${member.when}`,
-      target && `notify = [${target.module ? `module.${target.module.name}.` : ""}handler.${target.handler.name}]`,
+      target &&
+        `notify = [${target.module ? `module.${target.module.name}.` : ""}handler.${target.handler.name}]`,
     ];
     if (member.kind !== "module")
       return renderBlock(`step "${member.name}"`, [
@@ -101,7 +107,8 @@ export function renderFiles(
         isDisabled: context.isDisabled || module.when === false,
         caller: circuit,
       });
-      files[`modules/${module.id}/main.circuit.hcl`] = `${hasKey ? 'variable "key" { type = string }\n' : ""}${text}`;
+      files[`modules/${module.id}/main.circuit.hcl`] =
+        `${hasKey ? 'variable "key" { type = string }\n' : ""}${text}`;
     }
     return `${renderBlock(`circuit "${circuit.id}"`, [
       ...header,

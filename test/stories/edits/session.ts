@@ -71,10 +71,13 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
     for (const { name, events } of services)
       if (events.length > 0) transcript.push(`${name} logged: ${events.join(", ")}`);
     const plan = await run("plan", "-detailed-exitcode");
-    if (plan.status !== 0) findings.push({ verdict: "non-empty next plan", detail: `exit status ${plan.status}` });
+    if (plan.status !== 0)
+      findings.push({ verdict: "non-empty next plan", detail: `exit status ${plan.status}` });
     // The user restarts the services that Conn3x was allowed to leave behind, so that the next edit is not blamed.
     const outdated = services.filter(({ name, isRunning, loaded }) =>
-      isRunning ? !isDeepStrictEqual(loaded, describeService(history.at(-1)!, name).lines) : name === vendorService,
+      isRunning
+        ? !isDeepStrictEqual(loaded, describeService(history.at(-1)!, name).lines)
+        : name === vendorService,
     );
     if (outdated.length > 0) {
       const command = `systemctl restart ${outdated.map(({ name }) => name).join(" ")}`;
