@@ -70,14 +70,9 @@ test.each([
   [2, "site 2", "", undefined],
   [1, "site 1", "", "needless restart"],
   [2, "site 1", "", "lost handler"],
-  [2, "site 1", "Warning: Handler will not run\n\nReload gateway.\n", "announced lost handler"],
+  [2, "site 1", "Warning: Handler will not reload service gateway\n", "announced lost handler"],
   [2, "site 1", "Warning: Unused handler\n\nReload gateway.\n", "lost handler"],
-  [
-    2,
-    "site 1",
-    "Warning: Handler will not run\n\nReload shop.\n\nbase  1 of 1 host\n service gateway\n",
-    "lost handler",
-  ],
+  [2, "site 1", "Warning: Handler will not reload service shop\n", "lost handler"],
 ])(
   "the verdict for a reload after an edit to version %i, with %j loaded and the output %j, is %s",
   (version, line, output, verdict) => {

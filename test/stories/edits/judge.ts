@@ -107,14 +107,6 @@ function hasNewNotify(service: string, before: Configuration, after: Configurati
   });
 }
 
-/** The summary of the warning `handler-not-run`. Neither the normal output nor the provider protocol has codes. */
-const announcement = /^Warning: (?=.*\bhandler)(?=.*not\b.*\brun\b)/i;
-
-/** The start of a diagnostic, or of the plan or progress that follows one. */
-const sectionStart = /^(?=Warning:|Error:|\w+ +\d+ of \d+ host|Plan:|OpenTofu will|\S+\]: |Apply complete)/m;
-
-/** Checks whether a warning about a handler that will not run names the service outside a path. */
-function isAnnounced(service: string, output: string): boolean {
-  const name = new RegExp(`(?<![\\w/-])${service}(?![\\w/-])`);
-  return output.split(sectionStart).some((text) => announcement.test(text) && name.test(text));
-}
+/** Finds the warning `handler-not-run` for a service by its summary, because plain OpenTofu shows no codes. */
+const isAnnounced = (service: string, output: string): boolean =>
+  new RegExp(`^Warning: Handler will not (?:restart|reload) service ${service}\\b`, "m").test(output);
