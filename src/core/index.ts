@@ -60,6 +60,7 @@ export type { Verdict } from "./review/verdict.ts";
 // Detection of conflicts between instances that manage the same object.
 export { mayDeleteContents } from "./review/retain-shared.ts";
 export { withDeliveredFiles } from "./conflicts/delivered-files.ts";
+export { findMentionedObject } from "./claims/find-mentioned-object.ts";
 export { listStoredClaims } from "./claims/list-claims.ts";
 export { meetsHandlerNeed } from "./claims/meets-handler-need.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";

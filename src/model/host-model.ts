@@ -9,8 +9,19 @@ export interface Step {
   readonly isCertain: boolean;
   /** Whether the run changes the host for this step. Otherwise, the host is known to satisfy its claims. */
   readonly isChanging: boolean;
-  /** The step's resource, and all resources that are applied before it. It is undefined if the engine hides the order. */
-  readonly order?: { readonly resource: string; readonly predecessors: readonly string[] } | undefined;
+  /** It is undefined if the engine hides the order. */
+  readonly order?: StepOrder | undefined;
+}
+
+/** The position of a step in the apply. */
+interface StepOrder {
+  readonly resource: string;
+  /** All resources that are applied before the step. */
+  readonly predecessors: readonly string[];
+  /** The name of the step's host. With `run_on`, it is not the machine that the step changes. */
+  readonly host?: string | undefined;
+  /** Among the steps with the same `host`, those with a lower rank run first (rule X13). */
+  readonly circuitRank?: number | undefined;
 }
 
 /** A claim together with the step that makes it. */
@@ -20,8 +31,11 @@ export interface StepClaim<S extends Step = Step> {
 }
 
 /** Checks whether one step is known to run before another. */
-export const precedes = (first: Step, second: Step): boolean =>
-  first.order !== undefined && second.order?.predecessors.includes(first.order.resource) === true;
+export function precedes({ order: first }: Step, { order: second }: Step): boolean {
+  if (first === undefined || second === undefined) return false;
+  const isEarlierCircuit = (first.circuitRank ?? Number.POSITIVE_INFINITY) < (second.circuitRank ?? -1);
+  return (isEarlierCircuit && first.host === second.host) || second.predecessors.includes(first.resource);
+}
 
 /** One object in the tree of keys, with the claims on it and on its properties. */
 class KeyNode<S extends Step> {

@@ -26,7 +26,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 
 /** A change, with its position in the apply if that is known. */
 export type PlacedChange = PlannedObjectChange &
-  Partial<Pick<Change, "resource" | "predecessors" | "realNames" | "addSecrets">>;
+  Partial<Pick<Change, "resource" | "subject" | "predecessors" | "circuitRank" | "realNames" | "addSecrets">>;
 
 export interface InstanceTransition<C = Change> extends Transition {
   readonly change: C;
@@ -76,8 +76,13 @@ export function toRemoval<C extends PlacedChange>(change: C): InstanceTransition
   };
 }
 
-const getOrder = ({ resource, predecessors = [] }: PlacedChange): Transition["order"] =>
-  resource === undefined ? undefined : { resource, predecessors };
+const getOrder = ({
+  resource,
+  predecessors = [],
+  subject,
+  circuitRank,
+}: PlacedChange): Transition["order"] =>
+  resource === undefined ? undefined : { resource, predecessors, host: subject?.host, circuitRank };
 
 /** Returns the claims of an object that other steps can depend on, and its reach as far as the settings determine it. */
 export function getExtent(

@@ -28,6 +28,8 @@ export interface Change {
   readonly resource: string;
   /** The addresses of all resources that are applied before this one, if they are known. */
   readonly predecessors?: readonly string[] | undefined;
+  /** The position of the instance's circuit among those with the same host name, if the engine enforces it (rule X13). */
+  readonly circuitRank?: number | undefined;
   readonly range?: SourceRange | undefined;
   /**
    * Set if this run does not apply the instance. A `foreign` instance belongs to another shard. An `unselected` one only

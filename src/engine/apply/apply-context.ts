@@ -22,6 +22,7 @@ import { type Event, type EventSink, now } from "../event.ts";
 import { getEventId } from "../event-object-id.ts";
 import { getMaintenanceRunsField } from "../maintenance/actions.ts";
 import { withInstanceLocation } from "../plan/instance-diagnostics.ts";
+import { explainCircuitOrder } from "../plan/objects/explain-circuit-order.ts";
 import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateStore } from "../state/store.ts";
@@ -290,7 +291,7 @@ export function failInstance(
   const reason = first === undefined ? "failed" : failureReason(first);
   context.failureTracker.recordFailure(instance, `${instance.subject.address} failed`);
   context.counter.recordFailure(instance, reason);
-  reportAll(context, all);
+  reportAll(context, explainCircuitOrder(instance, all, context.decided.others, context.loaded));
 }
 
 /**

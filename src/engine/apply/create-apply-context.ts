@@ -1,6 +1,7 @@
 /** @module Builds the state that the tasks of an apply share. */
 
 import { groupBy } from "../../values/group-by.ts";
+import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
@@ -67,6 +68,7 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
     failureTracker: new FailureTracker(
       shard?.members.map((subject) => ({ subject })) ?? [...decided.deletes, ...decided.others],
       listStopOnFailureCircuits(decided),
+      loaded.circuitOrder.ranks,
     ),
     expansions: new Map(),
     deleteDependencies:
@@ -74,7 +76,11 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
       destroyDependencies(groupByResource(listEarlyDeletions({ ...decided, loaded })), loaded),
     deposedKeys: new Map(),
     idleRevisions: new Set(),
-    batches: groupByHostBatch([...decided.deletes, ...decided.others], decided.hostSchedules),
+    batches: groupByHostBatch(
+      [...decided.deletes, ...decided.others],
+      decided.hostSchedules,
+      loaded.circuitOrder.ranks,
+    ),
   };
   return context;
 }
@@ -88,17 +94,28 @@ const listStopOnFailureCircuits = ({ hostSchedules }: PlanningResult): ReadonlyS
   );
 
 /**
- * Groups resource instances by the rollout batch of their host. The keys come from {@link hostBatchKey}.
+ * Groups resource instances by the rollout batch before which their host is checked. The keys come from {@link hostBatchKey}.
  *
  * @param hostSchedules the rollout settings of each `circuit` block, keyed by block name
  */
-const groupByHostBatch = (
+function groupByHostBatch(
   instances: readonly PlannedInstance[],
   hostSchedules: ReadonlyMap<string, HostRolloutSchedule>,
-): ReadonlyMap<string, readonly PlannedInstance[]> =>
-  groupBy(instances, ({ subject: { circuit, host = "" } }) =>
-    hostBatchKey(circuit, getCircuitFleet({ hostSchedules }, circuit)?.batchOf.get(host) ?? 0),
-  );
+  ranks: CircuitOrder["ranks"],
+): ReadonlyMap<string, readonly PlannedInstance[]> {
+  const firstRanks = new Map<string | undefined, number>();
+  for (const { subject, decision } of instances) {
+    const rank = decision.action === "none" ? undefined : getCircuitRank(ranks, subject);
+    if (rank !== undefined && rank < (firstRanks.get(subject.host) ?? ranks.size))
+      firstRanks.set(subject.host, rank);
+  }
+  return groupBy(instances, ({ subject: { circuit, host = "" } }) => {
+    // A later check would mistake the changes of an earlier circuit for drift, such as the files of a new package.
+    const isChangedEarlier = (firstRanks.get(host) ?? ranks.size) < (ranks.get(circuit ?? "") ?? 0);
+    const batch = isChangedEarlier ? 0 : getCircuitFleet({ hostSchedules }, circuit)?.batchOf.get(host);
+    return hostBatchKey(circuit, batch ?? 0);
+  });
+}
 
 /**
  * Returns the map key for a batch of hosts in a rollout. The first batches of all rollouts share the key "first", which

@@ -11,6 +11,8 @@ export interface TrackedInstance extends Pick<PlannedInstance, "resource" | "key
   readonly isAfterAction: boolean;
   /** Whether the instance is a `run_once` step that the plan was going to apply. */
   readonly runsForAllHosts: boolean;
+  /** Whether the instance is a step that the plan deletes or replaces. */
+  readonly deletesFirst: boolean;
 }
 
 export interface InstanceFailureRecord {

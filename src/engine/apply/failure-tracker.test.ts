@@ -9,7 +9,13 @@ function instance(text: string, accesses: readonly RecordedResourceReference[] =
   const [, circuit, member, host] = /^(\w+)\/(\w+)@(\w+)$/.exec(text) ?? [];
   const resource = circuit === undefined ? text : `${circuit}__${member}`;
   const subject = { address: text, circuit, member, host, role: undefined };
-  return { subject, resource, key: host, accesses } as unknown as PlannedInstance;
+  return {
+    subject,
+    resource,
+    key: host,
+    accesses,
+    decision: { action: "create" },
+  } as unknown as PlannedInstance;
 }
 
 const all = ["web/a@h1", "web/a@h2", "web/b@h1", "web/b@h2", "db/a@d1", "db/b@d1", "db/b@h1"].map((text) =>

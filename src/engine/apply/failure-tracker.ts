@@ -1,9 +1,11 @@
 /**
- * @module Isolates failures during an apply. When a step fails, the remaining steps on that host are skipped, as are
- * instances that refer to the failed one. Other hosts continue, unless they need a `run_once` step of that host.
+ * @module Isolates failures during an apply. When a step fails, the remaining steps and circuits on that host are
+ * skipped, as are instances that refer to the failed one. Other hosts continue, unless they need
+ * a `run_once` step of that host.
  */
 
 import type { InstanceKey } from "../../values/address.ts";
+import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { isApplied } from "../maintenance/rollout-priority.ts";
@@ -20,6 +22,11 @@ export type FailureLogEntry =
   | (InstanceFailureRecord & { readonly kind: "ignored" })
   | (InstanceFailureRecord & { readonly kind: "blocked_resources"; readonly resources: readonly string[] })
   | { readonly kind: "stop"; readonly circuit: string; readonly because: string };
+
+interface RankedFailure {
+  readonly rank: number;
+  readonly because: string;
+}
 
 /** Tracks the failed and skipped instances of a run, and determines which other instances must be skipped. */
 export class FailureTracker {
@@ -41,6 +48,10 @@ export class FailureTracker {
   /** The `run_once` steps that failed or were skipped, keyed by resource address. */
   readonly #runOnceFailures = new Map<string, InstanceFailureRecord>();
   readonly #stopAll: ReadonlySet<string>;
+  readonly #ranks: CircuitOrder["ranks"];
+  /** The failure in the first circuit of each host, and the failed deletion in its last one (rule X13). */
+  readonly #firstCircuits = new Map<string | undefined, RankedFailure>();
+  readonly #lastDeletions = new Map<string | undefined, RankedFailure>();
   /** The failures of steps with `ignore_errors`, keyed by resource address and then by instance key. */
   readonly #ignored = new Map<string, Map<InstanceKey, string>>();
 
@@ -50,11 +61,14 @@ export class FailureTracker {
   /**
    * @param members the instances in the plan, or at least one for each host of each circuit
    * @param stopAll the names of the blocks with `on_failure = "stop"`, where a failure on one host stops all hosts
+   * @param ranks the order of the circuits
    */
   constructor(
     members: readonly { readonly subject: CircuitMember }[],
     stopAll: ReadonlySet<string> = new Set(),
+    ranks: CircuitOrder["ranks"] = new Map(),
   ) {
+    this.#ranks = ranks;
     this.#stopAll = stopAll;
     for (const { subject } of members) addHost(this.#members, subject);
   }
@@ -155,6 +169,16 @@ export class FailureTracker {
     const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
     this.#resources.set(instance.resource, resource);
     resource.add(entry);
+    this.#addToCircuitOrder(entry);
+  }
+
+  #addToCircuitOrder({ instance: { subject, deletesFirst }, because }: InstanceFailureRecord): void {
+    const rank = getCircuitRank(this.#ranks, subject);
+    if (rank === undefined) return;
+    if (rank < (this.#firstCircuits.get(subject.host)?.rank ?? Number.POSITIVE_INFINITY))
+      this.#firstCircuits.set(subject.host, { rank, because });
+    if (deletesFirst && rank > (this.#lastDeletions.get(subject.host)?.rank ?? -1))
+      this.#lastDeletions.set(subject.host, { rank, because });
   }
 
   /**
@@ -197,7 +221,24 @@ export class FailureTracker {
     // All instances of a step start together, so a failed instance only blocks later steps, not its siblings.
     const isLater = onHost?.instance.resource !== instance.resource || this.#closed.has(host ?? "");
     if (onHost !== undefined && isLater) return onHost.because;
-    return this.#referredTo(instance) ?? this.#before(instance, after)?.because;
+    return (
+      this.#referredTo(instance) ?? this.#before(instance, after)?.because ?? this.#inOtherCircuit(instance)
+    );
+  }
+
+  /**
+   * Returns the reason for a failure in an earlier circuit of the host. Deletions run in reverse, so only a deletion in a
+   * later circuit blocks them. Otherwise, a user that cannot be deleted would forever block the removal of its service.
+   */
+  #inOtherCircuit({ subject, decision, loaded }: PlannedInstance): string | undefined {
+    const rank = getCircuitRank(this.#ranks, subject);
+    if (rank === undefined || loaded?.resource.origin?.sharesFacts) return undefined;
+    if (decision.action === "delete") {
+      const later = subject.role === "step" ? this.#lastDeletions.get(subject.host) : undefined;
+      return later && later.rank > rank ? later.because : undefined;
+    }
+    const earlier = this.#firstCircuits.get(subject.host);
+    return earlier && earlier.rank < rank ? earlier.because : undefined;
   }
 
   /**
@@ -247,6 +288,7 @@ const toTrackedInstance = (instance: PlannedInstance): TrackedInstance => ({
   subject: instance.subject,
   isAfterAction: isAfterAction(instance),
   runsForAllHosts: runsForAllHosts(instance),
+  deletesFirst: instance.subject.role === "step" && ["delete", "replace"].includes(instance.decision.action),
 });
 
 function isAfterAction({ loaded }: PlannedInstance): boolean {

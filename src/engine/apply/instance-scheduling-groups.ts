@@ -57,7 +57,7 @@ export const deposedBarrierName = (resource: string): string => `retired ${resou
 export const deposedGroupName = (resource: string, partition: InstanceSchedulingGroup): string =>
   `retire ${resource} ${formatPartition(partition)}`;
 
-const formatPartition = ({ batch, host }: InstanceSchedulingGroup): string =>
+export const formatPartition = ({ batch, host }: InstanceSchedulingGroup): string =>
   `${batch}${host === undefined ? "" : ` ${host}`}`;
 
 export const getCircuitFleet = (

@@ -50,7 +50,15 @@ function createGraphInput(
     step("b", "each", ["t.a__each"]),
   ]);
   return {
-    loaded: { resources } as unknown as LoadedConfiguration,
+    loaded: {
+      resources,
+      circuitOrder: {
+        ranks: new Map([
+          ["a", 0],
+          ["b", 1],
+        ]),
+      },
+    } as unknown as LoadedConfiguration,
     deletes: [],
     others: [
       create("a", "once", hosts[0]!),

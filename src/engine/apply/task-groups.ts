@@ -14,10 +14,16 @@ import { destroyDependencies, groupByResource } from "../plan/stored/destroy-ord
 import {
   type ApplyTask,
   type ApplyTaskGroup as Group,
+  listDeposedDeletions,
   listEarlyDeletions,
   type TaskGraphInput,
 } from "./apply-task.ts";
 import { createStepBatchTasks, findStepBatches } from "./batching/find-step-batches.ts";
+import {
+  earlierCircuitsBarrierName,
+  withCircuitBarriers,
+  withLaterCircuits,
+} from "./circuit-order/circuit-edges.ts";
 import { buildDeposedGroups } from "./deposed-object-tasks.ts";
 import { withFinalRuns } from "./final-run-tasks.ts";
 import {
@@ -37,14 +43,11 @@ export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
     listBatchStart(getCircuitFleet(work, circuit), batch),
   );
   const deposedGroups = buildDeposedGroups(work);
+  const inBatches = [...deleteGroups, ...applyGroups, ...deposedGroups.filter((one) => one.isInBatch)];
   return [
-    ...deleteGroups,
-    ...buildGateGroups(
-      [...deleteGroups, ...applyGroups, ...deposedGroups.filter((one) => one.isInBatch)],
-      work,
-    ),
-    ...applyGroups,
-    ...deposedGroups,
+    ...buildGateGroups(inBatches, work),
+    ...withCircuitBarriers(inBatches, work),
+    ...deposedGroups.filter((one) => !one.isInBatch),
   ];
 }
 
@@ -64,7 +67,7 @@ const allDeletedBarrier = "ended";
  */
 function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const byResource = groupByResource(listEarlyDeletions(work));
-  const dependents = destroyDependencies(byResource, work.loaded);
+  const dependents = withLaterCircuits(destroyDependencies(byResource, work.loaded), byResource, work);
   const groups: Group[] = [];
   const ended = new Map<string, string[]>([[allDeletedBarrier, []]]);
   // Removed hosts form the first batch. They are drained before any other circuit changes, because that circuit may
@@ -82,9 +85,18 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
         prerequisites.delete(circuit);
   const deletesPerBatch = (circuit: string | undefined) =>
     (getCircuitFleet(work, circuit)?.batches ?? 1) > 1 || prerequisites.has(circuit);
+  const lastDeletions = new Map([...dependents.keys()].map((resource) => [circuitOf(resource), resource]));
+  const applying = listApplyingCircuits(work);
+  // The batch counts of the rollouts that only delete, and whose groups are complete. Waiting for their last batch cannot
+  // deadlock, because they wait for no update and no later deletion.
+  const emptiedRollouts = new Map<string | undefined, number>();
   for (const [resource, before] of dependents) {
     const instances = byResource.get(resource)!;
     const circuit = circuitOf(resource);
+    const rollouts = before.flatMap((other) => {
+      const batches = emptiedRollouts.get(circuitOf(other));
+      return batches === undefined ? [] : deleteGroupName(other, batches - 1);
+    });
     const fleet = getCircuitFleet(work, circuit);
     const inBatches = fleet !== undefined && deletesPerBatch(circuit);
     const isSameCircuit = (other: string) => circuitOf(other) === circuit;
@@ -100,11 +112,13 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
       const gate = inBatches && batch > 0 ? [gateName(fleet.circuit, batch)] : [];
       const after = waitsFor.map((other) => deleteGroupName(other, isSameCircuit(other) ? batch : 0));
       const circuits = batch === 0 && losingHosts.has(circuit) ? [] : (prerequisites.get(circuit) ?? []);
-      groups.push({ name, after: [...after, ...gate, ...circuits], tasks });
+      groups.push({ name, after: [...after, ...rollouts, ...gate, ...circuits], tasks });
       const join = inBatches ? deletedBarrierName(fleet.circuit, batch) : allDeletedBarrier;
       if (ended.get(join)?.push(name) === undefined) ended.set(join, [name]);
       if (inBatches && batch === 0 && draining.has(resource)) ended.get(allDeletedBarrier)!.push(name);
     }
+    if (inBatches && lastDeletions.get(circuit) === resource && !applying.has(circuit))
+      emptiedRollouts.set(circuit, fleet.batches);
   }
   return [
     ...groups,
@@ -112,10 +126,17 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   ];
 }
 
+/** Returns the circuits that have tasks after their deletions. */
+function listApplyingCircuits(work: TaskGraphInput): ReadonlySet<string | undefined> {
+  const changing = work.others.filter(({ decision }) => decision.action !== "none");
+  return new Set([...changing, ...listDeposedDeletions(work)].map(({ subject }) => subject.circuit));
+}
+
 /**
  * Returns the barriers that each rollout waits for before it drains a host for a change, keyed by circuit name. They are
- * those of the resources that the whole circuit depends on. An earlier drain would last for as long as those resources
- * take, and the `after` action of another circuit could end it before this circuit changes the host.
+ * those of the resources that the whole circuit depends on, and of the circuits that precede it on its hosts.
+ * An earlier drain would last for as long as those take, and the `after` action of another circuit could end it before
+ * this circuit changes the host.
  */
 function findDrainPrerequisites(work: TaskGraphInput): Map<string | undefined, readonly string[]> {
   const { resources } = work.loaded;
@@ -134,7 +155,7 @@ function findDrainPrerequisites(work: TaskGraphInput): Map<string | undefined, r
         ? []
         : allAppliedBarrierName(address, getCircuitFleet(work, origin?.circuit));
     });
-    prerequisites.set(circuit, barriers);
+    prerequisites.set(circuit, [...barriers, earlierCircuitsBarrierName(circuit)]);
   }
   return prerequisites;
 }

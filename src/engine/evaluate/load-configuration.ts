@@ -5,7 +5,6 @@
  */
 
 import {
-  type Circuit,
   type Configuration,
   createBeforeDestroyError,
   isGuardedStep,
@@ -30,6 +29,7 @@ import type { Value } from "../../values/value.ts";
 import { computeTransitiveClosure, sortTopologically } from "../graph/topological-sort.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { subjectFromAddress } from "../step-address.ts";
+import { type CircuitOrder, type LoadedCircuitBlock, orderCircuits } from "./circuit-order.ts";
 import { DiagnosticCollector } from "./diagnostic-collector.ts";
 import { withDirectLookups } from "./hosts/optimize-step-references.ts";
 import { precomputeHosts } from "./hosts/precompute-hosts.ts";
@@ -101,7 +101,7 @@ export interface LoadedConfiguration {
   readonly planTime: Date;
   readonly evalContext: EvaluationContext;
   readonly types: ReadonlyMap<string, ResourceTypeInfo>;
-  /** The resources by address, in dependency order. */
+  /** The resources by address, in dependency order and in the order of their circuits. */
   readonly resources: ReadonlyMap<string, LoadedResource>;
   /** Looks up the resources and named values that expressions depend on. */
   readonly references: ResourceDependencyLookup;
@@ -109,12 +109,7 @@ export interface LoadedConfiguration {
   readonly modules: readonly ModuleInstance[];
   /** The `circuit` blocks that define their own `hosts`, keyed by full name, such as `web` or `module.a["x"].web`. */
   readonly circuits: ReadonlyMap<string, LoadedCircuitBlock>;
-}
-
-export interface LoadedCircuitBlock {
-  /** The `circuit` block. In a child module, its name is prefixed with the module path. */
-  readonly circuit: Circuit;
-  readonly module: ModuleInstance;
+  readonly circuitOrder: CircuitOrder;
 }
 
 export interface LoadForEvaluationOptions {
@@ -210,6 +205,12 @@ export function loadForEvaluation(
         checkCircuitHosts({ modules, evalContext: complete, references: index }, schema),
       ),
     );
+  const circuits = new Map(modules.flatMap(listCircuits));
+  const prepared = prepareResources(
+    configurations,
+    { managed: types, data: dataTypes },
+    { ofText, problems },
+  );
   return {
     configuration,
     variables: options.variables,
@@ -217,21 +218,8 @@ export function loadForEvaluation(
     types,
     references: index,
     modules,
-    circuits: new Map(modules.flatMap(listCircuits)),
-    resources: loadResources(
-      modules,
-      prepareResources(
-        configurations,
-        {
-          managed: types,
-          data: dataTypes,
-        },
-        { ofText, problems },
-      ),
-      index,
-      ofText,
-      options.shard,
-    ),
+    circuits,
+    ...orderCircuits(root, circuits, loadResources(modules, prepared, index, ofText, options.shard)),
     evalContext:
       runCache === undefined || problems.failed
         ? complete

@@ -4,6 +4,7 @@ import type { PlanRequest } from "../../core/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull } from "../../values/value.ts";
+import { listEarlierResources } from "../evaluate/hosts/circuit-sequences.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { hasKey } from "../evaluate/resources/instance-expansion.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
@@ -16,11 +17,11 @@ type Removals = NonNullable<PlanRequest["removals"]>;
  */
 export function indexPendingRemovals(
   planning: PlannerWorkingState,
-  { allPredecessors }: LoadedResource,
+  read: LoadedResource,
 ): (host: string | undefined) => Removals {
   const removed = [...planning.refreshed.keys()].filter((address) => !planning.loaded.resources.has(address));
   const cache = getCache(planning);
-  const instances = [...removed, ...allPredecessors].flatMap((address) => {
+  const instances = [...removed, ...listEarlierResources(planning.loaded, read)].flatMap((address) => {
     if (!cache.has(address)) cache.set(address, listRemovedInstances(planning, address));
     return cache.get(address)!;
   });

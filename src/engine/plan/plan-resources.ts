@@ -10,6 +10,7 @@ import { memoize } from "../../values/memoize.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { listEarlierResources } from "../evaluate/hosts/circuit-sequences.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { getInstanceBindings, listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
@@ -51,7 +52,7 @@ export async function planResources(
     const earlier = [
       ...orphans.listPrerequisites(resource),
       ...listInvalidators(planning, resource),
-      ...listReadPrerequisites(resource, reads),
+      ...listReadPrerequisites(planning, resource, reads),
     ];
     const before = [...needed, ...earlier].map((reference) => started.get(reference));
     started.set(
@@ -64,23 +65,23 @@ export async function planResources(
 
 /** Orders the plan around reads, because the provider must have seen all earlier changes and no later one (rule L2). */
 function listReadPrerequisites(
-  { resource, allPredecessors }: LoadedResource,
+  { loaded }: PlannerWorkingState,
+  resource: LoadedResource,
   reads: ReadonlySet<string>,
 ): readonly string[] {
   if (reads.size === 0) return [];
-  return reads.has(resource.address)
-    ? allPredecessors
-    : allPredecessors.filter((address) => reads.has(address));
+  const earlier = listEarlierResources(loaded, resource);
+  return reads.has(resource.resource.address) ? earlier : earlier.filter((address) => reads.has(address));
 }
 
 /** Returns the earlier resources whose planned changes can make the provider repeat a stored step. */
 function listInvalidators(
   { loaded, refreshed }: PlannerWorkingState,
-  { resource, type, allPredecessors }: LoadedResource,
+  resource: LoadedResource,
 ): readonly string[] {
-  if (!refreshed.has(resource.address)) return [];
-  return allPredecessors.filter((address) =>
-    mayInvalidate(loaded.resources.get(address)!.type.name, type.name),
+  if (!refreshed.has(resource.resource.address)) return [];
+  return listEarlierResources(loaded, resource).filter((address) =>
+    mayInvalidate(loaded.resources.get(address)!.type.name, resource.type.name),
   );
 }
 
@@ -257,11 +258,10 @@ function expandInstances(
 const getUsedResults = memoize(findUsedResults);
 
 /** Checks whether a resource depends on one that may have no instance on the same host. */
-const mayFollowOtherHosts = (
-  { loaded }: PlannerWorkingState,
-  { resource, allPredecessors }: LoadedResource,
-): boolean =>
-  allPredecessors.some((address) => {
+const mayFollowOtherHosts = ({ loaded }: PlannerWorkingState, resource: LoadedResource): boolean =>
+  listEarlierResources(loaded, resource).some((address) => {
     const { mode, origin } = loaded.resources.get(address)!.resource;
-    return mode !== "data" && (origin?.runOnce === true || origin?.circuit !== resource.origin?.circuit);
+    return (
+      mode !== "data" && (origin?.runOnce === true || origin?.circuit !== resource.resource.origin?.circuit)
+    );
   });

@@ -8,6 +8,7 @@ import {
 } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { nullValue } from "../../values/value.ts";
+import { getCircuitRank } from "../evaluate/circuit-order.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { compareKeys } from "../state/write-state.ts";
@@ -15,6 +16,7 @@ import { blameHost } from "./failed-hosts.ts";
 import { withInstanceLocation } from "./instance-diagnostics.ts";
 import { markIdleHandlers } from "./mark-idle-handlers.ts";
 import { withMovedNotifications } from "./moves/moved-notifications.ts";
+import { explainCircuitOrder } from "./objects/explain-circuit-order.ts";
 import { describeRetentions } from "./objects/retained-object-warnings.ts";
 import { findUnselectedObjects } from "./objects/untargeted-step-objects.ts";
 import { objectName, type PlannedInstance } from "./planned-instance.ts";
@@ -49,7 +51,7 @@ export async function reviewInstances(
     const verdict = review.verdicts.get(own[i]!);
     if (verdict === undefined) return instance;
     verdicts.set(objectName(instance), verdict);
-    if (verdict.errors !== undefined) reportFailure(instance, verdict.errors, problems);
+    if (verdict.errors !== undefined) reportFailure(instance, verdict.errors, planned, planning, problems);
     return { ...instance, decision: verdict.decision };
   });
   // Each deletion was checked before it was known that another instance keeps its object.
@@ -84,6 +86,7 @@ function toChange(instance: PlannedInstance, planning: PlannerWorkingState): Cha
     subject: instance.subject,
     resource: instance.resource,
     predecessors: loaded?.allPredecessors,
+    circuitRank: getCircuitRank(planning.loaded.circuitOrder.ranks, instance.subject),
     range: loaded?.resource.range,
     mayContradict: planning.loaded.configuration.procedure !== undefined,
     realNames: mergeRealNames(existing?.realNames, instance.realNames),
@@ -110,11 +113,19 @@ function sortAsConfigured(changes: readonly Change[], { loaded }: PlannerWorking
 }
 
 function reportFailure(
-  { subject, loaded, config, marks }: PlannedInstance,
+  instance: PlannedInstance,
   errors: readonly Diagnostic[],
+  planned: readonly PlannedInstance[],
+  planning: PlannerWorkingState,
   problems: DiagnosticCollector,
 ): void {
+  const { subject, loaded, config, marks } = instance;
   blameHost(problems, subject, errors);
-  for (const error of withoutSecrets(errors, config, marks))
+  for (const error of explainCircuitOrder(
+    instance,
+    withoutSecrets(errors, config, marks),
+    planned,
+    planning.loaded,
+  ))
     problems.escalate(withInstanceLocation(subject, loaded?.resource, error));
 }

@@ -8,6 +8,7 @@ import { expect } from "vitest";
 import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep, unitHandler } from "../../engine/testing/memory-project.ts";
+import { compareText } from "../../values/set-order.ts";
 import { createMemoryData } from "./memory-storage.ts";
 import {
   describeResult,
@@ -52,6 +53,12 @@ const features = {
   maintenance: `maintenance "drain" {\nbefore "out" {${action(2)}}\nafter "in" {${action(3)}}\n}\n`,
   deposed:
     'step "renamed" {\nthing {\nname = "r-${var.v}"\ncontent = "r"\n}\nlifecycle {\ncreate_before_destroy = true\n}\n}\n',
+};
+
+/** The optional circuits that share hosts with `web`. They precede and follow it without a dependency. */
+const neighbours = {
+  earlierCircuit: `circuit "early" {\nhosts = { w3 = "w3", w1 = "w1", w0 = "w0" }\nrollout {\nbatch = 2\n}\n${thingStep("first-early")}}\n`,
+  laterCircuit: `circuit "late" {\nhosts = { w0 = "w0", w4 = "w4", db1 = "db1" }\n${thingStep("first-late")}}\n`,
 };
 
 const output =
@@ -100,7 +107,7 @@ const round = fc.record({
 /** Generates a configuration, a layout of shards and a series of runs with faults. */
 export const story = fc.record({
   layout: fc.constantFrom(...layouts),
-  used: fc.subarray(Object.keys(features), { minLength: 2, maxLength: 5 }),
+  used: fc.subarray(Object.keys({ ...features, ...neighbours }), { minLength: 2, maxLength: 5 }),
   rollout: mostly(
     "",
     "batch = 2",
@@ -124,16 +131,18 @@ function writeCircuits(
   const parts = Object.entries(features).flatMap(([name, text]) =>
     used.includes(name) && !omitted.includes(name) ? text : [],
   );
+  const neighbour = (name: keyof typeof neighbours) =>
+    used.includes(name) && !omitted.includes(name) ? neighbours[name] : "";
   return `variable "v" {\ndefault = "${v}"\n}
 circuit "balancer" {\nhosts = ${list(["lb"])}\n${thingStep("base")}}
 circuit "db" {\nhosts = ${list(["db0", "db1"])}\ndepends_on = [circuit.balancer]\n${thingStep("schema")}${thingStep("grants")}}
-circuit "web" {
+${neighbour("earlierCircuit")}circuit "web" {
 hosts = ${list(webHosts.filter((host) => !removedHosts.includes(host)))}
 depends_on = [circuit.db]
 ${policy}
 ${rollout === "" ? "" : `rollout {\n${rollout}\n}`}
 ${thingStep("first")}${parts.join("")}}
-${hasOutput ? output : ""}`;
+${neighbour("laterCircuit")}${hasOutput ? output : ""}`;
 }
 
 function injectFaults({ hosts }: MemoryHosts, { faults }: Round): void {
@@ -149,22 +158,29 @@ function injectFaults({ hosts }: MemoryHosts, { faults }: Round): void {
 /**
  * Returns the changes since the previous call. Adjacent changes of one step are sorted, because hosts apply a step in
  * parallel. Deletions of different resources, and hosts with `order = "host"`, have no common order at all.
+ * Circuits that only share hosts have an order only on each host.
  */
-function takeChanges({ done, hosts }: MemoryHosts, { policy }: Story) {
+function takeChanges({ done, hosts }: MemoryHosts, { policy, used }: Story) {
   // The test kind takes no lock, so several hosts may write the shared object before one of them finds it.
   const lines = done
     .splice(0)
     .filter((line, i, all) => !/ (put|drop) pool\b/.test(line) || all.indexOf(line) === i);
   const getStep = (line: string) => line.split(" ").slice(1, 3).join(" ").replace(/-\w+$/, "");
   const steps: string[][] = [];
-  for (const line of policy.includes("order") ? [] : lines.filter((one) => !one.includes(" drop "))) {
+  const hasNeighbours = used.some((name) => name in neighbours);
+  const circuits = lines
+    .filter((line) => / put first/.test(line))
+    .sort((a, b) => compareText(a.split(" ")[0]!, b.split(" ")[0]!));
+  for (const line of policy.includes("order") || hasNeighbours
+    ? []
+    : lines.filter((one) => !one.includes(" drop "))) {
     if (steps.length === 0 || getStep(steps.at(-1)![0]!) !== getStep(line)) steps.push([]);
     steps.at(-1)!.push(line);
   }
   const things = Object.fromEntries(
     [...hosts].map(([name, host]) => [name, Object.fromEntries(host.things)]),
   );
-  return { changes: lines.toSorted(), order: steps.map((step) => step.sort()), things };
+  return { changes: lines.toSorted(), order: steps.map((step) => step.sort()), circuits, things };
 }
 
 /** With `-limit`, the totals omit the removed hosts and steps of unopened shards, as `docs/guides/large-fleets.md` states. */

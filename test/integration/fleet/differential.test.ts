@@ -14,6 +14,22 @@ test("keeps a database if the deletion of its dependant in another shard fails",
   expect(destroyed!.outcome!.failed).toHaveLength(1);
 });
 
+test("runs the circuits of a host in order, and skips the later ones after a failure", async () => {
+  const [, failed] = await compareRuns({
+    ...plain,
+    used: ["earlierCircuit", "laterCircuit"],
+    rollout: "batch = 2\nmax_failures = 5",
+    rounds: [{ ...healthy("b"), faults: [{ machine: "w0", fault: "put first-early" }] }],
+  });
+  // The failure also stops the rollout of `early` before w3.
+  expect(failed!.outcome!.notDone.toSorted()).toEqual([
+    'conn3x_thing.early__first-early["w3"]',
+    'conn3x_thing.late__first-late["w0"]',
+    'conn3x_thing.web__first["w0"]',
+    'conn3x_thing.web__first["w3"]',
+  ]);
+});
+
 test("lists removed steps in the order of one process, whichever shards store them", async () => {
   const base: Round = { ...healthy("a"), removedHosts: ["w0"] };
   const refresh: Round = { ...base, omitted: ["runOnceRevision"], options: { mode: "refresh-only" } };

@@ -21,7 +21,7 @@ import { kinds } from "../../../src/resources/index.ts";
 
 /**
  * Creates a circuit fixture, and must be called inside a test. `ROOT` stands for its directory in both steps and
- * rendered plans. Source that starts with a `resource` or `import` block is used as the whole configuration.
+ * rendered plans. Source that starts with a `resource`, `import` or `circuit` block is used as the whole configuration.
  */
 export function createLocalCircuit(
   hosts: readonly string[] = ["h1"],
@@ -37,7 +37,7 @@ export function createLocalCircuit(
   });
   const options = (steps: string) => {
     const text = `circuit "c" {\nhosts = { ${hosts.map((host) => `${host} = "${host}"`).join(", ")} }\nssh {\ntransport = "local"\n}\n${steps}}\n`;
-    const whole = /^(?:resource|import) /.test(steps) ? steps : text;
+    const whole = /^(?:resource|import|circuit) /.test(steps) ? steps : text;
     const file = new SourceFile("main.circuit.hcl", whole.replaceAll("ROOT", root));
     return {
       configuration: compileFiles([file], { directory: root, kinds }),

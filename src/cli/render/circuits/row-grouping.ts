@@ -145,7 +145,13 @@ export function groupIntoSections(
   expand: boolean,
   maxVariants = Number.POSITIVE_INFINITY,
 ): readonly CircuitPlanSection[] {
-  return [...groupBy(all, getSectionTitle)].flatMap(([circuit, changes]) => {
+  // A plan lists deletions and shared facts first, so only the last change of a circuit shows its turn (rule X13).
+  const turns = new Map<string | undefined, number>();
+  for (const [i, { circuit }] of all.entries())
+    if (circuit !== undefined || !turns.has(circuit)) turns.set(circuit, i);
+  const getTurn = ([, [first]]: [string, readonly PlannedChange[]]) => turns.get(first!.circuit)!;
+  const sections = [...groupBy(all, getSectionTitle)].sort((a, b) => getTurn(a) - getTurn(b));
+  return sections.flatMap(([circuit, changes]) => {
     const ordered = inExecutionOrder(changes).toSorted((a, b) => +followsSteps(a) - +followsSteps(b));
     const byFirstChange = new Map<PlannedChange, PlanStepRow>();
     // The steps are described one at a time, because the diffs of a whole fleet are several times as large as its plan.

@@ -30,14 +30,22 @@ export function createServiceWatches(
    * hosts.
    */
   const open = new Map<string, { readonly handler: PlannedInstance; readonly over: Promise<unknown> }>();
+  /** The end of all monitoring on each host, which the host's next circuit waits for (rule X13). */
+  const byHost = new Map<
+    string | undefined,
+    { readonly circuit: string | undefined; readonly over: Promise<unknown> }
+  >();
   return {
     async runAfterWatches(work, runTask) {
       for (const { handler, over } of open.values()) if (mustWaitFor(work, handler)) await over;
+      const { circuit, host } = work.taskType === "start_host_batch" ? {} : work.instance.subject;
+      if (byHost.has(host) && byHost.get(host)!.circuit !== circuit) await byHost.get(host)!.over;
       if (work.taskType !== "apply" || !followed.has(work.instance)) return runTask();
       const handler = work.instance;
       return new Promise((resolve) => {
         const over = Promise.all([open.get(handler.resource)?.over, runTask(resolve).then(resolve)]);
         open.set(handler.resource, { handler, over });
+        byHost.set(host, { circuit, over: Promise.all([byHost.get(host)?.over, over]) });
       });
     },
     waitForAll: () => Promise.all([...open.values()].map(({ over }) => over)),

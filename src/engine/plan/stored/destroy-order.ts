@@ -46,8 +46,11 @@ function resourceDestroyOrder(
   loaded: LoadedConfiguration,
   owners: DependenciesByNode,
 ): readonly string[] {
+  const { ranks } = loaded.circuitOrder;
+  const getRank = (name: string) => ranks.get(byResource.get(name)![0]!.subject.circuit ?? "") ?? ranks.size;
+  const byRank = [...creationDependencies(byResource, loaded)].sort(([a], [b]) => getRank(a) - getRank(b));
   // A set keeps the first position of a resource, so an owner moves ahead of its users if it is declared after them.
-  const { names } = sortTopologically(creationDependencies(byResource, loaded));
+  const { names } = sortTopologically(new Map(byRank));
   return [...new Set(names.flatMap((name) => [...(owners.get(name) ?? []), name]))].reverse();
 }
 
