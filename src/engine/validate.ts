@@ -18,6 +18,7 @@ import { validateEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-
 import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
 import { getHostPlacements } from "./evaluate/hosts/host-zones.ts";
 import { getInventory } from "./evaluate/hosts/inventory.ts";
+import { checkUnorderedCircuits } from "./evaluate/hosts/unordered-circuits.ts";
 import {
   checkCircuitHosts,
   findUsableHosts,
@@ -255,13 +256,19 @@ export type HostValidationOptions = Omit<ValidateOptions, "provider"> & {
  * Validates the host settings of every `circuit` block. The configuration must have compiled without errors. It may use
  * features that only OpenTofu supports. The result includes the warnings about dropped attributes of module arguments,
  * which OpenTofu reports only for literal objects.
+ *
+ * @param checksOrder whether to warn about circuits that share a host but do not depend on each other
  */
-export function validateHosts(options: HostValidationOptions): readonly Diagnostic[] {
+export function validateHosts(
+  options: HostValidationOptions,
+  { checksOrder = false } = {},
+): readonly Diagnostic[] {
   const loadProblems = new DiagnosticCollector();
   const loaded = loadTolerantly(options, loadProblems);
   const problems = new DiagnosticCollector();
   problems.reportAll(loadProblems.all.filter(isDroppedAttributeWarning));
   problems.reportAll(checkCircuitHosts(loaded, options.provider.schema));
+  if (checksOrder && !problems.failed) problems.reportAll(checkUnorderedCircuits(loaded));
   return problems.all.filter((problem) => !isEmbeddedEngineLimit(problem));
 }
 

@@ -92,7 +92,7 @@ function validateCircuitHosts(configuration: Configuration): readonly Diagnostic
   if (collectConfigurations(configuration).every(({ circuits }) => circuits.length === 0)) return [];
   // The provider requires an SSH connection pool, but validation never connects to a host.
   const provider = createProvider({ sessions: createSessionPool() });
-  return validateHosts({ configuration, provider, variables: [] });
+  return validateHosts({ configuration, provider, variables: [] }, { checksOrder: true });
 }
 
 /**

@@ -829,6 +829,7 @@ export const diagnosticCodes: readonly string[] = [
   "unknown-time-zone",
   "unknown-user",
   "unknown-value-at-apply",
+  "unordered-circuits",
   "unpinned-module-override",
   "unrequested-package-removal",
   "unsafe-file-overwrite",
