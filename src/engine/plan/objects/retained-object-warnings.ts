@@ -7,6 +7,7 @@ import { type Change, type PlanReview, providerSchema } from "../../../core/inde
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
+import { listTriggers } from "../../../revision/handler-triggers.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
@@ -15,7 +16,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { displayName } from "../../../values/step-name.ts";
 import { subjectFromAddress } from "../../step-address.ts";
-import { getRevision, listRevisions } from "../idle-revisions.ts";
+import { getRevision } from "../idle-revisions.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
 import { type SuggestedMove, splitName, suggestMovedBlock } from "../moves/suggest-moved-block.ts";
 import { identifyAction } from "../moves/work-identity.ts";
@@ -177,10 +178,9 @@ function createRunFinder(
   return ({ address, retainedBy, keeps }, { isRename }) => {
     const { before, subject } = byAddress.get(address)!;
     const revision = getRevision(before)?.data;
-    const notified = ((isRename && triggered.get(subject.host)) || []).filter((one) => {
-      const triggers = getFields(one.before)?.get("triggers");
-      return triggers !== undefined && listRevisions(triggers).some((seen) => seen === revision);
-    });
+    const notified = ((isRename && triggered.get(subject.host)) || []).filter((one) =>
+      listTriggers(one.before).some((seen) => seen === revision),
+    );
     return [...(keeps === undefined ? [byAddress.get(retainedBy)!] : []), ...notified].map(name);
   };
 }
