@@ -4,6 +4,7 @@
  */
 
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
@@ -129,7 +130,10 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
 /** Returns the circuits that have tasks after their deletions. */
 function listApplyingCircuits(work: TaskGraphInput): ReadonlySet<string | undefined> {
   const changing = work.others.filter(({ decision }) => decision.action !== "none");
-  return new Set([...changing, ...listDeposedDeletions(work)].map(({ subject }) => subject.circuit));
+  const finalRuns = work.deletes.filter(({ decision }) => hasFinalRun(decision));
+  return new Set(
+    [...changing, ...finalRuns, ...listDeposedDeletions(work)].map(({ subject }) => subject.circuit),
+  );
 }
 
 /**
