@@ -251,7 +251,7 @@ describe("failure handling", () => {
     hosts.failing.clear();
     expect(actions(await plan(circuit("two")))).toMatchObject({
       'test_file.web__b["h1"]': "update config",
-      'test_action.web__reload["h1"]': "create triggers",
+      'test_action.web__reload["h1"]': "replace triggers",
       'test_action.web__reload["h2"]': "none",
     });
     await apply(circuit("two"));
@@ -340,8 +340,8 @@ test("plans only the remaining changes after a run was killed", async () => {
     'test_file.web__a["h2"]': "none",
     'test_file.web__b["h1"]': "none",
     'test_file.web__b["h2"]': "update config",
-    'test_action.web__reload["h1"]': "create pending",
-    'test_action.web__reload["h2"]': "create triggers",
+    'test_action.web__reload["h1"]': "replace pending",
+    'test_action.web__reload["h2"]': "replace triggers",
   });
 });
 

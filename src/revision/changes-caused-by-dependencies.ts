@@ -2,7 +2,7 @@
 
 import { compareText } from "../values/set-order.ts";
 import type { Value } from "../values/value.ts";
-import { listRevisions, pendingTrigger } from "./handler-triggers.ts";
+import { isMarkedAsPending } from "./handler-triggers.ts";
 import { getMaintenancePhase } from "./maintenance-action.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
 import { getFields } from "./proposed-new-state.ts";
@@ -55,9 +55,21 @@ export const mayCause = (
 /**
  * Adds the addresses of the dependencies that caused a planned change to its reasons. Returns `decision` unchanged if
  * the change was not caused by a dependency.
+ *
+ * @param stored the stored object of the instance, if it has one
  */
-export function withCauses(decision: Decision, isHandler: boolean, references: InstanceReferences): Decision {
-  if (isHandler && (isNew({ decision }) || wasPending(decision)))
+export function withCauses(
+  decision: Decision,
+  isHandler: boolean,
+  references: InstanceReferences,
+  stored?: Value,
+): Decision {
+  const wasPending = () =>
+    decision.action === "replace" &&
+    decision.reasons[0]?.kind === "triggers" &&
+    stored &&
+    isMarkedAsPending(stored);
+  if (isHandler && (isNew({ decision }) || wasPending()))
     return withHandlerReason(decision, references.all());
   if (!decision.reasons.some(({ kind }) => dependencyReasonKinds.has(kind))) return decision;
   const isNotified = isHandler && decision.reasons.some(({ kind }) => kind === "triggers");
@@ -89,11 +101,6 @@ function withHandlerReason(decision: Decision, notifying: readonly ReferencedIns
 /** Checks whether an instance is unchanged or is only updated in the state, so that it notifies no handler. */
 const keepsRevision = ({ decision: { action }, after }: ReferencedInstance): boolean =>
   action === "none" || (action === "update" && typeof getFields(after)?.get("revision")?.data === "string");
-
-const wasPending = ({ action, reasons, edits }: Decision): boolean =>
-  action === "replace" &&
-  reasons.some(({ kind }) => kind === "triggers") &&
-  edits.some(({ before }) => before !== undefined && listRevisions(before).includes(pendingTrigger));
 
 const isNew = ({ decision: { action, reasons } }: Pick<ReferencedInstance, "decision">): boolean =>
   action === "create" && reasons.some(({ kind }) => kind === "create");

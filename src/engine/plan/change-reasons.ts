@@ -67,7 +67,12 @@ export function withReasons(
           after: planned,
         }));
     const referred = { all: among(all), changing: among(changing) };
-    const decision = withCauses(instance.decision, instance.subject.role === "handler", referred);
+    const decision = withCauses(
+      instance.decision,
+      instance.subject.role === "handler",
+      referred,
+      instance.existing?.object,
+    );
     return decision === instance.decision ? instance : { ...instance, decision };
   });
 }

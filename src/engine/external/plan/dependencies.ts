@@ -44,7 +44,7 @@ export function withDependencies(
         ),
       );
     const referred: InstanceReferences = { all: findReferences(all), changing: findReferences(changing) };
-    const decision = withCauses(change.decision, change.role === "handler", referred);
+    const decision = withCauses(change.decision, change.role === "handler", referred, change.before);
     return decision === change.decision ? change : { ...change, decision };
   });
 }
