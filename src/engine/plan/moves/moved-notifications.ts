@@ -75,7 +75,7 @@ function findMovedRevisions(
     listPeers().some(
       (peer) =>
         getSeenRevisions(peer).has(revision) &&
-        (moves.has(step.subject.address) || !listTriggers(peer.planned).includes(revision)),
+        (moves.has(step.subject.address) || !listTriggers(peer.planned).some((one) => one === revision)),
     );
   // A change may take a file away from the handler's service, for example by moving it to that of another service.
   const isReleased = (step: PlannedInstance, revision: unknown): boolean =>
