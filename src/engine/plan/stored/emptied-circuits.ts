@@ -6,9 +6,10 @@ import { didYouMean } from "../../../diagnostics/suggestions.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
+import type { LoadedCircuitBlock } from "../../evaluate/circuit-order.ts";
 import { readHostGroups } from "../../evaluate/hosts/host-groups.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
-import type { LoadedCircuitBlock, LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getEarlyScopes } from "../../evaluate/names/early-scopes.ts";
 import type { Plan } from "../../plan.ts";
 
