@@ -25,6 +25,8 @@ const failureCauses = [
   "ambiguous-engine",
   // A user's command or a validation command could not be started.
   "not-started",
+  // Another process changed a file during its read, or between the read and the write of an edit (rule P7).
+  "edit-conflict",
 ] as const;
 
 /** Parses the name of a cause that a host script reported. Returns undefined if the name is empty or unknown. */

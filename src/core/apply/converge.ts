@@ -1,5 +1,6 @@
 /** @module Brings a managed object, such as a file or package, into its desired state and verifies the result. */
 
+import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
@@ -107,6 +108,14 @@ export const getStoredSettings = (kind: StepKind, request: ApplyRequest): PlainO
 export async function converge(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
   if (work.request.decision?.onboarding?.outcome === "recorded" || isSkippedInImage(work.kind, work.desired))
     return recordedResult(work, before);
+  return repeatOnConflict(work.context.stopping, async (isRepeated) =>
+    isRepeated
+      ? { ...(await convergeOnce(work, await readBeforeApply(work))), wasUpToDate: false }
+      : convergeOnce(work, before),
+  );
+}
+
+async function convergeOnce(work: StepApplyContext, before: ReadResult<unknown>): Promise<ConvergeResult> {
   const first = await decideOperations(work, before, work.pathCheck.paths);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
   const { found, desired, operations } = hasWaited

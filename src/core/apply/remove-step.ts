@@ -18,6 +18,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull } from "../../values/value.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
+import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
@@ -115,7 +116,7 @@ async function removeObject(
     const removal = { kind, prior, data, request: { ...request, prior: restored.object }, session };
     const concealed = concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate);
     const left = await withApplyLock(context, session, kind, prior, () =>
-      removeLocked(concealed, removal, progress),
+      repeatOnConflict(context.stopping, () => removeLocked(concealed, removal, progress)),
     );
     return prependDiagnostics(
       warnings,

@@ -2,6 +2,7 @@
  * @module Makes a change to guarded objects as an unconfirmed change. The objects are saved first, and they are restored
  * if their programs reject them or a new login fails.
  */
+
 import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { lines, type Script, script } from "../../host/shell/script.ts";
@@ -34,6 +35,7 @@ import {
   rollBack,
 } from "../access/pending-change.ts";
 import { type OperationRunState, performOperations } from "../apply/perform-operations.ts";
+import { isEditConflict } from "../edits/repeat-on-conflict.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
@@ -104,6 +106,11 @@ async function modifyAndTest<T>(
       throw new InstanceFailure(invalidContentError(invalid, progress.isQuiet === true));
     if (needsSshdRestart(inspected)) await run("restart sshd", buildSshdRestart(pending.directory));
   } catch (error) {
+    // A rollback would overwrite the other process's edit, and this step has changed nothing.
+    if (isEditConflict(error) && progress.done === doneBefore) {
+      await run("cancel the rollback", script`${confirmChange(pending)} || :`);
+      throw error;
+    }
     const outcome = await undo();
     if (!(error instanceof InstanceFailure)) throw error;
     throw new InstanceFailure({ ...error.diagnostic, detail: `${error.diagnostic.detail}\n${outcome}` });

@@ -69,7 +69,7 @@ export async function rehearseChange(
  * @param isGuarded false to write an empty file, so that a large tree is not sent to the host during a plan
  */
 async function buildWrite(
-  { content, validate: _validate, ...request }: PutOperation,
+  { content, validate: _validate, original: _original, ...request }: PutOperation,
   isGuarded: boolean,
 ): Promise<Script | undefined> {
   const source = isGuarded ? content : Buffer.alloc(0);

@@ -15,6 +15,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { type ConvergeResult, outdatedOnboardingError, type StepApplyContext } from "../apply/converge.ts";
 import { beginWriting } from "../apply/preflight-check.ts";
 import { settle } from "../concurrency.ts";
+import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
@@ -102,7 +103,7 @@ async function applyEdits(
   let isComplete = true;
   for (const edit of edits) {
     try {
-      await applyEdit(work, edit, ifMissing);
+      await repeatOnConflict(work.context.stopping, () => applyEdit(work, edit, ifMissing));
     } catch (error) {
       if (!(error instanceof InstanceFailure) || work.context.stopping.aborted) throw error;
       if (proven.some((other) => isSameEdit(edit, other))) throw explainFailure(work, edit, error);

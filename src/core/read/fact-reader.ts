@@ -176,7 +176,7 @@ function createQueryBatcher() {
     const results = nextTurn().then(() => {
       bySession.delete(key);
       if (bySession.size === 0) open.delete(session);
-      return queryWithFallback(session, [...types].join(", "), query, [...subjects], acts);
+      return queryUntilStable(session, [...types].join(", "), query, [...subjects], acts);
     });
     const batch = { types, subjects, results };
     bySession.set(key, batch);
@@ -210,6 +210,26 @@ function joinResults<F>(
 }
 
 type FactQueryItems = readonly (readonly [key: string, subject: Plain])[];
+
+const maxReads = 4;
+
+/** Like {@link queryWithFallback}, but reads a file again if another process has changed it during the read (rule P7). */
+async function queryUntilStable(
+  session: Session,
+  type: string,
+  facts: AnyFactQuery,
+  subjects: FactQueryItems,
+  acts: boolean,
+  attempt = 1,
+): Promise<ReadonlyMap<string, ReadResult<unknown>>> {
+  const results = await queryWithFallback(session, type, facts, subjects, acts);
+  const changed = subjects.filter(([key]) => {
+    const found = results.get(key);
+    return found?.state === "unreadable" && found.cause === "edit-conflict";
+  });
+  if (changed.length === 0 || attempt === maxReads) return results;
+  return new Map([...results, ...(await queryUntilStable(session, type, facts, changed, acts, attempt + 1))]);
+}
 
 /**
  * Reads all items of a batch, such as paths or package names, in one query. If the response cannot be parsed, each item

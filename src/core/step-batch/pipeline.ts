@@ -9,6 +9,7 @@ import { resolveLockKey } from "../../resources/framework/step-batch.ts";
 import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
 import { queueOperations } from "../apply/perform-operations.ts";
 import { settle } from "../concurrency.ts";
+import { isEditConflict } from "../edits/repeat-on-conflict.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import { type MergedFileWrite, planWrites } from "./merge-writes.ts";
 
@@ -24,8 +25,10 @@ export async function* applyAsPipeline(members: readonly BatchedStep[]): AsyncIt
     const result = await results.get(member);
     if (result !== undefined) {
       isBroken ||= result.status === "rejected";
-      const isSkipped = result.status === "rejected" && result.reason instanceof PipelineAbortedError;
-      yield isSkipped && work.progress.done === 0 ? undefined : result;
+      const error: unknown = result.status === "rejected" ? result.reason : undefined;
+      const isSkipped = error instanceof PipelineAbortedError && work.progress.done === 0;
+      // After a conflict, the step is applied alone, which reads its file again (rule P7).
+      yield isSkipped || isEditConflict(error) ? undefined : result;
     } else if (isBroken || found.state !== "present") yield undefined;
     else yield settle(Promise.resolve().then(() => unchangedResult(work, desired, found.facts)));
   }

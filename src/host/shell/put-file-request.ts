@@ -45,6 +45,11 @@ export interface PutFileRequest {
    * the existing shell, which saves a `sudo` call.
    */
   readonly isValidationBuiltIn?: boolean;
+  /**
+   * The SHA-256 hash of the content that the new content is an edit of, or an empty string if the file was missing. If the
+   * file has changed since, the write fails with the cause `edit-conflict` (rule P7). By default, any content is replaced.
+   */
+  readonly original?: string;
   /** Whether to keep a backup of the replaced file, named `PATH.YYYY-MM-DDTHHMMSSZ-RANDOM~`. */
   readonly backup?: boolean;
   /**

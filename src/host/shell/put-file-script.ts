@@ -8,6 +8,7 @@ import { formatMode } from "../../values/file-mode.ts";
 import { capabilities } from "./capabilities.ts";
 import copyAndHashLibrary from "./disk/copy-and-hash.sh";
 import { syncFile, trySyncFunction } from "./disk/sync-to-disk.ts";
+import { beginFileEdit, endEdit } from "./edit/edit-guard.ts";
 import inspectOldFile from "./inspect-old-file.sh";
 import { largeFileBytes, largeFileHashFunctions } from "./large-file-hashes.ts";
 import {
@@ -143,13 +144,13 @@ export const produceFile = (request: PutFileRequest, produce: Script): Script =>
  * @param fill a script that creates and fills the temporary file with {@link writeTemporary}
  */
 function replaceFile(request: PutFileRequest, fill: Script): Script {
-  const { path, mode, owner, group, follow, parents, validate, backup, inPlace = false } = request;
+  const { path, mode, owner, group, follow, parents, validate, backup, original, inPlace = false } = request;
   return script`${request.sources === undefined ? raw("") : pathRuleFunctions}
-old="" old_mode="" old_owner="" like_mode="" like_owner="" temp=
+old="" old_mode="" old_owner="" like_mode="" like_owner="" c3x_edit="" temp=
 refuse() { printf '%s\n' "$1" >&2; exit ${refusedStatus}; }
 c3x_refuse() { c3x_print_error it "$1"; exit ${refusedStatus}; }
 ${inPlace ? capabilities : raw("")}
-trap '[ -z "$temp" ] || rm -f -- "$temp"; c3x_remove_created' EXIT
+trap '[ -z "$temp" ] || rm -f -- "$temp"; ${endEdit}; c3x_remove_created' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 ${enterParent(path, follow, parents)}
 ${requireNoSquattedParent(request.directoryOwner ?? owner)}
@@ -175,8 +176,10 @@ fi`
 }
 ${validate === undefined ? raw("") : raw("c3x_validate_in_place")}
 ${syncTemporary}
+${original === undefined ? raw("") : beginFileEdit(path, original)}
 ${backup ? backUpOldFile(inPlace) : raw("")}
 ${inPlace ? overwriteOrRename(request, raw(renameTemporary)) : raw(renameTemporary)}
+${original === undefined ? raw("") : endEdit}
 `;
 }
 

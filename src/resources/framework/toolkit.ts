@@ -48,6 +48,7 @@ export {
   takePaths,
 } from "./paths/path-facts.ts";
 export { chunkPaths } from "./paths/path-safety-scan.ts";
+export { beginIndirectEdit, hashOriginal } from "../../host/shell/edit/edit-guard.ts";
 export { removeFileAt } from "./paths/remove-file.ts";
 export { pathBatch } from "./paths/file-step-batching.ts";
 export {

@@ -2,7 +2,15 @@
  * @module The nftables backend (nft(8)). It keeps all rules in the dedicated table `inet conn3x`, and replaces that
  * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
-import { type Operation, putContent, type Script, script, usesSystemd } from "../../framework/index.ts";
+import {
+  hashOriginal,
+  type Operation,
+  putContent,
+  removeFileAt,
+  type Script,
+  script,
+  usesSystemd,
+} from "../../framework/index.ts";
 import type { FirewallBackend, FirewallChange } from "./firewall.ts";
 import {
   actionByVerdict,
@@ -63,7 +71,7 @@ export const nftables: FirewallBackend = {
   c3x_section nft-installed
   if ${usesSystemd}; then c3x_section nft-systemd; fi
   if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
-  c3x_show_as nft-stored ${rulesFile}
+  if [ -f ${rulesFile} ] && [ -r ${rulesFile} ]; then c3x_section nft-stored; cat ${rulesFile}; fi
   if [ -n "$c3x_image" ]; then c3x_section nft-offline
   elif [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
 fi`,
@@ -75,13 +83,14 @@ fi`,
     const saved = sections.lines("nft-stored");
     const live = isOffline ? saved : sections.lines("nft-running");
     const stored = saved.flatMap(parseRule);
+    const original = hashOriginal(sections.bytes("nft-stored"));
     const current = saved.length > 0 ? saved : live;
     const load = (rules: readonly FirewallRule[]): FirewallChange => {
       const text = renderTableReplacement(rules.length === 0 ? [] : renderTable(rules));
       return {
         apply: isOffline ? undefined : buildLoadScript(text),
         undo: buildLoadScript(renderTableReplacement(live)),
-        store: rules.length === 0 ? [removeFiles] : storeTable(text, needsUnit),
+        store: rules.length === 0 ? [removeFiles(original)] : storeTable(text, original, needsUnit),
       };
     };
     // Treat all rules as drifted unless the live table matches the saved one, because a manually added statement could
@@ -211,7 +220,7 @@ const renderTableReplacement = (table: readonly string[]): string =>
 
 const buildLoadScript = (text: string): Script => script`printf %s ${text} | nft -f -`;
 
-function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
+function storeTable(text: string, original: string, needsUnit: boolean): readonly Operation[] {
   const put = (path: string, content: string) =>
     putContent(Buffer.from(content), { path, follow: true, parents: true });
   const enable: Operation = {
@@ -220,16 +229,17 @@ function storeTable(text: string, needsUnit: boolean): readonly Operation[] {
     purpose: "enable loading the firewall rules at boot",
     dedicatedChannel: true,
   };
-  return [put(rulesFile, text), ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
+  return [{ ...put(rulesFile, text), original }, ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
 }
 
-const removeFiles: Operation = {
+const removeFiles = (original: string): Operation => ({
   do: "script",
-  script: script`[ ! -e ${unitFile} ] || { systemctl disable --quiet ${unit} && systemctl stop ${unit}; } || exit
-rm -f ${unitFile} ${rulesFile}`,
+  script: script`[ ! -e ${rulesFile} ] || (${removeFileAt(rulesFile, { follow: false, original })}) || exit
+[ ! -e ${unitFile} ] || { systemctl disable --quiet ${unit} && systemctl stop ${unit}; } || exit
+rm -f ${unitFile}`,
   purpose: "remove the firewall configuration files",
   dedicatedChannel: true,
-};
+});
 
 /** A script fragment that lists all nftables chains on the host. */
 export const listChainsScript: Script = script`c3x_section chains; [ -n "$c3x_image" ] || nft list chains 2>/dev/null`;

@@ -190,6 +190,8 @@ describe("operate", () => {
         do: "put",
         path: "/etc/conf",
         content: Buffer.from("a\nb\n"),
+        // The output of `echo a | sha256sum`.
+        original: "87428fc522803d31065e7bce3cf03fe475096631e5e07bbd7a0fde60c4cf25c7",
         follow: true,
         validate: "sshd -tf %s",
         sources: ["/etc/conf"],
@@ -268,7 +270,13 @@ describe("observe", () => {
 test("removes only the exact line that the step wrote", () => {
   const prior = lineObject({ regexp: "^x=", line: "x=1", validate: "false %s" });
   expect(buildDeleteOperations(lineKind, { prior, found: file("x=0\nx=1\n") })).toEqual([
-    { do: "put", path: "/etc/conf", content: Buffer.from("x=0\n"), follow: false },
+    {
+      do: "put",
+      path: "/etc/conf",
+      content: Buffer.from("x=0\n"),
+      follow: false,
+      original: expect.any(String),
+    },
   ]);
   expect(buildDeleteOperations(lineKind, { prior, found: file("x=2\n") })).toEqual([]);
   expect(buildDeleteOperations(lineKind, { prior, found: file(undefined) })).toEqual([]);

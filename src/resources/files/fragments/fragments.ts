@@ -224,6 +224,7 @@ function writeAssembled(
   const options = {
     ...toWriteOptions(settings),
     parents: true,
+    replacesAll: true,
     sources: source === undefined ? [] : [source],
   };
   const assembled = assemble(settings, others);

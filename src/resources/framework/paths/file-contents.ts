@@ -57,11 +57,12 @@ export function parseContents(
     position += size;
     // The hash was computed before the content was printed, so a match proves that the file did not change in between.
     if (createHash("sha256").update(content).digest("hex") !== sha256) {
-      throw new ResponseError("changed while it was being read");
+      throw new ResponseError("changed while it was being read", { failureCause: "edit-conflict" });
     }
     contents.set(one, content);
   }
-  if (position !== rest.length) throw new ResponseError("changed while it was being read");
+  if (position !== rest.length)
+    throw new ResponseError("changed while it was being read", { failureCause: "edit-conflict" });
   return found.map((one) => {
     const content = contents.get(one);
     if (one.state !== "present" || one.facts.kind === "dangling" || content === undefined) return one;

@@ -37,7 +37,7 @@ c3x_inspect_path() (
   if [ -L "$p" ]; then echo x
   elif [ -d "$p" ]; then c3x_describe d
   elif [ -f "$p" ] && [ -r "$p" ]; then
-    c3x_reason='changed while it was being read'
+    c3x_reason='changed while it was being read' c3x_cause=edit-conflict
     c3x_with_open_file c3x_describe_fd 2>/dev/null || c3x_print_unreadable
   elif [ -f "$p" ]; then c3x_describe n
   elif [ -e "$p" ]; then c3x_describe o

@@ -1,6 +1,8 @@
 /** @module Removes a file safely, by using a relative name from inside its parent directory. */
-import { raw, type Script, script } from "../../../host/shell/script.ts";
+import { beginFileEdit, endEditOnExit } from "../../../host/shell/edit/edit-guard.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { enterParent, exitOnRefusal, walkFunctions } from "../../../host/shell/walk/safe-walk.ts";
+import { safetyCheckFunctions } from "../../../host/shell/walk/safety-checks.ts";
 
 export interface RemoveFileOptions {
   /**
@@ -8,22 +10,19 @@ export interface RemoveFileOptions {
    * kept.
    */
   readonly follow: boolean;
-  /**
-   * The expected file size in bytes. If the actual size differs, the script fails without removing the file. If unset,
-   * the size is not checked.
-   */
-  readonly size?: number;
+  /** The hash that the file must still have. See `PutFileRequest.original`. */
+  readonly original?: string | undefined;
 }
 
 /** Returns a script that removes the file at `path`. */
 export const removeFileAt = (
   path: string,
-  { follow, size }: RemoveFileOptions,
+  { follow, original }: RemoveFileOptions,
 ): Script => script`${walkFunctions}
 ${exitOnRefusal(path)}
 ${enterParent(path, follow)}
 ${follow ? requireRegularFile : raw("")}
-${size === undefined ? raw("") : script`[ -n "$(find "./$c3x_name" -prune -size ${`${size}c`})" ] || c3x_refuse "was not removed because it has just been modified"`}
+${original === undefined ? raw("") : lines([safetyCheckFunctions, endEditOnExit, beginFileEdit(path, original)])}
 rm -f -- "./$c3x_name"`;
 
 const requireRegularFile = raw(

@@ -42,6 +42,7 @@ export function parseTextFile(record: Sections, path: string, name = "text"): Re
   if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asTextFile(one);
   // Skip the empty line that precedes the content.
   const content = printed.subarray(1);
-  if (content.length !== one.facts.size) throw new ResponseError("changed while it was being read");
+  if (content.length !== one.facts.size)
+    throw new ResponseError("changed while it was being read", { failureCause: "edit-conflict" });
   return asTextFile({ ...one, facts: { ...one.facts, content } });
 }

@@ -5,6 +5,7 @@
 
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
+import { hashOriginal } from "../../../host/shell/edit/edit-guard.ts";
 import type { PutFileRequest } from "../../../host/shell/put-file-request.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import type { ReadResult } from "../fact-query.ts";
@@ -42,6 +43,8 @@ export interface FileWriteOptions {
   readonly parents?: boolean;
   readonly backup?: boolean;
   readonly inPlace?: boolean;
+  /** Whether {@link writeText} may replace content that it has not read, because the step manages the whole file. */
+  readonly replacesAll?: boolean;
 }
 
 type OptionalWriteSetting<T extends string | boolean> = MaybeUnknown<T> | Ignored | null | undefined;
@@ -103,7 +106,7 @@ export function putRequest(options: FileWriteOptions): PutFileRequest {
 
 /**
  * Returns the operations that create or update a file with the given content, mode and owner, or an empty list if it is
- * up to date.
+ * up to date. If the file no longer has the content of `old` by then, the step is read and applied again (rule P7).
  */
 export function writeText(
   old: TextFile,
@@ -114,6 +117,7 @@ export function writeText(
   const put = {
     ...putContent(bytes, { ...options, mode: toOctalMode(options.mode, old.file) }),
     ...describeSources(old, options),
+    ...(!options.replacesAll && { original: hashOriginal(old.content) }),
   };
   if (!old.content?.equals(bytes)) return [put];
   const { path, mode = null, owner = null, group = null } = options;
@@ -167,7 +171,10 @@ export function writeRemainder(
   const { path, follow, backup } = options;
   // Delete the file in one operation, so that a killed run cannot leave an unmanaged empty file. A backup still
   // requires a write first.
-  const script = removeFileAt(path, { follow, size: backup ? 0 : old.content.length });
+  const script = removeFileAt(path, {
+    follow,
+    original: hashOriginal(backup ? Buffer.alloc(0) : old.content),
+  });
   return [
     ...(backup ? write : []),
     {

@@ -12,6 +12,7 @@
 import type { Claim, Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
+  beginIndirectEdit,
   claimIfMissing,
   claimSharedFile,
   claimWholeFile,
@@ -24,6 +25,7 @@ import {
   fileExists,
   findDifferingSettings,
   getFileText,
+  hashOriginal,
   isCreated,
   knownEntries,
   missingProgramError,
@@ -36,6 +38,7 @@ import {
   removeText,
   reportReadFailure,
   requireAccounts,
+  type Script,
   script,
   slowScript,
   systemFile,
@@ -223,17 +226,19 @@ function writeJob({
       marker === null
         ? withEntry(table, matchesOwnLine(facts, name, prior, desired), formatCrontabLine(desired))
         : withMarkedJob(table, marker, desired, false);
-    return [installCrontab(crontab, content, enabled && literalHash.test(command))];
+    return [installCrontab(crontab, facts, content, enabled && literalHash.test(command))];
   }
   // Rewrite the file even if only its mode is wrong. Cron reloads files when the directory's modification time changes,
   // so it would not notice a chmod.
   const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),
-    putContent(
-      marker === null ? Buffer.from(formatCronFile(desired)) : withMarkedJob(table, marker, desired, true),
-      file,
-    ),
+    marker === null
+      ? putContent(Buffer.from(formatCronFile(desired)), file)
+      : {
+          ...putContent(withMarkedJob(table, marker, desired, true), file),
+          original: hashOriginal(table.content),
+        },
   ];
 }
 
@@ -252,11 +257,15 @@ function removeJob({
       : withMarkedJob(table, marker, undefined, false);
   const createdCrontab = isCreated(ownership, getTableKey({ name, crontab }));
   if (crontab === null) return writeRemainder(table, rest, systemFile(cronFile(name)), createdCrontab);
-  if (rest.length > 0 || !createdCrontab) return [installCrontab(crontab, rest, false)];
-  const remove = script`${crontabFunction}
+  if (rest.length > 0 || !createdCrontab) return [installCrontab(crontab, facts, rest, false)];
+  const remove = script`${beginCrontabEdit(crontab, facts)}
 c3x_crontab ${crontab} -r </dev/null`;
   return [slowScript(`remove the empty crontab of ${crontab}`, remove, { work: `crontab ${crontab}` })];
 }
+
+const beginCrontabEdit = (user: string, { listing = Buffer.alloc(0) }: CronFacts): Script =>
+  script`${crontabFunction}
+${beginIndirectEdit("crontab", script`c3x_crontab ${user} -l 2>/dev/null </dev/null`, listing)}`;
 
 /** Matches a `#` that the shell would not treat as the start of a comment. */
 const literalHash = /(\S|\\\s)#/;
@@ -278,12 +287,12 @@ esac`;
  *
  * @param mayBeTruncated whether the new job contains a `#` at which BusyBox cron would truncate it
  */
-function installCrontab(user: string, content: Buffer, mayBeTruncated: boolean): Operation {
+function installCrontab(user: string, facts: CronFacts, content: Buffer, mayBeTruncated: boolean): Operation {
   const newline = content.length === 0 || content.at(-1) === 0x0a ? "" : "\n";
   const end = "(end of the crontab)";
-  const { text } = script`${crontabFunction}
-LC_ALL=C
+  const { text } = script`LC_ALL=C
 table=$(cat)
+${beginCrontabEdit(user, facts)}
 ${mayBeTruncated ? refuseBusyBox : raw("")}
 case $table in
   *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${user} - ;;

@@ -24,6 +24,8 @@ export interface CronFacts {
   readonly job: ExistingCronJob | undefined;
   /** Whether the job belongs in a crontab that the user does not have yet. */
   readonly lacksCrontab: boolean;
+  /** The output of `crontab -l`, including any header. It is undefined if the job is not in an existing crontab. */
+  readonly listing?: Buffer | undefined;
   readonly hasCron: boolean;
   readonly hasDirectory: boolean;
   /** It is only determined on hosts with systemd or OpenRC. */
@@ -78,6 +80,7 @@ done`,
       table,
       job: file === undefined ? readCrontabJob(getFileText(table), name, marker) : readJobFile(file, marker),
       lacksCrontab: file === undefined && !sections.has(`crontab ${user}`),
+      listing: sections.bytes(`crontab ${user}`),
       hasCron: sections.hasProgram("crontab"),
       hasDirectory: sections.has("directory"),
       daemonProblem: findDaemonProblem(sections),

@@ -1,0 +1,56 @@
+/** @module Keeps an edit from overwriting content that it has not read (rule P7). `edit-guard.sh` describes the protocol. */
+
+import { createHash } from "node:crypto";
+import { raw, type Script, script } from "../script.ts";
+import { registerLibrary } from "../shared-script-fragments.ts";
+import { sweepParentDirectories, temporaryName } from "../temporary-files.ts";
+import { safetyCheckFunctions } from "../walk/safety-checks.ts";
+import editGuardLibrary from "./edit-guard.sh";
+
+const editGuardFunctions = registerLibrary(raw(editGuardLibrary));
+
+/** Returns the SHA-256 hash of the content that an edit is based on, or an empty string for a missing file. */
+export const hashOriginal = (content: Buffer | undefined): string =>
+  content === undefined ? "" : createHash("sha256").update(content).digest("hex");
+
+const beginEdit = (directory: string, path: string, original: string): Script => script`${editGuardFunctions}
+c3x_edit=${directory}/${temporaryName(path, original.slice(0, 8).padEnd(8, "0"))}
+c3x_begin_edit "$c3x_edit"`;
+
+/** Ends an edit. It must run after the write and in the exit trap, and does nothing if the edit has not begun. */
+export const endEdit = raw('[ -z "$c3x_edit" ] || rm -f -- "$c3x_edit"');
+
+/**
+ * Returns commands that begin the edit of `./$c3x_name`, or exit with the cause `edit-conflict`. The script must include
+ * `safetyCheckFunctions`, and run {@link endEdit}.
+ *
+ * @param original the result of {@link hashOriginal}
+ */
+export const beginFileEdit = (
+  path: string,
+  original: string,
+): Script => script`${beginEdit(".", path, original)}
+c3x_expect_file ${original}`;
+
+/** Returns commands that run {@link endEdit} when the script exits. */
+export const endEditOnExit: Script = script`c3x_edit=
+trap ${endEdit.text} EXIT
+trap 'exit 1' HUP INT TERM PIPE`;
+
+/**
+ * Like {@link beginFileEdit}, for content that only a program can read and write, such as a crontab. The edit ends with
+ * the script. It excludes only the other edits of the same effective user.
+ *
+ * @param name a name for the content, without slashes
+ * @param print a command that prints the current content
+ */
+export const beginIndirectEdit = (
+  name: string,
+  print: Script,
+  original: Buffer,
+): Script => script`${sweepParentDirectories([`/tmp/${name}`])}
+${safetyCheckFunctions}
+${endEditOnExit}
+${beginEdit("/tmp", `/tmp/${name}`, hashOriginal(original))}
+c3x_x=$(${print} | c3x_sha256 exec) || exit 1
+[ "\${c3x_x%%[ *]*}" = ${hashOriginal(original)} ] || c3x_edit_conflict`;
