@@ -36,6 +36,7 @@ import { recordPeer } from "./objects/object-peers.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
+import { prefetchContent } from "./prefetch/prefetch-content.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
@@ -131,6 +132,7 @@ export function createProvider({
     engine,
     walk: new EngineWalk(getApplyPhase),
     localTrees: new Map(),
+    prefetches: new Map(),
   };
   const getKind = (type: string): Kind => {
     const kind = kinds.get(type);
@@ -261,6 +263,10 @@ export function createProvider({
     async applyResource(request) {
       const { prepared, finish } = prepareApply(request);
       return finish(await applyInstance(context, prepared));
+    },
+    async prefetch(request, followsChanges) {
+      const { prepared, finish } = prepareApply(request);
+      return finish(await prefetchContent(context, prepared, followsChanges));
     },
     wouldChangeHost(request) {
       // The queries may log the settings, so the secrets must be registered first.

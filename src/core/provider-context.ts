@@ -63,6 +63,8 @@ export interface ProviderContext {
   walk: EngineWalk;
   /** The source directories that have been scanned since the last step was applied. */
   readonly localTrees: LocalTreeScans;
+  /** The directories that hold prefetched content on the hosts, by instance address (rule X14). */
+  readonly prefetches: Map<string, string>;
 }
 
 /**

@@ -428,6 +428,13 @@ export interface Provider {
    * true if the host cannot be read.
    */
   wouldChangeHost?(request: ApplyRequest): Promise<boolean>;
+  /**
+   * Fetches and verifies the content that a later create with the same request needs, without changing a managed object
+   * (rule X14). Only the diagnostics of the response have a meaning.
+   *
+   * @param followsChanges whether earlier steps will change something before the create
+   */
+  prefetch?(request: ApplyRequest, followsChanges: boolean): Promise<ApplyResponse>;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */
   readonly stepBatches?: StepBatchProviderMethods;
   /**

@@ -26,6 +26,7 @@ import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.t
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
+import { removePrefetched } from "../prefetch/prefetch-directory.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
@@ -80,7 +81,9 @@ export async function applyStep(
     const applying = withApplyLock(context, work.session, kind, work.desired, () =>
       applyLocked(work, context),
     );
-    return await applying.catch((error: unknown) => buildStepFailure(work, error));
+    const response = await applying.catch((error: unknown) => buildStepFailure(work, error));
+    await removePrefetched(work);
+    return response;
   } catch (error) {
     return failureResponse(request, toDiagnostic(error));
   }

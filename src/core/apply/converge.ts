@@ -1,6 +1,5 @@
 /** @module Brings a managed object, such as a file or package, into its desired state and verifies the result. */
 
-import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
@@ -22,6 +21,7 @@ import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
+import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
@@ -30,6 +30,7 @@ import { getUpdateOwnership, leavesPriorObject } from "../ownership/get-ownershi
 import { getHostRecord, listClaimsOnHost } from "../ownership/step-scope.ts";
 import { type CheckedPath, checkPaths } from "../path-rule/check-paths.ts";
 import { enforcePathRule } from "../path-rule/enforce-path-rule.ts";
+import { findPrefetched } from "../prefetch/prefetch-directory.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { belongsToInstance, exactNames } from "../read/step-facts.ts";
@@ -226,6 +227,7 @@ export async function decideOperations(
     leavesPrior: leavesPriorObject(kind, request),
     changing,
     removals,
+    prefetched: kind.execution?.prefetch && (await findPrefetched(work)),
     ownership:
       stored &&
       getUpdateOwnership(work, {

@@ -20,6 +20,7 @@ import { applyStepBatch } from "./batching/apply-step-batch.ts";
 import { createServiceWatches } from "./batching/service-monitors.ts";
 import { hostBatchKey } from "./create-apply-context.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
+import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
 import { applySharedHandler } from "./shared-handlers.ts";
 import { runGroups } from "./task-scheduler.ts";
@@ -76,7 +77,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
 
 /**
  * Refreshes a batch of hosts just before changing them. Any host that has drifted since the plan was created is
- * reported as failed and left unchanged (rule P5).
+ * reported as failed and left unchanged (rule P5). So is a host that cannot fetch the content of a replacement (rule X14).
  */
 export async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {
   const instances = context.batches.get(batch) ?? [];
@@ -91,6 +92,7 @@ export async function blockChangedHosts(context: ApplyContext, batch: string): P
       `${instance.subject.address} changed on the host after the plan was created`,
     );
   }
+  await prefetchReplacements(context, instances);
 }
 
 /**

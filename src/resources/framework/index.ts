@@ -66,6 +66,7 @@ export type {
   PlanHooks,
   PlanRequest,
   PreconditionRequest,
+  PrefetchRequest,
   Problems,
   ReadFailureRequest,
   ReadHooks,

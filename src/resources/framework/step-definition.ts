@@ -413,6 +413,18 @@ export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, I
   readonly removals: PlannedRemovals | undefined;
   /** Which parts of the prior object Conn3x created, and which ones other steps still need. */
   readonly ownership: Ownership;
+  /** The path on the host of the content that {@link ExecutionHooks.prefetch} has left for this apply, if any. */
+  readonly prefetched?: string | undefined;
+}
+
+/** The input of {@link ExecutionHooks.prefetch}. */
+export interface PrefetchRequest<S, F = unknown> {
+  readonly desired: Desired<S>;
+  readonly facts: F;
+  /** An empty private directory on the host. Conn3x removes it after the step. */
+  readonly directory: string;
+  /** Whether earlier steps have yet to run. They may provide a prerequisite, such as a program, or change the content. */
+  readonly followsChanges: boolean;
 }
 
 /** The input of {@link StepDefinition.delete}. */
@@ -569,6 +581,11 @@ export interface ApplyResult<S, N extends string = never> {
 /** The hooks that control how the operations of an apply are batched and how their results are interpreted. */
 export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly batch?: BatchHooks<S, F>;
+  /**
+   * Returns the operations that fetch and verify the content of a replacement before the old object is deleted (rule X14).
+   * If they leave an entry named `content` in the directory, `apply` receives its path. Only the embedded engine calls it.
+   */
+  readonly prefetch?: (request: PrefetchRequest<S, F | A>) => readonly Operation[];
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
   /** Returns the service that this apply started, if any, so that a handler can skip a redundant restart. */

@@ -82,12 +82,22 @@ interface ApplyInput {
   readonly ownership?: Ownership | undefined;
   /** Whether the prior object stays for another step, so that the hook must not see it. */
   readonly leavesPrior?: boolean;
+  readonly prefetched?: string | undefined;
 }
 
 /** Returns the operations that create or update an object. A failed read or an unmet precondition results in refusals. */
 export function buildApplyOperations(
   kind: StepKind,
-  { object, found, prior: stored, changing, removals, ownership = soleOwnership, leavesPrior }: ApplyInput,
+  {
+    object,
+    found,
+    prior: stored,
+    changing,
+    removals,
+    ownership = soleOwnership,
+    leavesPrior,
+    prefetched,
+  }: ApplyInput,
 ): readonly Operation[] {
   const prior = stored && withDefaults(kind, stored);
   if (isFailure(kind, found))
@@ -104,7 +114,7 @@ export function buildApplyOperations(
   const unmet = kind.preconditions?.({ ...request, planned: withDefaults(kind, object), known: desired });
   if (unmet?.length) return unmet.map(asRefusal);
   const wasSet = createIsSet(stored ?? {});
-  return kind.apply({ ...request, wasSet, desired, changing, removals, ownership });
+  return kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
 }
 
 interface DeleteInput {

@@ -19,7 +19,7 @@ import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
 import { listNamedVolumes } from "./image-port-volume-syntax.ts";
-import { applyContainer, checkPrerequisites, isOutdated, removeContainer } from "./operations.ts";
+import { applyContainer, checkPrerequisites, isOutdated, pullImage, removeContainer } from "./operations.ts";
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
 import { findImagesByName, readContainer, readSecretEnvironment } from "./settings-from-inspect.ts";
@@ -78,6 +78,10 @@ export const containerKind = defineStep({
   },
   apply: applyContainer,
   delete: removeContainer,
+  execution: {
+    // An earlier step may build the image or log in to the registry.
+    prefetch: ({ desired, facts, followsChanges }) => (followsChanges ? [] : pullImage(desired, facts)),
+  },
   import: engineObjectImport,
 });
 

@@ -125,7 +125,10 @@ const prepareHost = (spec: ContainerSpec, facts: ContainerFacts): readonly Opera
   ...pullImage(spec, facts),
 ];
 
-const pullImage = ({ image }: ContainerSpec, facts: ContainerFacts): readonly Operation[] =>
+export const pullImage = (
+  { image }: Pick<ContainerSpec, "image">,
+  facts: ContainerFacts,
+): readonly Operation[] =>
   findImagesByName(facts, image).length > 0
     ? []
     : [engineOperation("pull the image", script`${facts.engine} pull -q ${image}`)];

@@ -36,6 +36,7 @@ import {
   type ModifyRequest,
   type Operation,
   type Planned,
+  type PrefetchRequest,
   type Problems,
   pathLock,
   propertyKey,
@@ -46,12 +47,14 @@ import {
   truncateDriftList,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { fetchAdvice, parseDigest } from "../download/fetch.ts";
+import { fetchAdvice, listFetchPrerequisites, parseDigest } from "../download/fetch.ts";
+import { prefetchOperation } from "../shared/prefetch.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { archiveDelivery } from "./delivery.ts";
 import {
   installArchive,
   listModifiedFiles,
+  prefetchArchive,
   removeManifest,
   uninstallArchive,
   uploadPath,
@@ -166,6 +169,7 @@ export const archiveKind = defineStep({
     },
   },
   delivery: { ...archiveDelivery, listFiles: ({ settings, facts }) => listArchiveFiles(settings, facts) },
+  execution: { prefetch },
   display: {
     details: ({ before, after }) => [
       ...listRevertedDrift(before.differing, after.differing),
@@ -274,25 +278,52 @@ function applyArchive({
   desired,
   facts,
   ownership,
+  prefetched,
 }: ApplyRequest<ArchiveSettings, ArchiveFacts>): readonly Operation[] {
   const { manifest, fingerprint, differing } = facts;
   const wanted = computeFingerprint(desired);
   if (fingerprint === wanted && (differing.length === 0 || desired.differing === null)) return [];
   const unpack: Operation = {
     do: "script",
-    script: installArchive(desired, manifest, wanted, listPathsWithin(ownership.kept, desired.path)),
+    script: installArchive(
+      desired,
+      manifest,
+      wanted,
+      listPathsWithin(ownership.kept, desired.path),
+      prefetched,
+    ),
     purpose: `extract the archive into ${desired.path}`,
     dedicatedChannel: true,
     timeout: getTimeout(desired),
     work: manifest,
     ...fetchAdvice(desired),
   };
-  if (desired.source === null) return [unpack];
+  return [...(prefetched === undefined ? uploadSource(desired, uploadPath(manifest)) : []), unpack];
+}
+
+function uploadSource(
+  { source, source_sha256 }: Desired<ArchiveSettings>,
+  path: string,
+): readonly Operation[] {
+  if (source === null) return [];
   // The plan sets source_sha256 whenever source is set.
-  const content = { localPath: desired.source, sha256: desired.source_sha256! };
+  const content = { localPath: source, sha256: source_sha256! };
+  return [{ do: "put", path, content, mode: 0o600, follow: false, parents: true }];
+}
+
+function prefetch(request: PrefetchRequest<ArchiveSettings>): readonly Operation[] {
+  const { desired, directory, followsChanges } = request;
+  // An earlier step often writes this file.
+  if (desired.host_source !== null && followsChanges) return [];
+  const upload = `${directory}/upload`;
   return [
-    { do: "put", path: uploadPath(manifest), content, mode: 0o600, follow: false, parents: true },
-    unpack,
+    ...uploadSource(desired, upload),
+    prefetchOperation(request, {
+      fetch: prefetchArchive(desired, upload),
+      prerequisites: desired.url === null ? [] : listFetchPrerequisites(desired),
+      isPinned: (desired.checksum ?? desired.source) !== null,
+      ...fetchAdvice(desired),
+    }),
   ];
 }
 

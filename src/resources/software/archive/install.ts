@@ -77,18 +77,30 @@ ${raw(mergeLibrary)}`;
 const requireTrustedManifest = (manifest: string): Script =>
   script`[ -O /var/lib ] || ${requirePrivate("object", [posix.dirname(manifest), manifest])} || exit`;
 
-/** Returns a script that downloads or copies the archive to `./archive` and verifies it. */
-function fetchArchive(desired: Desired<ArchiveSettings>, manifest: string): Script {
+/**
+ * Returns a script that downloads or copies the archive to `./archive` and verifies it.
+ *
+ * @param copyOnHost the uploaded or prefetched archive, if there is one
+ */
+function fetchArchive(desired: Desired<ArchiveSettings>, copyOnHost: string | undefined): Script {
   const file = raw("archive");
   const { url, checksum, host_source: path } = desired;
-  if (url !== null) return downloadToFile({ ...desired, url }, file);
+  if (copyOnHost === undefined && url !== null) return downloadToFile({ ...desired, url }, file);
   const copy =
-    path === null
-      ? script`mv -- ${uploadPath(manifest)} archive || exit`
-      : script`${printPinnedFile(path, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable regular file`}`;
+    copyOnHost !== undefined
+      ? script`mv -- ${copyOnHost} archive || exit`
+      : script`${printPinnedFile(path!, true, "")} >archive || c3x_fail ${`host_source: ${path} does not exist or is not a readable regular file`}`;
   return script`${copy}
 ${verifyChecksum(checksum, file)}`;
 }
+
+/** Returns a script that fetches the archive to `./content`, and checks that it can be extracted. */
+export const prefetchArchive = (desired: Desired<ArchiveSettings>, upload: string): Script =>
+  script`${fetchArchive(desired, desired.source === null ? undefined : upload)}
+ln archive verified || cp archive verified || exit
+${extract(desired)}
+${desired.allow_external_links === true || desired.owner !== null ? raw("") : refuseExternalLinks}
+rm -rf tree && mv verified content || exit`;
 
 /**
  * A script that applies the configured owner to the directories that a previous extraction created. It skips
@@ -136,6 +148,7 @@ export function installArchive(
   manifest: string,
   fingerprint: string,
   sharedNames: readonly string[],
+  prefetched?: string,
 ): Script {
   const { path, owner, group } = desired;
   return script`${programCheckFunctions}
@@ -161,7 +174,7 @@ c3x_mkdir 077 "$stage" || exit
   staged=/proc/self/fd/8
   touch .conn3x-staging obsolete previous || exit
   c3x_drop_inherited ${owner ?? ""}
-${fetchArchive(desired, manifest)}
+${fetchArchive(desired, prefetched ?? (desired.source === null ? undefined : uploadPath(manifest)))}
 ${extract(desired)}
   [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
   wanted=$(c3x_stat %u:%g tree)

@@ -50,8 +50,9 @@ import {
   toWriteOptions,
   wholeFileRead,
 } from "../../framework/index.ts";
+import { prefetchOperation } from "../shared/prefetch.ts";
 import { getTimeout } from "../shared/settings.ts";
-import { downloadToFile, fetchAdvice, parseDigest, verifyChecksum } from "./fetch.ts";
+import { downloadToFile, fetchAdvice, listFetchPrerequisites, parseDigest, verifyChecksum } from "./fetch.ts";
 import { type DownloadSettings, downloadSettings } from "./schema.ts";
 
 export const downloadKind = defineStep({
@@ -113,6 +114,19 @@ export const downloadKind = defineStep({
       return { ...rest, sha256: files.get("")!.sha256 };
     },
   },
+  execution: {
+    prefetch: ({ desired, ...request }) => [
+      prefetchOperation(
+        { desired, ...request },
+        {
+          fetch: downloadToFile(desired, raw("content")),
+          prerequisites: listFetchPrerequisites(desired),
+          isPinned: desired.checksum !== null,
+          ...fetchAdvice(desired),
+        },
+      ),
+    ],
+  },
   display: { details: ({ before, after }) => describeLaterEdits(before, after) },
 });
 
@@ -141,12 +155,15 @@ function planDownload({ diff }: ModifyRequest<DownloadSettings>): void {
 function applyDownload({
   desired: settings,
   facts,
+  prefetched,
 }: ApplyRequest<DownloadSettings, FileFacts | null>): readonly Operation[] {
   const mode = toOctalMode(settings.mode, facts?.kind === "file" ? facts : undefined);
   const desired = { ...settings, mode: mode ?? settings.mode };
   const { path } = desired;
+  const fetch =
+    prefetched === undefined ? downloadToFile(desired, newFile) : script`cat ${prefetched} >${newFile}`;
   const download = {
-    ...writeOperation(desired, `download ${path}`, downloadToFile(desired, newFile)),
+    ...writeOperation(desired, `download ${path}`, fetch),
     ...fetchAdvice(desired),
   };
   if (facts === null) return [download];

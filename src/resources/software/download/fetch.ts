@@ -25,6 +25,7 @@ import {
   stringMap,
   wholeNumber,
 } from "../../framework/index.ts";
+import { fileIsPresent } from "../shared/prefetch.ts";
 import { timeout } from "../shared/settings.ts";
 import fetchLibrary from "./fetch.sh";
 
@@ -180,6 +181,14 @@ export const fetchAdvice = (settings: DownloadCredentials): { readonly advice?: 
           "Common exit statuses are 22 (an HTTP error such as 401 or 404), 6 or 7 (the server is unreachable), 56 (the proxy refused the connection), 60 (the certificate is not trusted) and 65 (the checksum does not match). Status 77 means that ca_file is unreadable.",
       }
     : {};
+
+/** Returns the shell conditions without which a host cannot download a URL. */
+export const listFetchPrerequisites = ({
+  ca_file: caFile = null,
+}: Pick<DownloadRequest, "ca_file">): readonly Script[] => [
+  raw("c3x_has curl || c3x_has wget"),
+  ...fileIsPresent(caFile),
+];
 
 /**
  * Returns a script that downloads and verifies `settings.url`. The script exits on failure, and requires

@@ -30,8 +30,16 @@ type CheckoutSettings = Pick<
   | "login_password"
 >;
 
-/** Returns the checkout script. It must run inside the checkout's directory, as the owner of that directory. */
-export function checkOut(desired: CheckoutSettings, current: GitCheckoutStatus | undefined): Script {
+/**
+ * Returns the checkout script. It must run inside the checkout's directory, as the owner of that directory.
+ *
+ * @param prefetched a checkout with the same settings, from which the commit is fetched instead of from the server
+ */
+export function checkOut(
+  desired: CheckoutSettings,
+  current: GitCheckoutStatus | undefined,
+  prefetched?: string,
+): Script {
   const keys = desired.signed_by ?? [];
   const policy = desired.local_changes ?? "refuse";
   return lines([
@@ -43,6 +51,8 @@ export function checkOut(desired: CheckoutSettings, current: GitCheckoutStatus |
     script`url=${desired.url} ref=${desired.ref ?? "HEAD"} commit=${desired.commit ?? ""} branch=${desired.branch ?? ""}
 depth=${desired.depth ?? ""} discard=${policy === "discard" ? "--force" : ""}`,
     raw(beginScript),
+    raw("remote=origin"),
+    ...(prefetched === undefined ? [] : [usePrefetched(prefetched, desired.ref)]),
     ...(policy === "refuse" ? [refuseEdits(current ? listRestorableFiles(current) : [])] : []),
     isCommit(desired.ref) ? raw('commit=$ref branch="" source=') : raw(resolveRefScript),
     ...(policy === "discard" ? [] : [findLocalCommits]),
@@ -55,6 +65,10 @@ depth=${desired.depth ?? ""} discard=${policy === "discard" ? "--force" : ""}`,
     ...(desired.submodules ? [raw(updateSubmodulesScript)] : []),
   ]);
 }
+
+/** Git refuses the checkout of another user, and a checkout does not offer references such as `refs/pull/1/head`. */
+const usePrefetched = (path: string, ref: string | null): Script =>
+  script`if git ls-remote --exit-code ${path} ${ref === null || isCommit(ref) ? "HEAD" : ref} >/dev/null 2>&1; then remote=${path}; fi`;
 
 /** Returns a script that fails if any tracked file other than the exempt ones is modified. */
 const refuseEdits = (exempt: readonly string[]): Script => script`if [ -z "$force" ]; then

@@ -1,6 +1,6 @@
 # Fetches $source, and verifies that the planned $commit exists and includes any local commits ($local_commits). If the
 # commit is still missing after that fetch, it is fetched by its hash. If the server does not allow that, the full
-# history is fetched. Needs programs.sh.
+# history is fetched. Needs programs.sh and $remote.
 
 # c3x_fetch ARGUMENT...
 # Runs git fetch quietly and without submodules.
@@ -24,12 +24,12 @@ if [ -n "$source" ]; then
     git update-ref refs/conn3x/replaced "refs/heads/$branch" || exit
   fi
   # shellcheck disable=SC2086 # The variable is unquoted so that an empty value does not become an argument.
-  c3x_fetch $history origin "+$source:$fetched" || exit
+  c3x_fetch $history "$remote" "+$source:$fetched" || exit
   if [ "$fetched" = "$source" ]; then git update-ref "refs/conn3x/tags/$(git rev-parse "$fetched")" "$fetched" || exit; fi
   [ -n "$commit" ] || commit=$(git rev-parse --verify "$fetched^{commit}") || exit
 fi
 # shellcheck disable=SC2046 # The substitution is unquoted so that empty output does not become an argument.
-c3x_has_commit || c3x_fetch ${depth:+"--depth=$depth"} origin "$commit" 2>/dev/null || c3x_fetch $(c3x_unshallow) --tags origin || exit
+c3x_has_commit || c3x_fetch ${depth:+"--depth=$depth"} "$remote" "$commit" 2>/dev/null || c3x_fetch $(c3x_unshallow) --tags origin || exit
 c3x_has_commit || c3x_fail "the repository does not contain commit $commit"
 for one in $local_commits; do
   git merge-base --is-ancestor "$one" "$commit" ||

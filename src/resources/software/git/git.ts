@@ -37,6 +37,7 @@ import {
   type PlanDetail,
   type Planned,
   type PreconditionRequest,
+  type PrefetchRequest,
   type Problems,
   pathConflictWarning,
   pathImport,
@@ -47,9 +48,11 @@ import {
   reportReadFailure,
   requireOwnerAndGroup,
   type Stored,
+  script,
   truncateDriftList,
   warningDiagnostic,
 } from "../../framework/index.ts";
+import { fetchAsOwner, fileIsPresent, prefetchOperation } from "../shared/prefetch.ts";
 import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
@@ -131,6 +134,7 @@ export const gitKind = defineStep({
   removal: { dataLoss: { location: "the checkout" }, describe: describeRemoval },
   import: pathImport,
   delivery: { ...gitDelivery, listFiles: ({ settings, facts }) => listCheckoutFiles(settings, facts) },
+  execution: { prefetch },
   display: {
     details: ({ before, after }) => describeChanges(before, after),
     drift: ({ settings }) => (settings.upstream === null ? undefined : "the remote branch has moved"),
@@ -266,12 +270,30 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   return [
     {
       do: "script",
-      script: runAsOwner(desired, checkOut(target, checkout)),
+      script: runAsOwner(desired, checkOut(target, checkout, request.prefetched)),
       purpose: `check out ${path}`,
       dedicatedChannel: true,
       timeout: getTimeout(desired),
       work: `git ${path}`,
     },
+  ];
+}
+
+function prefetch(request: PrefetchRequest<GitSettings>): readonly Operation[] {
+  const { desired, followsChanges } = request;
+  const { url, owner } = desired;
+  // An earlier step often creates or fills a repository on the host.
+  if (followsChanges && /^(\/|file:)/.test(url)) return [];
+  return [
+    prefetchOperation(request, {
+      fetch: fetchAsOwner(request, checkOut(desired, undefined)),
+      prerequisites: [
+        script`c3x_has git`,
+        ...(owner === null ? [] : [script`id -- ${owner} >/dev/null 2>&1`]),
+        ...fileIsPresent(desired.ssh_key_file),
+      ],
+      isPinned: isCommit(desired.ref),
+    }),
   ];
 }
 

@@ -1,9 +1,9 @@
 # Resolves $ref to a full ref name, such as refs/heads/main, and stores it in $source. For a branch, it also sets
-# $branch. A branch takes precedence over a tag of the same name, as in git-clone(1). Needs programs.sh.
+# $branch. A branch takes precedence over a tag of the same name, as in git-clone(1). Needs programs.sh and $remote.
 
 if [ -n "$branch" ]; then source=refs/heads/$branch
 else
-  listed=$(git ls-remote ${c3x_upload:+"$c3x_upload"} --symref origin "$ref") || exit
+  listed=$(git ls-remote ${c3x_upload:+"$c3x_upload"} --symref "$remote" "$ref") || exit
   source=$(printf '%s\n' "$listed" | ref=$ref awk '
 BEGIN { ref = ENVIRON["ref"] }
 $1 == "ref:" { if ($3 == ref) { print $2; exit }; next }

@@ -1,0 +1,61 @@
+/** @module Fetches the content of a new object before the object that it replaces is deleted (rule X14). */
+
+import { getFacts } from "../../resources/framework/fact-query.ts";
+import { toDesired } from "../../resources/framework/hook-requests.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { failureResponse } from "../apply/apply-response.ts";
+import { createStepApply } from "../apply/apply-step.ts";
+import { readBeforeApply, type StepApplyContext } from "../apply/converge.ts";
+import { performOperations } from "../apply/perform-operations.ts";
+import { isSkippedInImage } from "../hosts/image-hosts.ts";
+import { findRefusal } from "../path-rule/check-paths.ts";
+import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { createPrefetchDirectory, removePrefetched } from "./prefetch-directory.ts";
+
+const advice =
+  "The old object was not deleted. If the new content only becomes available during the apply, set create_before_destroy = true in the lifecycle block of the step.";
+
+/** Implements `Provider.prefetch`. */
+export async function prefetchContent(
+  context: ProviderContext,
+  request: ApplyRequest,
+  followsChanges: boolean,
+): Promise<ApplyResponse> {
+  const kind = context.kinds.get(request.type)!;
+  try {
+    if (kind.role === "step" && kind.execution?.prefetch && !wasSkipped(getFields(request.planned))) {
+      const work = createStepApply(context, kind, request);
+      // The host removes the directory if the connection is closed as idle.
+      await work.session.access.holdConnection(() => prefetch(work, followsChanges));
+    }
+    return { state: request.prior, private: request.plannedPrivate, diagnostics: [] };
+  } catch (error) {
+    const diagnostic = toDiagnostic(error);
+    const detail = error instanceof InstanceFailure ? `${diagnostic.detail}\n\n${advice}` : diagnostic.detail;
+    return failureResponse(request, { ...diagnostic, detail });
+  }
+}
+
+async function prefetch(work: StepApplyContext, followsChanges: boolean): Promise<void> {
+  const { session, kind, desired, progress } = work;
+  if (isSkippedInImage(kind, desired)) return;
+  const found = await readBeforeApply(work);
+  // The step reports these problems itself, unless an earlier step resolves them.
+  if (found.state === "unreadable" || findRefusal(work.pathCheck.paths) !== undefined) return;
+  const directory = await createPrefetchDirectory(work);
+  const operations = kind.execution!.prefetch!({
+    desired: toDesired(kind, desired, false),
+    facts: getFacts(found) ?? kind.read.absent,
+    directory,
+    followsChanges,
+  });
+  try {
+    // The managed objects do not change, so nothing is logged or recorded.
+    await performOperations(session, operations, { ...progress, logChange: () => undefined });
+  } catch (error) {
+    await removePrefetched(work);
+    throw error;
+  }
+}

@@ -1,0 +1,20 @@
+# Manages the directory that holds the content of a replacement until its step runs. Needs temporary-files.sh.
+
+# c3x_remove_prefetched DIRECTORY
+# Removes the directory, in which another user may own a subdirectory.
+c3x_remove_prefetched() { cd -P -- "${1%/*}" && { [ ! -O "${1##*/}" ] || c3x_sweep_tree "./${1##*/}"; }; }
+
+# c3x_create_prefetched
+# Creates a private directory and prints its physical path. A background process removes it when the persistent shell of the run
+# has ended, so that a step that never runs or a killed run leaves nothing behind. /tmp is often too small for the content.
+c3x_create_prefetched() {
+  c3x_directory=$(mktemp -d /var/tmp/conn3x-fetch.XXXXXXXXXX 2>/dev/null || mktemp -d) && cd -P -- "$c3x_directory" || return
+  c3x_directory=$PWD
+  cd / || return
+  (
+    trap '' HUP PIPE TERM
+    while [ -O "$c3x_directory" ] && kill -0 $$; do sleep 1; done
+    c3x_remove_prefetched "$c3x_directory"
+  ) </dev/null >/dev/null 2>&1 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&- &
+  printf %s "$c3x_directory"
+}

@@ -1,0 +1,44 @@
+/** @module Manages the directory on a host that holds a step's prefetched content (rule X14). */
+
+import { lines, raw, script } from "../../host/shell/script.ts";
+import { sweepFunction } from "../../host/shell/temporary-files.ts";
+import { quickScript } from "../../resources/framework/operation.ts";
+import type { StepApplyContext } from "../apply/converge.ts";
+import { performOperations } from "../apply/perform-operations.ts";
+import { settle } from "../concurrency.ts";
+import directoryLibrary from "./prefetch-directory.sh";
+
+const functions = lines([sweepFunction, raw(directoryLibrary)]);
+
+const getKey = ({ request }: StepApplyContext): string => request.instance?.address ?? "";
+
+/** Creates the step's directory and returns its path. The host removes it at the latest when the run has ended. */
+export async function createPrefetchDirectory(work: StepApplyContext): Promise<string> {
+  const create = quickScript(
+    "create a temporary directory",
+    lines([functions, raw("c3x_create_prefetched")]),
+  );
+  const [response] = await performOperations(work.session, [create], { done: 0 });
+  const directory = response!.stdout.toString();
+  work.context.prefetches.set(getKey(work), directory);
+  return directory;
+}
+
+/** Returns the path of the step's prefetched content, or undefined if the step has to fetch the content itself. */
+export async function findPrefetched(work: StepApplyContext): Promise<string | undefined> {
+  const directory = work.context.prefetches.get(getKey(work));
+  if (directory === undefined) return undefined;
+  // The directory disappears with the connection, and another user could then create one with the same name.
+  const { stdout } = await work.session.query(
+    script`if [ -O ${directory} ] && ! [ -L ${directory} ] && [ -e ${directory}/content ]; then printf y; fi`,
+  );
+  return stdout.length > 0 ? `${directory}/content` : undefined;
+}
+
+/** Removes the step's directory, if it has one. Failures are ignored, because the host removes it later. */
+export async function removePrefetched(work: StepApplyContext): Promise<void> {
+  const directory = work.context.prefetches.get(getKey(work));
+  if (directory === undefined) return;
+  work.context.prefetches.delete(getKey(work));
+  await settle(work.session.mutate(lines([functions, script`c3x_remove_prefetched ${directory}`])));
+}

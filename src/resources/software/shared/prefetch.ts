@@ -1,0 +1,66 @@
+/** @module Builds the scripts that fetch the content of a replacement before the old object is deleted (rule X14). */
+
+import {
+  lines,
+  type Operation,
+  type PrefetchRequest,
+  programCheckFunctions,
+  raw,
+  type Script,
+  script,
+} from "../../framework/index.ts";
+import { runAsOwner } from "./run-as-owner.ts";
+import { getTimeout } from "./settings.ts";
+
+type Request = Pick<PrefetchRequest<unknown>, "directory" | "followsChanges"> & {
+  readonly desired: Parameters<typeof getTimeout>[0] & { readonly path: string };
+};
+
+interface Prefetch {
+  /** A script that fetches and verifies the content, and leaves it as `./content`. */
+  readonly fetch: Script;
+  /** Shell conditions that an earlier step may make true. Until then, the content cannot be fetched. */
+  readonly prerequisites?: readonly Script[];
+  /** Whether the settings determine the content. Otherwise, it is fetched again if earlier steps could have changed it. */
+  readonly isPinned: boolean;
+  readonly advice?: string;
+}
+
+/** Returns the operation that fetches a step's content in its prefetch directory. */
+export const prefetchOperation = (
+  { desired, directory, followsChanges }: Request,
+  { fetch, prerequisites = [], isPinned, advice }: Prefetch,
+): Operation => ({
+  do: "script",
+  script: lines([
+    programCheckFunctions,
+    script`cd -- ${directory} && [ -O . ] && umask 077 || exit`,
+    ...(followsChanges
+      ? [
+          raw('c3x_need() { c3x_has "$1" || exit 0; }'),
+          ...prerequisites.map((one) => script`${one} || exit 0`),
+        ]
+      : []),
+    fetch,
+    ...(followsChanges && !isPinned ? [script`cd -- ${directory} && mv content outdated`] : []),
+  ]),
+  purpose: `fetch the new content of ${desired.path}`,
+  dedicatedChannel: true,
+  timeout: getTimeout(desired),
+  ...(advice && { advice }),
+});
+
+/** Returns the prerequisite that a file exists, or none if its setting is unset. */
+export const fileIsPresent = (path: string | null): readonly Script[] =>
+  path === null ? [] : [script`[ -e ${path} ]`];
+
+/** Returns a script that runs `body` in `./content`, as the user that {@link runAsOwner} would choose for the step's path. */
+export const fetchAsOwner = (
+  { desired: { path, owner }, directory }: Request & { readonly desired: { readonly owner: string | null } },
+  body: Script,
+): Script => script`mkdir content && chmod go+x . || exit
+nearest=${path}
+while ! [ -d "$nearest/" ]; do nearest=\${nearest%/*}; done
+${owner === null ? raw('[ "$(id -u)" != 0 ] || chown -- "$(stat -c %u:%g "$nearest/")" content || exit') : raw("")}
+(${runAsOwner({ path: `${directory}/content`, owner }, body)}
+) || exit`;

@@ -1,0 +1,88 @@
+/** Checks that a replacement has its new content before it deletes the old object (X14). */
+import { beforeAll, expect, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+import { serverUrl, startServerScript, unpackScript } from "./software-fixture.ts";
+
+const lab = labHosts(1);
+const sh = (script: string) => lab.hosts[0]!.must(script);
+
+const steps = `
+# Only content that was fetched before this step can be installed.
+step "outage" {
+  when = var.archive == "2"
+  command {
+    run = "rm -r /srv/www/app*"
+  }
+}
+step "archive" {
+  archive {
+    url      = "${serverUrl}/app-\${var.archive}.tar"
+    path     = "/opt/archive-\${var.archive}"
+    checksum = var.checksum
+  }
+}
+step "download" {
+  for_each = toset([var.download])
+  download {
+    url      = "${serverUrl}/app-\${each.key}"
+    path     = "/opt/download-\${each.key}"
+    checksum = sha256("\${each.key}\\n")
+  }
+}
+step "git" {
+  git {
+    url   = "${serverUrl}/app.git"
+    ref   = var.git
+    path  = "/opt/git-\${var.git}"
+    owner = "plain"
+  }
+}`;
+
+describeLab("replacements that fetch content", () => {
+  beforeAll(() =>
+    sh(`${unpackScript("git curl")}
+${startServerScript}
+git init -q /srv/source
+for v in 1 2; do
+  echo $v | tee app-$v >/srv/source/version; tar -cf app-$v.tar -C /srv/source version
+  git -C /srv/source add version; git -C /srv/source -c user.name=a -c user.email=a@b commit -qm $v; git -C /srv/source tag v$v
+done
+echo 'not an archive' >app-damaged.tar
+git clone -q --bare /srv/source app.git; git -C app.git update-server-info`),
+  );
+
+  test("keeps the old version until the new one is on the host, and leaves no copy behind (X14)", async () => {
+    const commit = (await sh("git -C /srv/source rev-parse v2")).trim();
+    const variables = Object.entries({ archive: "1", download: "1", git: "v1", checksum: null });
+    const { run } = createCircuitFixture(
+      lab,
+      steps,
+      variables
+        .map(([name, value]) => `variable "${name}" {\n default = ${JSON.stringify(value)}\n }`)
+        .join("\n"),
+    );
+    const versions = () => sh("cd /opt; grep -r '' archive-* download-* git-*/version");
+    await run("apply -auto-approve");
+    const old = await versions();
+
+    for (const [edit, error] of [
+      ["-var archive=3 -var download=2", "404"],
+      ["-var archive=damaged", "not a tar or zip archive"],
+      ["-var download=3", "404"],
+      [`-var git=${"0".repeat(39)}1`, "could not fetch the new content"],
+    ]) {
+      const output = await run(`apply -auto-approve ${edit}`, 1);
+      expect(output).toContain(error);
+      expect(output).toContain("The old object was not deleted");
+      expect(await versions()).toBe(old);
+    }
+
+    const checksum = (await sh("sha256sum /srv/www/app-2.tar")).slice(0, 64);
+    await run(
+      `apply -auto-approve -var archive=2 -var checksum=${checksum} -var download=2 -var git=${commit}`,
+    );
+    expect(await versions()).toBe(`archive-2/version:2\ndownload-2:2\ngit-${commit}/version:2\n`);
+    await expect.poll(() => sh("find /var/tmp -name 'conn3x-*'"), { timeout: 5000 }).toBe("");
+  });
+});
