@@ -1,5 +1,11 @@
 /** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure. */
-import { describeStoredHost, describeWeakening, type PlannedObjectChange } from "../src/core/index.ts";
+import {
+  describeLeftAccess,
+  describeStoredHost,
+  describeWeakening,
+  leftAccessAdvice,
+  type PlannedObjectChange,
+} from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 
 /**
@@ -8,8 +14,15 @@ import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnosti
  */
 export function createWeakeningCheck(): (change: PlannedObjectChange) => readonly Diagnostic[] {
   const reported = new Set<string>();
-  return (change) =>
-    describeWeakening(change).flatMap((effect) => {
+  return (change) => [
+    ...describeLeftAccess(change).map((effect) =>
+      warningDiagnostic(
+        "account-keeps-access",
+        `Removal does not revoke access to ${describeStoredHost(change.before)}: ${effect}`,
+        leftAccessAdvice,
+      ),
+    ),
+    ...describeWeakening(change).flatMap((effect) => {
       const loss = `${describeStoredHost(change.before)}: ${effect}`;
       if (reported.has(loss)) return [];
       reported.add(loss);
@@ -18,5 +31,6 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
         `Removal weakens ${loss}`,
         'If you removed the host and it keeps running, set on_host_removed = "forget" in the circuit. If you removed a step, restore it, apply it with on_remove = "keep", and then remove it again.',
       );
-    });
+    }),
+  ];
 }

@@ -17,6 +17,7 @@ circuit "accounts" {
       groups        = each.value.groups
       expires       = each.value.expires
       password_hash = lookup(var.password_hashes, each.key, null)
+      end_processes = true
     }
     on_remove = "delete"
   }
@@ -49,8 +50,9 @@ circuit "accounts" {
   step "absent" {
     for_each = var.absent
     user {
-      name  = each.key
-      state = "absent"
+      name          = each.key
+      state         = "absent"
+      end_processes = true
     }
   }
 }

@@ -96,7 +96,12 @@ export { addressChangedWarning } from "./login/address-change.ts";
 export { isDelegated } from "./login/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
 export { describeRun } from "./objects/describe-run.ts";
-export { describeStoredHost, describeWeakening } from "./objects/weakened-security.ts";
+export {
+  describeLeftAccess,
+  describeStoredHost,
+  describeWeakening,
+  leftAccessAdvice,
+} from "./objects/weakened-security.ts";
 export {
   type EphemeralResourceProvider,
   ephemeralResourceSchemas,

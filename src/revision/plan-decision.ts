@@ -199,6 +199,8 @@ export interface Decision {
   readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
+  /** The access that the old object still gives if it is kept by default. Read it with `describeLeftAccess`. */
+  readonly leavesAccess?: readonly string[];
   /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */
   readonly removalObstacles?: readonly string[];
   /**

@@ -2,6 +2,7 @@
 export const diagnosticCodes: readonly string[] = [
   "absent-package-required",
   "access-not-verified",
+  "account-keeps-access",
   "account-without-password",
   "acl-entry-not-removable",
   "activity-retried",

@@ -8,6 +8,7 @@
  */
 export const explainedCodes = [
   "access-not-verified",
+  "account-keeps-access",
   "adoption-object-not-found",
   "backend-configuration-changed",
   "backend-init-required",

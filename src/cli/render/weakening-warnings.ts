@@ -1,6 +1,6 @@
 /** @module Builds the warnings that follow a plan whose removals make hosts less secure. */
 
-import { describeWeakening } from "../../core/index.ts";
+import { describeLeftAccess, describeWeakening, leftAccessAdvice } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
@@ -31,8 +31,21 @@ interface LostProtection {
   readonly effect: string;
 }
 
+/** Returns the warnings about lost protections and about kept accounts. */
+export const listWeakeningWarnings = (plan: Plan): readonly Diagnostic[] => [
+  ...warnOfLostProtections(plan),
+  ...warnOfKeptAccounts(plan),
+];
+
+function warnOfKeptAccounts({ changes }: Plan): readonly Diagnostic[] {
+  const left = changes.flatMap((change) => describeLeftAccess(change).map((effect) => ({ change, effect })));
+  if (left.length === 0) return [];
+  const detail = [...describeByHost(left), leftAccessAdvice].join("\n\n");
+  return [warningDiagnostic("account-keeps-access", "Removing a step does not revoke access", detail)];
+}
+
 /** Returns one warning for each cause: removed hosts, removed or disabled steps, or a destroy. */
-export function listWeakeningWarnings({ changes, mode }: Plan): readonly Diagnostic[] {
+function warnOfLostProtections({ changes, mode }: Plan): readonly Diagnostic[] {
   const lost = changes.flatMap((change) => describeWeakening(change).map((effect) => ({ change, effect })));
   if (lost.length === 0) return [];
   // A step with `for_each` or in a module may not report the removal of its host as the reason.

@@ -24,6 +24,14 @@ export function describeWeakening(change: PlannedObjectChange): readonly string[
   return isDeclaredAbsent(prior) ? [] : kind.removal.weakens({ prior: withDefaults(kind, prior) });
 }
 
+/** Returns one sentence for each way in which a kept account still gives access, unless another step declares it. */
+export const describeLeftAccess = ({ decision }: PlannedObjectChange): readonly string[] =>
+  (decision.keeps === "default" && decision.leavesAccess) || [];
+
+/** The next step for the sentences of {@link describeLeftAccess}. */
+export const leftAccessAdvice =
+  'To delete the account in one apply, keep a step for it with state = "absent" and end_processes = true. To keep the account without this warning, apply its step with on_remove = "keep" before you remove it.';
+
 /** Returns the address of the host that a stored object is on, with its port if that is not 22, or "a host". */
 export function describeStoredHost(stored: Value): string {
   const endpoint = getEndpoint(getPath(stored, at("ssh")));

@@ -1,8 +1,10 @@
 /** @module States in the plan which content a removal keeps on the host or loses (G3 and G4). */
+
 import type { Session } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { wholeTextAttributes } from "../../resources/framework/text/file-content.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -10,6 +12,7 @@ import type { ProviderContext } from "../provider-context.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { getRunContext } from "./plan-check-result.ts";
 
 /**
  * Returns the plan lines for the content that a removal keeps or loses. If a kind neither describes its removal nor shows
@@ -36,6 +39,23 @@ export async function describeRemoval(
     facts: found.facts,
     ownership: getStoredOwnership(data),
   });
+}
+
+/**
+ * Returns the sentences of `removal.leavesAccess` for an object that stays on its host.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function describeKeptAccess(
+  context: ProviderContext,
+  kind: StepKind,
+  session: Session,
+  stored: PlainObject,
+): Promise<readonly string[]> {
+  const found = await context.facts.read(session, kind, stored, "plan_removal");
+  if (found.state !== "present") return [];
+  const loginUser = getRunContext(context, session).login?.user;
+  return kind.removal!.leavesAccess!({ prior: withDefaults(kind, stored), facts: found.facts, loginUser });
 }
 
 /** Checks whether the refresh has found drift in the text of a file that the kind deletes without showing a diff. */

@@ -34,6 +34,7 @@ export interface PlanCheckResult {
   readonly besides?: SideEffects;
   /** The lines that state which content a removal keeps or loses. */
   readonly removalNotes?: readonly string[];
+  readonly leavesAccess?: Decision["leavesAccess"];
   /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;
   /** Whether the checked removal needs no operation on the host as it is now. */

@@ -97,6 +97,7 @@ export async function buildPlanResponse(
       ...(besides.length === 0 ? {} : { besides }),
       ...(checkResult.reach && { reach: checkResult.reach }),
       ...(checkResult.forecast && { forecast: checkResult.forecast }),
+      ...(removalResult?.leavesAccess?.length && { leavesAccess: removalResult.leavesAccess }),
       ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
       ...(removalResult?.besides?.obstacles && { removalObstacles: removalResult.besides.obstacles }),
       ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),

@@ -31,7 +31,7 @@ import { getSession, InstanceFailure, type ProviderContext } from "../provider-c
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { describeRemoval } from "./describe-removal.ts";
+import { describeKeptAccess, describeRemoval } from "./describe-removal.ts";
 import {
   checkRelatedObject,
   emptyCheckResult,
@@ -60,12 +60,17 @@ export async function checkRemoval(
   const data = decodePrivate(kind.schema, priorPrivate);
   const keeps = getKeepReason(kind, stored, data, planned);
   if (keeps === "no_object") return emptyCheckResult;
-  if (keeps !== undefined && !editsDeliveredFile(context, kind, prior, "restoring")) return emptyCheckResult;
+  const mayLeaveAccess =
+    keeps === "default" && kind.removal?.leavesAccess !== undefined && !isDeclaredAbsent(stored);
+  if (keeps !== undefined && !mayLeaveAccess && !editsDeliveredFile(context, kind, prior, "restoring"))
+    return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
   const unread = { ...emptyCheckResult, needsNoOperation: isDeclaredAbsent(stored) && !kind.program };
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.machines.hasFailed(session)) return unread;
+    if (mayLeaveAccess)
+      return { diagnostics: [], leavesAccess: await describeKeptAccess(context, kind, session, stored) };
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
     const [checkResult, left, edits, forecast, removalNotes] = await Promise.all([
       checkAbsentState(context, kind, session, {

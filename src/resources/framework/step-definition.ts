@@ -487,6 +487,15 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * logins may be accepted again.` Plans group them into one warning. A sentence must not contain a setting's value.
    */
   readonly weakens?: (request: { readonly prior: Stored<S> }) => readonly string[];
+  /**
+   * Like {@link weakens}, for the access that an account still gives if the removal keeps it by default. The host is read
+   * with the purpose `plan_removal`.
+   */
+  readonly leavesAccess?: (request: {
+    readonly prior: Stored<S>;
+    readonly facts: F;
+    readonly loginUser: string | undefined;
+  }) => readonly string[];
 }
 
 /** The hooks that convert an import ID into settings. */

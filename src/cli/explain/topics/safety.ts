@@ -75,6 +75,25 @@ export const safety: ExplanationTopic = {
       guide: "guides/decommission-hosts.md",
     },
     {
+      codes: ["account-keeps-access"],
+      title: "A removed step leaves an account that can log in",
+      cause: [
+        "Removing a `user` step keeps the account by default. The account has a login shell, has not expired, and has a password, an `authorized_keys` file or a membership in the group `sudo`, `wheel` or `admin`.",
+      ],
+      fix: [
+        'To keep the account without this warning, apply its step with `on_remove = "keep"` before you remove it.',
+        "To end the user's sessions and delete the account in one apply, remove the steps for the user's keys and sudo rules, and keep this step until every host has applied it:",
+      ],
+      example: hcl(`step "bob" {
+  user {
+    name          = "bob"
+    state         = "absent"
+    end_processes = true
+  }
+}`),
+      guide: "reference/steps/user.md",
+    },
+    {
       codes: ["data-will-be-deleted"],
       title: "The plan deletes data",
       cause: [

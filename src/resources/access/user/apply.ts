@@ -16,6 +16,7 @@ import {
   type Script,
   script,
   subtractStrings,
+  type User,
 } from "../../framework/index.ts";
 import { createHome } from "../shared/accounts/account-files.ts";
 import {
@@ -26,7 +27,7 @@ import { selectAccountTools } from "../shared/accounts/hooks.ts";
 import { renewAccountLogins } from "../shared/accounts/renew-logins.ts";
 import { deletesSshdUser, findMissingGroup, findUserProblem } from "./check.ts";
 import { diffUserFields, diffUserGroups, findHomeToCreate, hasAnyField } from "./differences.ts";
-import type { ShadowEntry, UserFacts } from "./facts.ts";
+import { processFunctions, type ShadowEntry, type UserFacts } from "./facts.ts";
 import { requireUnsharedHome } from "./home-check.ts";
 import { parseExpiryDay, type UserSettings } from "./schema.ts";
 
@@ -44,16 +45,18 @@ export function applyUser(
   const tools = selectAccountTools(database);
   if (isDesiredAbsent(desired)) {
     const removesHome = desired.remove_home === true;
+    const endsProcesses = desired.end_processes === true;
     const deletion = buildAccountOperations(
       tools,
       `delete the user ${name}`,
       user
         ? [
             ...(removesHome ? [requireUnsharedHome(user, true)] : []),
+            ...(endsProcesses ? [endProcesses(tools, user)] : []),
             tools.deleteUser(user, removesHome, database),
           ]
         : [],
-      removesHome,
+      removesHome || endsProcesses,
     );
     return deletesSshdUser(desired, facts) ? [...deletion, renewAccountLogins()] : deletion;
   }
@@ -77,6 +80,12 @@ export function applyUser(
     ? operations
     : [...operations, renewAccountLogins(name)];
 }
+
+/** The account expires first, so that the user cannot log in again even if the deletion then fails. */
+const endProcesses = (tools: AccountScriptBuilder, { name, uid }: User): Script => script`${processFunctions}
+c3x_refuse_own_session ${uid}
+${tools.setExpiry(name, 1)}
+c3x_end_processes ${uid}`;
 
 /**
  * Returns the operations that delete the group that is named after a deleted user, if no other account uses it. userdel(8) only

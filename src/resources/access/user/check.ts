@@ -28,6 +28,7 @@ import {
   isBlockedByProcesses,
 } from "./differences.ts";
 import type { UserFacts } from "./facts.ts";
+import { refusesLogins } from "./remaining-access.ts";
 import { hasPassed, parseExpiryDay, type UserSettings } from "./schema.ts";
 
 /** Returns an error if the user is not a local account, the UID is in use, or running processes block the change. */
@@ -51,6 +52,7 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
       ),
     );
   if (process === undefined || !isBlockedByProcesses(planned, facts)) return undefined;
+  if (isDesiredAbsent(planned) && planned.end_processes) return undefined;
   const attribute = isDesiredAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
   const change = { name: "delete", home: "change the home directory of", uid: "change the UID of" }[
     attribute
@@ -58,7 +60,7 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
   const advice =
     isDesiredAbsent(planned) && planned.on_remove === "delete"
       ? "Unless this run stops them first, for example by removing their service, stop them before you apply."
-      : "Stop them in an earlier step.";
+      : `Stop them in an earlier step${isDesiredAbsent(planned) ? ", or set end_processes = true" : ""}.`;
   const detail = `Conn3x cannot ${change} the user ${planned.name} while it has running processes, such as ${process}. ${advice}`;
   return errorAt(attribute, "user-in-use", "User has running processes", detail);
 }
@@ -84,7 +86,10 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
   // Running processes do not necessarily prevent a user from being destroyed, because the service that runs them may be
   // destroyed first.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
-  const problem = findUserProblem(planned, facts);
+  const problem =
+    context?.login?.user === planned.name && isDesiredAbsent(planned) && planned.end_processes
+      ? ownSessionError(planned.name)
+      : findUserProblem(planned, facts);
   const problems = problem ? [markPersistent(problem)] : [];
   return [
     ...(isRemoval ? downgradePersistentErrors(problems, true) : problems),
@@ -95,6 +100,14 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
     ...(context?.login && deletesSshdUser(planned, facts) ? [sshdUserWarning] : []),
   ];
 }
+
+const ownSessionError = (name: string): Diagnostic =>
+  errorAt(
+    "name",
+    "user-in-use",
+    "User has running processes",
+    `Conn3x logs in as ${name}, so it cannot end the processes of that user. Log in as another user to delete the account.`,
+  );
 
 /** Checks whether a step deletes the account that sshd uses for privilege separation. See sshd(8). */
 export const deletesSshdUser = (planned: Planned<UserSettings>, { user }: UserFacts): boolean =>
@@ -134,7 +147,7 @@ function warnAboutLoginLockout(
     ],
     [
       "shell",
-      shell !== undefined && (facts.lacksShell || /\/(nologin|false|true)$/.test(shell)),
+      shell !== undefined && (facts.lacksShell || refusesLogins(shell)),
       `but the new shell ${shell} is missing on the host or does not allow logins`,
     ],
     [
@@ -167,9 +180,14 @@ export function describeSideEffects(
   const { user } = facts;
   if (user === undefined) return [];
   if (isDesiredAbsent(planned)) {
-    const former = facts.hasFormerHome ? [`keeps ${conventionalHome(user.name)}`] : [];
-    if (planned.remove_home === true) return [`removes ${user.home} and all of its contents`, ...former];
-    return facts.lacksHome ? former : [`keeps ${user.home}`, ...former];
+    const others = [
+      ...(facts.hasFormerHome ? [`keeps ${conventionalHome(user.name)}`] : []),
+      ...(planned.end_processes && facts.process
+        ? [`ends the user's processes, such as ${facts.process}`]
+        : []),
+    ];
+    if (planned.remove_home === true) return [`removes ${user.home} and all of its contents`, ...others];
+    return facts.lacksHome ? others : [`keeps ${user.home}`, ...others];
   }
   const { uid, gid, home } = diffUserFields(planned, facts);
   const group = definiteValue(planned.group);

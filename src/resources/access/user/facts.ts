@@ -24,6 +24,8 @@ import {
   type User,
 } from "../../framework/index.ts";
 import { isBlockedByProcesses } from "./differences.ts";
+import processesLibrary from "./processes.sh";
+import { buildCredentialsQuery } from "./remaining-access.ts";
 import type { UserSettings } from "./schema.ts";
 import shadowLibrary from "./shadow.sh";
 
@@ -67,6 +69,8 @@ export interface UserFacts {
    * plan locks the account.
    */
   readonly sshdLacksPam?: boolean;
+  /** The output lines of {@link buildCredentialsQuery}. They are only read for the plan of a removal that keeps the account. */
+  readonly credentials?: readonly string[];
 }
 
 export type UserQueryKey = {
@@ -163,10 +167,10 @@ function buildHomeQuery({ name, home, uid }: User): Script {
 [ ${usual} -ef ${home} ] || [ "$(stat -c %u ${usual} 2>/dev/null)" != ${uid} ] || printf %s ${formerHomeMarker}`;
 }
 
-/**
- * Looks for a running process that belongs to the user. Like usermod(8), it skips processes with a different root
- * directory, because the same UID in a container is a different user.
- */
+/** Defines the shell functions that find and end the processes of a user. */
+export const processFunctions = raw(processesLibrary);
+
+/** Looks for a running process that belongs to the user. */
 const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe({ facts, settings, purpose }) {
     // At this point it is not known whether the user will be updated or deleted, so assume that it may be deleted.
@@ -176,11 +180,9 @@ const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
     return {
       type: "script",
       script: script`${buildHomeQuery(facts.user)}
-# shellcheck disable=SC2013 # Paths in /proc contain no white space.
-for file in $(grep -ls ${`^Uid:[[:space:]]${facts.user.uid}[[:space:]]`} /proc/[0-9]*/status); do
-  process=\${file%/status}
-  # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-  if [ "$process/root" -ef / ] && read -r name <"$process/comm"; then printf '%s (%s)' "\${process#/proc/}" "$name"; break; fi
+${processFunctions}
+for process in $(c3x_list_processes ${facts.user.uid}); do
+  if read -r name <"/proc/$process/comm"; then printf '%s (%s)' "$process" "$name"; break; fi
 done`,
     };
   },
@@ -209,17 +211,27 @@ const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
   case $settings in *'usepam yes'*) ;; *) printf %s ${noPamMarker} ;; esac
 fi`;
 
-/** Queries the user's running processes or, if the plan locks the password, whether sshd uses PAM. */
+const credentialsMarker = "credentials\n";
+
+/** Queries the user's running processes, whether sshd uses PAM if the plan locks the password, or the credentials of a kept account. */
 export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe(request) {
     const { facts, settings, purpose } = request;
+    if (purpose === "plan_removal" && facts.user !== undefined)
+      return {
+        type: "script",
+        script: script`printf %s ${credentialsMarker}; ${buildCredentialsQuery(facts.user)}`,
+      };
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
     // Only one of the two queries needs to run. The PAM check only matters for the SSH user, and that user always has
     // running processes, which would block the change anyway.
     return processFollowUp.buildProbe(request) ?? (locks ? { type: "script", script: pamQuery } : undefined);
   },
-  parse: ({ response, facts }) =>
-    response.stdout.toString("utf8") === noPamMarker
+  parse({ response, facts }) {
+    const text = response.stdout.toString("utf8");
+    if (text.startsWith(credentialsMarker)) return { ...facts, credentials: text.split("\n") };
+    return text === noPamMarker
       ? { ...facts, sshdLacksPam: true }
-      : processFollowUp.parse({ response, facts }),
+      : processFollowUp.parse({ response, facts });
+  },
 };

@@ -162,5 +162,8 @@ export const userSettings = {
   remove_home: behaviourFlag(
     "Whether to delete the home directory together with the account. The deletion fails if the directory contains a mount point or the home directory of another account. Defaults to `false`.",
   ),
+  end_processes: behaviourFlag(
+    "Whether to end the user's sessions and other processes when the account is deleted. The account expires first, so that the user cannot log in again. Defaults to `false`, in which case running processes prevent the deletion.",
+  ),
   on_remove: onRemoveKeepByDefault("the account is deleted"),
 };

@@ -48,6 +48,7 @@ import { applyUser, deleteFormerGroup } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { diffUserGroups } from "./differences.ts";
 import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
+import { describeRemainingAccess } from "./remaining-access.ts";
 import { formatExpiryDay, type UserSettings, userSettings } from "./schema.ts";
 
 /** Returns the key of the group that is created with a user who has no `group`. */
@@ -125,6 +126,8 @@ export const userKind = defineStep({
   },
   removal: {
     asSettings: () => ({ state: "absent" as const }),
+    leavesAccess: ({ prior, facts, loginUser }) =>
+      prior.name === loginUser ? [] : describeRemainingAccess(facts),
     dataLoss: {
       location: "the home directory",
       onDelete: ({ prior }) => prior.remove_home === true && !isDesiredAbsent(prior),

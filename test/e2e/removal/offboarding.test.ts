@@ -1,0 +1,49 @@
+/** Checks that the removal of a user reports the access that remains, and that one apply can revoke it. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
+
+const lab = labHosts(1);
+const sh = (script: string) => lab.hosts[0]!.must(script);
+const user = (step: string, name: string, more = "") =>
+  `step "${step}" {\n user {\n name = "${name}"\n ${more}\n }\n }\n`;
+const absent = 'state = "absent"\n end_processes = true';
+
+describeLab("offboarding", () => {
+  test("warns only about kept accounts that give access, and the advice deletes a busy account", async () => {
+    const steps = [
+      user("bob", "bob", 'groups = ["sudo"]\n password_hash = "$6$salt$hash"'),
+      user("daemon", "shop", "system = true"),
+      user("expired", "eve", 'groups = ["sudo"]\n expires = "2001-01-01"'),
+      user("login", "deploy"),
+      user("old", "carol", 'groups = ["sudo"]'),
+    ].join("");
+    const { directory, run } = createCircuitFixture(lab, steps);
+    const file = join(directory, "main.circuit.hcl");
+    const original = readFileSync(file, "utf8");
+    const replaceSteps = (others: string) =>
+      writeFileSync(
+        file,
+        original.replace(steps, () => user("renamed", "carol") + others),
+      );
+    await run("apply -auto-approve");
+    await sh(`systemd-run -q -u session -p Type=exec --uid bob sh -c 'trap "" TERM; sleep infinity'`);
+
+    replaceSteps("");
+    expect((await run("plan")).match(/The account stays.*?\)/g)).toEqual([
+      "The account stays on the host and can still log in with its password. (bob)",
+      "The account stays on the host and can still use sudo. (bob)",
+    ]);
+
+    replaceSteps(user("login", "deploy", absent));
+    expect(await run("plan", 1)).toContain("cannot end the processes of that user");
+
+    replaceSteps(user("leaver", "bob", absent));
+    const output = await run("apply -auto-approve");
+    expect(output).toContain("ends the user's processes");
+    expect(output).not.toContain("The account stays");
+    expect(await sh("grep -w bob /etc/passwd /etc/group; systemctl is-active session; :")).toBe("failed\n");
+  });
+});
