@@ -1,5 +1,8 @@
 /** @module The known limits of step kinds, which their reference pages list. */
 
+const replacementLimit =
+  "If `path` changes, the embedded engine [fetches the new content first](../language/lifecycle.md#replacements-that-fetch-content). OpenTofu and Terraform delete the old version first, unless you set `create_before_destroy = true` in the step's `lifecycle` block.";
+
 /** Markdown paragraphs by the name of the step kind. */
 export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   absent: [
@@ -10,6 +13,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "The `mode` of another step works like `chmod`, so it can activate permissions in existing entries. Use a mode such as `0640`, not `0600`, with an entry that grants read access.",
   ],
   archive: [
+    replacementLimit,
     "The plan does not test the `url`.",
     "Put this step before a `directory` step with `recurse` for the same path. Otherwise, the extracted files get their owner only in the next apply, and a `mode` can make the two steps undo each other.",
   ],
@@ -23,9 +27,11 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   ],
   cron: ["The warning about a stopped or disabled cron service requires systemd or OpenRC."],
   download: [
+    replacementLimit,
     "Without a checksum, the plan shows the adoption of an existing file as an update, because only the apply can compare it.",
   ],
   git: [
+    replacementLimit,
     "The step warns about a deleted branch, a moved tag and a changed default branch, but does not follow them.",
     "The plan does not test the `url` if `ref` is a commit.",
   ],
@@ -50,6 +56,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "A version that another circuit or module pins is protected only by `hold = true`.",
   ],
   python_environment: [
+    replacementLimit,
     "A package that was replaced on the host by another build of the same version is not detected.",
     "The plan shows the adoption of an existing environment as an update, because only the apply can compare it.",
   ],
@@ -68,6 +75,8 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "The warning about a later file that overrides a rule requires `cvtsudoers`, which sudo-rs lacks. It does not cover rules for particular hosts, most wildcards, or a rule for one member of a declared group.",
   ],
   user: [
+    "The warning about a kept account does not consider sudo rules that name the user, SSH certificates, or key files other than `~/.ssh/authorized_keys`.",
+    "`end_processes` does not stop a service that restarts its processes. The deletion can then fail, and the account stays expired.",
     "The plan does not predict the UID and GID that the host assigns to a new account. A later step that declares the same ID fails, so put the steps with explicit IDs first.",
     "The plan warns about the running processes of a user that it deletes, even if the same run stops their service first.",
     "If two steps with `append = true` declare one user, removing one of them keeps the memberships that it added. To revoke them, first apply that step with `groups = []`.",
