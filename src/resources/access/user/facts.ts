@@ -25,7 +25,6 @@ import {
 } from "../../framework/index.ts";
 import { isBlockedByProcesses } from "./differences.ts";
 import processesLibrary from "./processes.sh";
-import { buildCredentialsQuery } from "./remaining-access.ts";
 import type { UserSettings } from "./schema.ts";
 import shadowLibrary from "./shadow.sh";
 
@@ -210,6 +209,11 @@ const noPamMarker = "no PAM\n";
 const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
   case $settings in *'usepam yes'*) ;; *) printf %s ${noPamMarker} ;; esac
 fi`;
+
+/** Returns a script that prints the lines `keys`, `password` and `expiry DAY`, as far as they apply. No hash leaves the host. */
+const buildCredentialsQuery = ({ name, home }: User): Script =>
+  script`[ ! -s ${home}/.ssh/authorized_keys ] || echo keys
+[ ! -r /etc/shadow ] || name=${name} awk -F: '$1 == ENVIRON["name"] { if ($2 !~ /^[!*]/) print "password"; if ($8 != "") print "expiry " $8 }' /etc/shadow`;
 
 const credentialsMarker = "credentials\n";
 

@@ -1,6 +1,5 @@
 /** @module Determines the access that an account keeps when its step is removed. */
 
-import { type Script, script, type User } from "../../framework/index.ts";
 import type { UserFacts } from "./facts.ts";
 import { hasPassed } from "./schema.ts";
 
@@ -9,11 +8,6 @@ const adminGroups = ["sudo", "wheel", "admin"];
 
 /** Checks whether a shell refuses logins. */
 export const refusesLogins = (shell: string): boolean => /\/(nologin|false|true)$/.test(shell);
-
-/** Returns a script that prints the lines `keys`, `password` and `expiry DAY`, as far as they apply. No hash leaves the host. */
-export const buildCredentialsQuery = ({ name, home }: User): Script =>
-  script`[ ! -s ${home}/.ssh/authorized_keys ] || echo keys
-[ ! -r /etc/shadow ] || name=${name} awk -F: '$1 == ENVIRON["name"] { if ($2 !~ /^[!*]/) print "password"; if ($8 != "") print "expiry " $8 }' /etc/shadow`;
 
 /** Returns one sentence for each way in which a kept account still gives access to its host. */
 export function describeRemainingAccess({ user, database, credentials = [] }: UserFacts): readonly string[] {
