@@ -37,4 +37,13 @@ export const hideFileDiff = (diff: FileDiff, hidden: HiddenDiffReason): FileDiff
 
 /** Checks whether the value of an attribute can end up in a file. The others only control how and when a step runs. */
 export const isContentAttribute = (name: string): boolean =>
-  !["ssh", "triggers", "when", "live_when", "delegated", "removal_scopes", "credentials"].includes(name);
+  ![
+    "ssh",
+    "triggers",
+    "when",
+    "live_when",
+    "disable_in_place",
+    "delegated",
+    "removal_scopes",
+    "credentials",
+  ].includes(name);

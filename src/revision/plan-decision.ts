@@ -3,6 +3,7 @@
  * used for planning, for the JSON plan and for the terminal output.
  */
 
+import type { Key } from "../model/key.ts";
 import type { Reach } from "../model/transition.ts";
 import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
@@ -193,6 +194,12 @@ export interface Decision {
   readonly besides?: readonly string[];
   /** The reach of the create or update, if the kind has computed it from the facts. See `OccupancyHooks.reach`. */
   readonly reach?: Reach;
+  /** The directories that the create or update starts to cover. See `OccupancyHooks.covers`. */
+  readonly covers?: readonly Key[] | undefined;
+  /** The mount point above the object that an earlier step mounts, so that the plan could not read the object (rule L5). */
+  readonly cover?: string;
+  /** The name of a later step that forbids this update to unmount its file system. Only the review of a whole plan sets it. */
+  readonly stepBelow?: string;
   /** Set if a handler counts as done without running (rule C20). Only the review of a whole plan sets it. */
   readonly skip?: HandlerSkip | undefined;
   /** Set if the change may have nothing to do. Read it with the functions in `forecast.ts`. */
@@ -201,6 +208,8 @@ export interface Decision {
   readonly removesNothing?: true;
   /** The access that the old object still gives if it is kept by default. Read it with `describeLeftAccess`. */
   readonly leavesAccess?: readonly string[];
+  /** Set if an update disables a step, and removes its object together with the deletions (rule L5). */
+  readonly removesFirst?: true;
   /** Set if the old object is a directory that is only deleted if it is empty. Lists some of the paths in it. */
   readonly removalObstacles?: readonly string[];
   /**

@@ -50,10 +50,11 @@ export const compilerSettings = [
   "delegated",
   "removal_scopes",
   "live_when",
+  "disable_in_place",
 ];
 
 /** The generated settings of all kinds. The language reference describes them once, instead of each kind's page. */
-const sharedGeneratedSettings = ["delegated", "removal_scopes", "live_when"];
+const sharedGeneratedSettings = ["delegated", "removal_scopes", "live_when", "disable_in_place"];
 
 /** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
 export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {

@@ -121,7 +121,7 @@ export class ProgressLog {
         role,
         batchNumbers.get(`${circuit} ${host}`),
         // Deletions run before all other changes, so they must not wait for them.
-        decision.action === "delete",
+        decision.action === "delete" || decision.removesFirst === true,
       ].join(" ");
     for (const instances of groupBy(changing, getKey).values()) {
       addGroup(this.#groups, instances);

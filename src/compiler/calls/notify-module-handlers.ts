@@ -28,7 +28,7 @@ import { handlersOutput, hostNameVariable } from "./module-interface-names.ts";
 import { buildCircuitChanges } from "./notify-triggers.ts";
 
 /** The arguments that the compiler generates for every handler, and therefore does not copy. */
-const generatedArguments = ["when", "suppressed", "triggers", "ssh"];
+const generatedArguments = ["when", "suppressed", "disable_in_place", "triggers", "ssh"];
 
 const isBefore = (step: StepOrModuleCall, call: ModuleCallDeclaration): boolean =>
   step.block.start < call.block.start;

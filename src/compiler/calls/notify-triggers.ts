@@ -3,8 +3,10 @@
  * the host, and the handler is triggered by the list of these values (rule C7). The list omits names, so renaming a
  * host, step or module does not trigger the handler.
  */
+
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
+import { skippedRevision } from "../../resources/framework/triggers.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import { buildInstancesOnHost } from "../lower/step-instances.ts";
@@ -136,7 +138,7 @@ function buildStepChanges(
     revisions: mapInstances(
       (instance) =>
         build.conditional(
-          build.equal(build.attributeOf(instance, "applied"), build.keyword(false)),
+          buildNeverApplied(instance, step, build),
           build.string(""),
           build.attributeOf(instance, "revision"),
         ),
@@ -148,6 +150,18 @@ function buildStepChanges(
       build.keyword(false),
     ),
   };
+}
+
+/** An external engine does not know `applied` while it disables a step, but the handler must see that revision (rule L5). */
+function buildNeverApplied(
+  instance: Expression,
+  step: StepDeclaration,
+  build: SyntaxNodeBuilder,
+): Expression {
+  const test = build.equal(build.attributeOf(instance, "applied"), build.keyword(false));
+  if (step.kind?.schema.attributes.on_remove === undefined) return test;
+  const isRandom = build.binary(build.attributeOf(instance, "revision"), "!=", build.string(skippedRevision));
+  return build.dualForm(test, build.call("alltrue", build.tuple([isRandom, test])));
 }
 
 /** Writes a step's instances as a list instead of a map, which is shorter and has the same order. */

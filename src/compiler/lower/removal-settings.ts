@@ -5,7 +5,7 @@
 
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findReferences } from "../../lang/eval/references.ts";
-import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { callVariable } from "../calls/module-interface-names.ts";
 import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { isKnownString, literalString } from "../hosts/literal-expressions.ts";
@@ -82,4 +82,24 @@ export function checkModuleOnRemove(
     reportInvalid(
       `The first step of the circuit must have exactly one instance on every host, but step "${first.name}" sets ${first.forEach ? "for_each" : "run_once"}. Add a step before it, such as an assert step.`,
     );
+}
+
+/**
+ * Builds `disable_in_place` for a conditional step if a `lifecycle` setting would refuse, skip or postpone the destroy
+ * with which an external engine disables it (rule L5). `create_before_destroy` also applies to all earlier steps.
+ */
+export function buildDisableInPlace(
+  step: StepDeclaration,
+  { steps, isCalled }: CircuitDeclaration,
+): Attribute | undefined {
+  if ((step.when === undefined && !isCalled) || !step.kind!.schema.attributes.on_remove) return undefined;
+  const sets = ({ lifecycle }: StepDeclaration, name: string) => findAttribute(lifecycle?.body, name);
+  const isAffected =
+    sets(step, "prevent_destroy") ??
+    sets(step, "destroy") ??
+    steps.slice(steps.indexOf(step)).find((later) => sets(later, "create_before_destroy"));
+  const build = buildAt(step.nameRange);
+  return isAffected && !findAttribute(step.settings!.body, "disable_in_place")
+    ? build.attribute("disable_in_place", build.keyword(true))
+    : undefined;
 }

@@ -138,13 +138,11 @@ export function buildSharedTriggers(
     combineWithCallerCondition(undefined, build.path("name"), build),
     build.keyword(true),
   );
+  const isAnyEnabled = build.call("anytrue", mapOrigins(isEnabled, build));
   return {
     entries,
-    condition: build.conditional(
-      build.call("anytrue", mapOrigins(isEnabled, build)),
-      anyApplied,
-      build.keyword(false),
-    ),
+    condition: build.conditional(isAnyEnabled, anyApplied, build.keyword(false)),
+    isModuleDisabled: build.not(isAnyEnabled),
   };
 }
 

@@ -26,7 +26,7 @@ import { buildManagedPaths } from "./managed-paths.ts";
 import { buildMemberLogin } from "./member-login.ts";
 import { buildPackagePins, buildPackageRemovals } from "./package-removals.ts";
 import { buildReadSetting } from "./read-settings.ts";
-import { buildDelegated, buildRemovalScopes } from "./removal-settings.ts";
+import { buildDelegated, buildDisableInPlace, buildRemovalScopes } from "./removal-settings.ts";
 import { resolveBody, resolveExpression } from "./resolve-references.ts";
 import {
   type CircuitNameScope,
@@ -121,6 +121,7 @@ export function lowerStep(
     edits,
     buildHiddenValidation(step, circuit),
     buildReadSetting(step, scope, circuit),
+    buildDisableInPlace(step, circuit),
   ].reduce(
     (extended, argument) => (argument === undefined ? extended : withAttribute(extended, argument)),
     resolved,
@@ -245,16 +246,18 @@ export function lowerHandler(
   const action = checkSettings(settings.body, kind.schema, setting, report);
   const written = { ...action, items: [...action.items, ...checkVerification(handler, kind, report)] };
   const build = buildAt(handler.nameRange);
-  const { entries, condition } = isShared
+  const { entries, condition, isModuleDisabled } = isShared
     ? buildSharedTriggers(handler, notifying, context)
     : buildHandlerTriggers(circuit, notifying, handler);
   const resolved = withAttribute(
     resolveBody(written, scope, report),
     build.attribute("triggers", build.tuple(entries)),
   );
+  const inPlace =
+    isModuleDisabled && build.conditional(isModuleDisabled, build.keyword(true), build.nullValue());
   const body = buildConditionArguments(handler, condition, scope, report).reduceRight(
     prependAttribute,
-    resolved,
+    inPlace ? withAttribute(resolved, build.attribute("disable_in_place", inPlace)) : resolved,
   );
   const { runOn } = handler;
   const runsOnRequest = notifying.length === 0 && !circuit.isCalled && handler.when === undefined;

@@ -20,6 +20,8 @@ export interface HandlerTriggers {
   readonly entries: readonly Expression[];
   /** The condition that a notifying step applies to the host. Undefined if it is always true. */
   readonly condition: Expression | undefined;
+  /** The condition that the module which contains the handler is disabled. Undefined outside a module. */
+  readonly isModuleDisabled?: Expression | undefined;
 }
 
 /** Builds the triggers of a handler that has one instance for each host. */
@@ -29,11 +31,18 @@ export function buildHandlerTriggers(
   handler: HandlerDeclaration,
 ): HandlerTriggers {
   const isExposed = handler.isExposed && circuit.isCalled;
-  const caller = isExposed ? buildCallerChanges(circuit, handler, buildAt(handler.nameRange)) : undefined;
+  const build = buildAt(handler.nameRange);
+  const caller = isExposed ? buildCallerChanges(circuit, handler, build) : undefined;
   const entries = steps.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? []);
   return {
     entries: caller === undefined ? entries : [...entries, caller.revisions],
     condition: buildHandlerCondition(circuit, steps, handler, caller?.applied),
+    isModuleDisabled: circuit.isCalled
+      ? build.equal(
+          combineWithCallerCondition(undefined, build.path("each", "key"), build),
+          build.keyword(false),
+        )
+      : undefined,
   };
 }
 

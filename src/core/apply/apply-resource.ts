@@ -7,7 +7,7 @@ import { includesKey } from "../../model/key.ts";
 import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
-import { needsFinalRun } from "../../resources/framework/triggers.ts";
+import { runsInPlace } from "../../resources/framework/triggers.ts";
 import { hasOnlyOnboardedRevisions } from "../../revision/onboarded-revision.ts";
 import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -92,7 +92,7 @@ async function applyAction(
     const plain = plainObject(planned);
     const hasToRun = isNull(prior)
       ? request.decision?.runs === true || !wasSkipped(getFields(planned))
-      : needsFinalRun(plainObject(prior), plain);
+      : runsInPlace(plainObject(prior), plain);
     // A step that has changed the host contrary to the plan still notifies its handlers.
     const isRecorded =
       request.decision?.onboarding?.outcome === "recorded" &&

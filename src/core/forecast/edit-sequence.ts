@@ -91,14 +91,17 @@ export function diffEditsInSequence<C extends Change & Verdict>(
 
 /** Lists the edits in the order of the apply (rule X7). */
 function listEdits<C extends Change & Verdict>(changes: readonly C[]): readonly Edit<C>[] {
-  const withAction = (action: string) => changes.filter(({ decision }) => decision.action === action);
-  const replaced = withAction("replace").toReversed();
+  const replaced = changes
+    .filter(({ decision }) => decision.action === "replace" || decision.removesFirst)
+    .toReversed();
   return [
-    ...withAction("delete").flatMap(toRemoval),
+    ...changes.filter(({ decision }) => decision.action === "delete").flatMap(toRemoval),
     ...replaced.filter(({ decision }) => !decision.createFirst).flatMap(toRemoval),
     ...changes.flatMap((change) =>
       change.decision.action === "update" && removesObject(change) === "yes"
-        ? toRemoval(change)
+        ? change.decision.removesFirst
+          ? []
+          : toRemoval(change)
         : toWrite(change),
     ),
     ...replaced.filter(({ decision }) => decision.createFirst).flatMap(toRemoval),

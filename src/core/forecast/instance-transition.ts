@@ -66,8 +66,8 @@ export function toRemoval<C extends PlacedChange>(change: C): InstanceTransition
   const emptied = decision.removalObstacles ? [] : stored.filter((claim) => hasFileType(claim, "directory"));
   return {
     ...{ change, stored, claims: [], host: findHost(type, before) },
-    // A step that is being disabled removes its object at its own position. Any other deletion comes first or last.
-    order: decision.action === "update" ? getOrder(change) : undefined,
+    // A step that is disabled in place removes its object at its own position. Any other deletion comes first or last.
+    order: decision.action === "update" && !decision.removesFirst ? getOrder(change) : undefined,
     runsFirst: isDeletedFirst(change),
     reach: { ...reach, changes: [...(reach.changes ?? []), ...listObjects(emptied)] },
     isCertain: removesObject(change) === "yes",
@@ -122,8 +122,10 @@ export function getDeclaredReach(
 export const isEnabledObject = (object: Value): boolean => !isNull(object) && !wasSkipped(getFields(object));
 
 /** Checks whether an old object is deleted before the creates and updates of the run. */
-const isDeletedFirst = ({ decision: { action, createFirst, reasons } }: PlannedObjectChange): boolean =>
-  action === "replace"
+const isDeletedFirst = ({
+  decision: { action, createFirst, removesFirst, reasons },
+}: PlannedObjectChange): boolean =>
+  action === "replace" || removesFirst
     ? createFirst !== true
     : action === "delete" && !reasons.some(({ kind }) => kind === "deposed");
 

@@ -25,6 +25,8 @@ export class EngineWalk {
   readonly changedTypes = new Set<string>();
   /** A random ID of 16 hexadecimal digits, which marks the run's change records (rule C19). */
   readonly id = generateRevision();
+  /** The skipped instances that follow the destroys so far: the hashes of their attributes, by the list of names. */
+  readonly successors = new Map<string, Set<string>>();
   #getApplyPhase: (() => ApplyPhase) | undefined;
   readonly #hostIds = new Map<string, Set<string>>();
   readonly #removalScopes = new RemovalScopes();

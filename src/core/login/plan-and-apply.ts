@@ -1,11 +1,13 @@
 /** @module Plans and applies an instance whose login or machine may have changed since it was stored. */
 
 import { compareHostIds } from "../../host/login/index.ts";
+import { getFields } from "../../revision/proposed-new-state.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull } from "../../values/value.ts";
 import { applyResource } from "../apply/apply-resource.ts";
 import { deletedResponse, getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
 import { readWithConfiguration } from "../credentials/read-with-configuration.ts";
+import { planDisabling, recordSuccessor } from "../plan/plan-disabling.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
@@ -20,7 +22,11 @@ import { isOnForgottenHost, warnAboutForgottenHost } from "./forget-removed-host
 
 /** Plans an instance against the machine that its configuration names. */
 export function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const planning = planOnConfiguredMachine(context, request);
+  const checking = planOnConfiguredMachine(context, request);
+  const planning =
+    getFields(request.config)?.get("when")?.data === false
+      ? checking.then((response) => planDisabling(context, request, response))
+      : checking;
   if (context.engine === "embedded") return planning;
   return planning.then((response) => {
     context.walk.recordPlanned(request.type, response.planned);
@@ -107,6 +113,7 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
     ...(login && { login }),
   });
   if (!isNull(planned)) return response;
+  recordSuccessor(context, request);
   // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
   const session = findSession(context, login ?? getSshBlock(prior));
   if (session !== undefined) context.machines.forget(session);

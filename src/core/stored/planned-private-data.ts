@@ -33,6 +33,10 @@ export interface PlannedPrivateData {
   readonly replaced?: Uint8Array;
   /** The names of other objects, such as dependent packages, that the plan showed would also be removed. */
   readonly shown?: readonly string[];
+  /** The attribute names and their hash that identify the skipped instance of a replacement. See `plan-disabling.ts`. */
+  readonly successor?: readonly string[];
+  /** See `Decision.cover`. */
+  readonly cover?: string | undefined;
 }
 
 /**
@@ -44,13 +48,15 @@ export function encodePlanned(
   data: PrivateData,
   planned: PlannedPrivateData,
 ): Uint8Array {
-  const { creating, begun, replaced, shown } = planned;
+  const { creating, begun, replaced, shown, successor, cover } = planned;
   return encodePrivateField({
     ...privateToJson(schema, data),
     ...(creating !== undefined && { creating }),
     ...(begun === true && { begun }),
     ...(replaced !== undefined && { replaced: Buffer.from(replaced).toString("utf8") }),
     ...(shown !== undefined && { shown }),
+    ...(successor !== undefined && { successor }),
+    ...(cover !== undefined && { cover }),
   });
 }
 
@@ -61,14 +67,23 @@ export const updatePrivate = (
   fields: Partial<PrivateData>,
 ): Uint8Array => encodePlanned(schema, { ...decodePrivate(schema, bytes), ...fields }, decodePlanned(bytes));
 
+/** Returns encoded private data with some plan-time fields replaced. */
+export const updatePlanned = (
+  schema: ResourceSchema,
+  bytes: Uint8Array,
+  fields: PlannedPrivateData,
+): Uint8Array => encodePlanned(schema, decodePrivate(schema, bytes), { ...decodePlanned(bytes), ...fields });
+
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
-  const { creating, begun, replaced, shown } = decodePrivateField(bytes) ?? {};
+  const { creating, begun, replaced, shown, successor, cover } = decodePrivateField(bytes) ?? {};
   return {
     ...(typeof creating === "string" && { creating }),
     ...(begun === true && { begun }),
     ...(typeof replaced === "string" && { replaced: Buffer.from(replaced, "utf8") }),
     ...(isStringArray(shown) && { shown }),
+    ...(isStringArray(successor) && { successor }),
+    ...(typeof cover === "string" && { cover }),
   };
 }
 

@@ -218,7 +218,8 @@ export function emitApplyStart(
   deposed?: string,
 ) {
   const { subject, type, existing, marks, decision } = instance;
-  const phase = action !== "delete" ? "apply" : deposed === undefined ? "destroy" : "destroy_deposed";
+  const isDeletion = action === "delete" || decision.removesFirst;
+  const phase = !isDeletion ? "apply" : deposed === undefined ? "destroy" : "destroy_deposed";
   shard?.track(instance, phase, "started");
   const at = now();
   const id = action === "create" ? undefined : getEventId(type, existing?.object, existing?.marks ?? []);

@@ -33,6 +33,7 @@ import { isDeletedLate } from "./apply-task.ts";
 import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
 import { confirmOnboarding } from "./confirm-onboarding.ts";
 import { destroyObject } from "./destroy-instance.ts";
+import { planEarlyUpdate } from "./disabled-instance.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
@@ -49,7 +50,8 @@ export async function applyInstance(
   onWatching?: () => void,
 ): Promise<void> {
   const { loaded, decision, existing, resource, key, type } = instance;
-  if (skipIfBlocked(context, instance, loaded!.allPredecessors)) return;
+  const earlier = decision.removesFirst ? context.deleteDependencies.get(resource) : loaded!.allPredecessors;
+  if (skipIfBlocked(context, instance, earlier ?? [])) return;
   if (isDeletedLate(instance)) {
     await destroyObject(context, instance, undefined);
     if (context.failureTracker.isFailedOrSkipped(instance)) return;
@@ -114,6 +116,7 @@ export async function applyInstance(
  */
 async function planFinally(context: ApplyContext, instance: PlannedInstance, self: InstanceBindings) {
   const { scopes, provider, store, shard } = context;
+  if (instance.decision.removesFirst) return planEarlyUpdate(instance);
   if (!shard?.repeated.has(instance)) {
     const final = await computeFinalPlan(instance, self, scopes, provider);
     const diagnostics = final.kind === "plan" ? context.findLateConflicts(instance, final.plan) : [];

@@ -69,6 +69,7 @@ export interface TaskGraphInput {
 /**
  * Returns the resource instances that are deleted before any create or update starts. These are the removed instances
  * and the destroy-before-create replacements, except for those of handlers and for handlers with a final run.
+ * A disabled step is updated instead (rule L5).
  */
 export const listEarlyDeletions = ({
   deletes,
@@ -76,7 +77,7 @@ export const listEarlyDeletions = ({
   loaded,
 }: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
   ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded) && !hasFinalRun(instance.decision)),
-  ...others.filter((instance) => isDeletedFirst(instance) && !isDeletedLate(instance)),
+  ...others.filter((one) => one.decision.removesFirst || (isDeletedFirst(one) && !isDeletedLate(one))),
 ];
 
 const isDeletedFirst = ({ decision }: PlannedInstance): boolean =>

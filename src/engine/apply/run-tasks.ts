@@ -20,6 +20,7 @@ import { applyStepBatch } from "./batching/apply-step-batch.ts";
 import { createServiceWatches } from "./batching/service-monitors.ts";
 import { hostBatchKey } from "./create-apply-context.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
+import { completeEarlyUpdate } from "./disabled-instance.ts";
 import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
 import { applySharedHandler } from "./shared-handlers.ts";
@@ -68,6 +69,10 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
   const { instance, taskType } = work;
   try {
     if (taskType === "shared_handler") return await applySharedHandler(context, work);
+    if (instance.decision.removesFirst)
+      return await (taskType === "destroy"
+        ? applyInstance(context, instance)
+        : completeEarlyUpdate(context, instance, resolveCurrentSelf(context, instance)));
     const run = (taskType === "apply" && context.applyInstance) || instanceTaskRunners[taskType];
     await run(context, instance, onWatching);
   } catch (error) {

@@ -79,8 +79,9 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const circuitOf = (resource: string) => byResource.get(resource)![0]!.subject.circuit;
   const losingHosts = new Set([...draining].map(circuitOf));
   const prerequisites = findDrainPrerequisites(work);
+  const disabled = work.others.filter(({ decision }) => decision.removesFirst);
   // A rollout with a single batch keeps the usual order if another circuit removes an object that it may still use.
-  for (const resource of new Set(work.deletes.map((instance) => instance.resource)))
+  for (const resource of new Set([...work.deletes, ...disabled].map((instance) => instance.resource)))
     for (const circuit of (dependents.get(resource) ?? []).map(circuitOf))
       if (circuit !== circuitOf(resource) && getCircuitFleet(work, circuit)?.batches === 1)
         prerequisites.delete(circuit);

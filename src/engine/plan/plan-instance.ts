@@ -13,7 +13,7 @@ import {
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { isObservable } from "../../values/schema/schema.ts";
@@ -191,7 +191,7 @@ function toPlannedInstance(
     type,
     loaded,
     existing,
-    priorPrivate: priorPrivateData(existing, interruptedCreate),
+    priorPrivate: priorPrivateData(instance, existing, config),
     unsettled,
     self,
     config: unchanged ?? config,
@@ -273,10 +273,15 @@ const noPrivate = new Uint8Array();
  * so that the provider does not treat the half-created object as pre-existing.
  */
 function priorPrivateData(
+  { refreshed, interruptedCreate }: InstanceToPlan,
   existing: RefreshedInstance | undefined,
-  interruptedCreate: RefreshedInstance | undefined,
+  config: Value,
 ): Uint8Array {
   if (existing !== undefined) return existing.private;
+  // A killed run may have removed the object of a disabled step, which must still count as applied for its handlers.
+  const isGone = refreshed !== undefined && !refreshed.rebuilt && refreshed.movedFrom === undefined;
+  if (isGone && isSkippedByCondition(getFields(config)!) && !isKeptByLiveCondition(getFields(config)))
+    return refreshed.stored.private;
   return interruptedCreate === undefined || isNull(interruptedCreate.object)
     ? noPrivate
     : interruptedCreate.private;
@@ -305,7 +310,7 @@ async function requestPlans(
     config,
     instance: instance.subject,
     prior: nullValue(config.type),
-    priorPrivate: priorPrivateData(existing, instance.interruptedCreate),
+    priorPrivate: priorPrivateData(instance, existing, config),
     dependencies,
     sensitivePaths: marks.map(({ path }) => path),
     ...(instance.followsOtherHosts && { followsOtherHosts: true }),

@@ -58,6 +58,12 @@ export function buildHostResourceSchema(
         description:
           "Whether `when` uses the result of a read, such as `stat`. Conn3x sets it when it compiles a circuit.",
       }),
+      disable_in_place: bool({
+        optional: true,
+        hostEffect: false,
+        description:
+          "Whether OpenTofu and Terraform must update the instance when `when` becomes false, instead of replacing it. Conn3x sets it if a `lifecycle` block would affect that replacement. In a handler, it is set while the module is disabled, so that its disabled steps do not run the handler.",
+      }),
       skipped: bool({
         computed: true,
         hostEffect: false,

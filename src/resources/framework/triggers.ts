@@ -5,11 +5,14 @@
 
 import { pendingTrigger } from "../../revision/handler-triggers.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import { skippedRevision } from "../../revision/skipped-instances.ts";
 import { splitHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { bool, dynamic, stringMap } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
 import type { ModifyRequest } from "./step-definition.ts";
+
+export { skippedRevision };
 
 /**
  * The schema of a handler's `triggers` setting. The compiler generates its value from the `notify` lists of the steps.
@@ -54,12 +57,20 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   const phase = isPlainObject(maintenance) ? maintenance.phase : undefined;
   // A skipped `after` action is replaced too, because its new revision triggers the next action. A skipped `before`
   // action is not, because deleting the stored instance would run it.
-  if (diff.config("when") !== false || phase === "after") diff.forceReplace("triggers");
+  const when = diff.config("when");
+  const isInPlace =
+    when === false ? phase !== "after" : phase === undefined && hasDisabledStep(before, after);
+  if (!isInPlace) diff.forceReplace("triggers");
   else if (
     phase === undefined &&
-    needsFinalRun(
+    runsInPlace(
       { triggers: before, skipped: diff.prior("skipped") },
-      { triggers: after, when: false, suppressed: diff.get("suppressed") },
+      {
+        triggers: after,
+        when,
+        suppressed: diff.get("suppressed"),
+        disable_in_place: diff.config("disable_in_place"),
+      },
     )
   ) {
     diff.setNewComputed("revision");
@@ -89,10 +100,31 @@ function hasRemovedTrigger(before: Plain, after: Plain): boolean {
   return [...withoutHosts(before)].some(([key, value]) => hasRemovedTrigger(value, now.get(key) ?? null));
 }
 
+/** Checks whether the update of a handler runs it. */
+export function runsInPlace(before: PlainObject, after: PlainObject): boolean {
+  const [stored, now] = [before.triggers ?? null, after.triggers ?? null];
+  if (areTriggersEquivalent(stored, now)) return false;
+  const isEnabled = after.when !== false || (before.skipped !== true && after.disable_in_place !== true);
+  return (
+    needsFinalRun(before, after) || (isEnabled && after.suppressed !== true && hasDisabledStep(stored, now))
+  );
+}
+
+/**
+ * Checks whether an external engine replaces a notifying step by a skipped instance (rule L5). The handler must then stay
+ * in the state, because a failure between the two halves loses the step's `applied`, on which the handler's `when` rests.
+ */
+const hasDisabledStep = (before: Plain, after: Plain): boolean => countSkipped(after) > countSkipped(before);
+
+const countSkipped = (entry: Plain): number =>
+  Array.isArray(entry) || isPlainObject(entry)
+    ? Object.values(entry).reduce((sum: number, one) => sum + countSkipped(one), 0)
+    : Number(entry === skippedRevision);
+
 /**
  * Checks whether two `triggers` values are equivalent. Map keys have the form `HOST/KEY`, and the host part is ignored
- * so that renaming a host does not run the handler. Null entries are ignored because they belong to steps that were
- * never applied.
+ * so that renaming a host does not run the handler. Null entries and `skippedRevision` are ignored because their
+ * steps have no object.
  */
 export function areTriggersEquivalent(before: Plain, after: Plain): boolean {
   if (before instanceof Unknown || after instanceof Unknown) return false;
@@ -112,7 +144,9 @@ export function areTriggersEquivalent(before: Plain, after: Plain): boolean {
 }
 
 const hasRevision = (entry: Plain): boolean =>
-  Array.isArray(entry) || isPlainObject(entry) ? Object.values(entry).some(hasRevision) : entry !== null;
+  Array.isArray(entry) || isPlainObject(entry)
+    ? Object.values(entry).some(hasRevision)
+    : entry !== null && entry !== skippedRevision;
 
 const withoutHosts = (map: PlainObject): ReadonlyMap<string, Plain> =>
   new Map(

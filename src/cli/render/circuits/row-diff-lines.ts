@@ -45,6 +45,7 @@ const metaSettings: ReadonlySet<string> = new Set([
   "delegated",
   "removal_scopes",
   "live_when",
+  "disable_in_place",
   "credentials",
   "ssh",
   "id",

@@ -35,7 +35,9 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
       : undefined;
   const changes = new Map(plan.changes.map((change) => [change.address, change]));
   const trackRunning = forwardProgress(log.approved, events);
-  return (event) => {
+  return (reported) => {
+    const event = toUpdateEvent(reported, changes);
+    if (event === undefined) return;
     trackRunning(event);
     if (event.kind === "apply_complete" && event.action !== "delete") {
       const step = changes.get(event.subject.address);
@@ -59,6 +61,16 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
     else if (event.kind === "apply_complete" && wasKept(change, log)) events({ ...event, kept: true });
     else events(event);
   };
+}
+
+/** Reports the destroy of a step that is being disabled as its update, and drops the create that only records it. */
+function toUpdateEvent(event: Event, changes: ReadonlyMap<string, PlannedChange>): Event | undefined {
+  if (event.kind !== "apply_start" && event.kind !== "apply_complete" && event.kind !== "apply_errored")
+    return event;
+  if (!changes.get(event.subject.address)?.decision.removesFirst) return event;
+  return event.action === "create" && event.kind !== "apply_errored"
+    ? undefined
+    : { ...event, action: "update" };
 }
 
 /**

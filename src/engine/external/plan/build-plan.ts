@@ -9,6 +9,7 @@ import type { ProviderSchema } from "../../../core/index.ts";
 import { formatIdentityImportId, normalizeLogin } from "../../../core/index.ts";
 import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
 import type { Decision, PropertyChange, Reason } from "../../../revision/plan-decision.ts";
+import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import { jsonText, typeFromJson } from "../../../values/json/json.ts";
@@ -23,12 +24,12 @@ import {
 } from "../../../values/json/json-tree.ts";
 import { markPaths, unmarkDeep, withMark } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
-import { getPath } from "../../../values/nested-values.ts";
+import { getPath, setPath } from "../../../values/nested-values.ts";
 import { at, isWithinPath } from "../../../values/path.ts";
 import { schemaType } from "../../../values/schema/schema.ts";
 import { withDerivedMarks } from "../../../values/schema/sensitive-paths.ts";
-import { dynamicType, type Type } from "../../../values/type.ts";
-import { isNull, type Value } from "../../../values/value.ts";
+import { dynamicType, stringType, type Type } from "../../../values/type.ts";
+import { boolValue, isNull, unknownValue, type Value } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { sortTopologically } from "../../graph/topological-sort.ts";
 import {
@@ -158,12 +159,14 @@ function readAddressParts(change: Json) {
 
 function buildPlannedChange(
   json: Json,
-  action: PlannedAction,
+  engineAction: PlannedAction,
   context: ChangeConversionContext,
 ): PlannedChange {
   const parts = readAddressParts(json);
   const subject = context.subjects(parts);
-  const { before, after } = decodeBeforeAndAfter(json, parts.type, context);
+  const { before, after: created } = decodeBeforeAndAfter(json, parts.type, context);
+  const disabled = engineAction === "replace" ? findDisabledObject(json, before, created) : undefined;
+  const [action, after] = disabled ? (["update", disabled] as const) : [engineAction, created];
   const order = readActions(json) === "create,delete" ? { createFirst: true } : {};
   const previous = textAt(json, "previous_address");
   const importing = readImportId(objectAt(objectAt(json, "change"), "importing"));
@@ -206,6 +209,21 @@ function buildPlannedChange(
     before,
     after,
   };
+}
+
+/** Returns the planned object of the update that a replacement stands for, if it only disables a step (rule L5). */
+function findDisabledObject(json: Json, before: Value, after: Value): Value | undefined {
+  const isDisabling = isSkipped(after) && jsonText(readReplacePaths(json)) === '[["when"]]';
+  if (!isDisabling || textAt(json, "action_reason") !== "replace_because_cannot_update") return undefined;
+  const updated = {
+    id: getPath(before, at("id"))!,
+    applied: boolValue(true),
+    revision: unknownValue(stringType),
+  };
+  return Object.entries(updated).reduce(
+    (object, [name, value]) => setPath(object, at(name), () => value),
+    after,
+  );
 }
 
 /**

@@ -247,7 +247,8 @@ function recordDeletionLogins(
 ): void {
   for (const change of changes) {
     const { type, key, decision, before } = change;
-    const deletesObject = decision.action === "delete" || decision.action === "replace";
+    const deletesObject =
+      decision.action === "delete" || decision.action === "replace" || decision.removesFirst;
     if (!deletesObject || !isConn3xType(type) || isNull(before)) continue;
     const prior = unmarkDeep(before).value;
     const configured = logins({ resource: getResourceAddress(change), key }, prior);
