@@ -156,6 +156,8 @@ export interface PlanRequest {
   readonly mayFollow?: boolean;
   /** Whether the configured machine lacks the prior object, so that an update creates it. Only the core sets this. */
   readonly isMissing?: boolean;
+  /** The `Decision.cover` of the first plan, or null if it had none. Only set it when planning again during the apply. */
+  readonly cover?: string | null;
   /** Whether the plan evaluates the run conditions of a new command, as `-adopt` requires. Defaults to false. */
   readonly checksRunConditions?: boolean;
   /** The role of a new instance that `-adopt` may record without running it. Later reads then ignore it (rule L2). */

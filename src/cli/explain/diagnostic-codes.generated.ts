@@ -832,6 +832,7 @@ export const diagnosticCodes: readonly string[] = [
   "unknown-value-at-apply",
   "unordered-circuits",
   "unpinned-module-override",
+  "unplanned-content",
   "unrequested-package-removal",
   "unsafe-file-overwrite",
   "unsafe-path",

@@ -21,6 +21,7 @@ import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
+import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
 import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
@@ -241,6 +242,7 @@ export async function decideOperations(
     { kind, found, operations: wanted, isNew: stored === undefined, keepsRevision },
     paths,
   );
+  assertKeepsUnseenFiles(work, found, operations);
   if (request.decision?.onboarding?.outcome === "required" && operations.length > 0)
     throw new InstanceFailure(outdatedOnboardingError(kind, desired));
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object

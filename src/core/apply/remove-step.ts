@@ -17,6 +17,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull } from "../../values/value.ts";
+import { checkUnmount, wasUnmounted } from "../covers/unmount-in-place.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
@@ -74,6 +75,8 @@ async function removeObject(
 ): Promise<ApplyResponse> {
   if (getKeepReason(kind, plainObject(request.prior), data, request.planned) !== undefined)
     return deletedResponse(request);
+  const refusal = checkUnmount(context, request);
+  if (refusal !== undefined) return failureResponse(request, refusal);
   const instance = { prior: request.prior, private: request.plannedPrivate, config: request.config };
   const restored = await restoreCredentials(context, kind, instance, "delete");
   const prior = plainObject(restored.object);
@@ -106,6 +109,9 @@ async function removeObject(
         kept: true,
         diagnostics: [writtenByAnotherWarning(session, kind, prior)],
       };
+    const isInPlace = !isNull(request.planned) && !request.decision?.removesFirst;
+    if (isInPlace && wasUnmounted({ context, session, kind }, request.prior))
+      return { ...deletedResponse(request), kept: true, diagnostics: [unmountedWarning(kind, prior)] };
     const [machine] = await Promise.all([
       context.machines.getId(session),
       assertUnchangedSincePlan(context, kind, session, request),
@@ -230,6 +236,13 @@ const writtenByAnotherWarning = ({ login }: Session, kind: StepKind, prior: Plai
     "object-not-deleted",
     "Object was not deleted",
     `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
+  );
+
+const unmountedWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>
+  warningDiagnostic(
+    "object-not-deleted",
+    "Object was not deleted",
+    `${formatId(kind, prior)} was kept, because this run has already unmounted its file system. It is no longer managed. If you do not need it, mount the file system and delete it manually.`,
   );
 
 const incompleteRemovalWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>

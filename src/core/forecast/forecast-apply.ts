@@ -31,6 +31,7 @@ import { isWhollyKnown } from "../../values/nested-values.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import { createStepApply } from "../apply/apply-step.ts";
 import { decideOperations } from "../apply/converge.ts";
+import { withCover } from "../covers/pending-cover.ts";
 import type { DeferredError } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 
@@ -63,7 +64,7 @@ export async function forecastOperations(
     prior: decision.action === "update" ? prior : nullValue(prior.type),
     planned,
     config,
-    plannedPrivate: priorPrivate,
+    plannedPrivate: withCover(kind, priorPrivate, { action: decision.action }),
     kept,
     decision,
   });

@@ -25,6 +25,7 @@ import type { InitialHostState } from "../apply/initial-host-state.ts";
 import { setsPermissions } from "../later-edits/edit-step.ts";
 import { getEditKey } from "../later-edits/get-deliveries.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
+import { decodePlanned } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { createdObject, decodePrivate, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -117,14 +118,15 @@ function inheritKeys(work: StepApplyContext, claims: readonly Claim[], isOwn: bo
 
 /**
  * Checks whether the recorded origin does not describe the object of an update. That is the case if the step leaves its
- * object to another one, if it kept the object absent, if its entry in a file has disappeared since the refresh, or if
- * it moves to an existing entry.
+ * object to another one, if it kept the object absent, if its entry in a file has disappeared since the refresh, if it
+ * moves to an existing entry, or if a new mount hides it.
  */
 function startsNewObject(
   { kind, desired, request }: StepApplyContext,
   data: PrivateData,
   found: ReadResult<unknown>,
 ): boolean {
+  if (decodePlanned(request.plannedPrivate).cover !== undefined) return true;
   // An interrupted update may have created the new object itself.
   if (leavesPriorObject(kind, request) && data.unsettled !== true) return true;
   const prior = plainObject(lastApplied(request.prior, data));

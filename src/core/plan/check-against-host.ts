@@ -43,6 +43,7 @@ import {
   withHostValues,
 } from "../adoption/ignored-settings.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { listCovers } from "../covers/list-covers.ts";
 import {
   deferOperationNeeds,
   deferUnmetRequirement,
@@ -78,6 +79,8 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
   readonly followsOtherHosts?: boolean;
   /** See `PlanRequest.checksRunConditions`. */
   readonly checksRunConditions?: boolean;
+  /** See `Decision.cover`. */
+  readonly cover?: string | null | undefined;
 }
 
 /** A step whose object is read for the plan checks. */
@@ -118,6 +121,7 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
     forecast: await getForecast(step, operations, details.besides?.pendingPaths),
     ...predictAttributes(step),
     reach,
+    covers: listCovers(kind.type, step.planned, getFacts(found)),
     ...(found.state === "present" && { facts: found.facts }),
     ...(found.state === "unreadable" && { readFailure: found.cause }),
     ...(found.realNames && { realNames: found.realNames }),
@@ -307,7 +311,7 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
  */
 function predictAttributes(step: InspectedStep): Pick<PlanCheckResult, "planned"> {
   const { context, kind, session, instance, object, planned, found, run } = step;
-  if (kind.plan?.predict === undefined) return {};
+  if (kind.plan?.predict === undefined || (step.cover && context.walk.applyPhase === "no")) return {};
   const isEnabledNow = wasSkipped(getFields(step.prior)) && !(object.when instanceof Unknown);
   const isCreated = step.isNew && (step.decision.action === "create" || isEnabledNow);
   if (!isCreated && !pinnedAttributes(kind.schema).some((name) => object[name] instanceof Unknown)) return {};

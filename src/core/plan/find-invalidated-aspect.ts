@@ -40,9 +40,13 @@ export function findInvalidatedAspect(
   kind: Kind,
   { decision, planned }: PlannedValuesAndAction,
   config: Value,
+  cover?: string | null,
 ): string | undefined {
   const { changedTypes } = context.walk;
-  if (changedTypes.size === 0 || ![...changedTypes].some((type) => mayInvalidate(type, kind.type)))
+  if (
+    !cover &&
+    (changedTypes.size === 0 || ![...changedTypes].some((type) => mayInvalidate(type, kind.type)))
+  )
     return undefined;
   const change = {
     type: kind.type,
@@ -56,7 +60,9 @@ export function findInvalidatedAspect(
   // The repeated step could revert a change on the host that its drift policy tolerates.
   const { mode, ignore } = parseDriftPolicy(getFields(planned)!);
   const earlier = listCompletedChanges(context, planned).filter(({ type }) => mayInvalidate(type, kind.type));
-  if (mode !== "enabled" || ignore.size > 0 || earlier.length === 0) return undefined;
+  if (mode !== "enabled" || ignore.size > 0) return undefined;
+  if (cover) return "file system";
+  if (earlier.length === 0) return undefined;
   const step = toApply(change);
   // With `-untrusted`, a repeated edit would reveal that the file contains a match.
   if (!isCheckoutUntrusted() && step.claims.some((claim) => isUndone(claim, earlier))) return "file";

@@ -41,6 +41,7 @@ export interface PlanCheckResult {
   readonly needsNoOperation?: boolean;
   readonly forecast?: Decision["forecast"];
   readonly reach?: Decision["reach"];
+  readonly covers?: Decision["covers"];
   readonly deferredErrors?: readonly DeferredError[];
   /** See `PlanResponse.removalErrors`. */
   readonly removalErrors?: readonly Diagnostic[];

@@ -15,6 +15,7 @@ import { listRunConditions } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
+import { findPendingCover, withoutHiddenObject } from "../covers/pending-cover.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
@@ -51,7 +52,11 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
-    const aspect = findInvalidatedAspect(context, kind, own, request.config);
+    const cover =
+      request.cover === undefined
+        ? findPendingCover(context, kind, request.prior, own.planned)
+        : request.cover;
+    const aspect = findInvalidatedAspect(context, kind, own, request.config, cover);
     const decided = aspect
       ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), {
           kind: "invalidated",
@@ -60,7 +65,9 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       : isRepeated && own.decision.action === "update"
         ? withReason(own, { kind: "condition" })
         : own;
-    const outcome = withInheritedValues(context, kind, request, decided);
+    const outcome = cover
+      ? { ...decided, decision: { ...decided.decision, cover } }
+      : withInheritedValues(context, kind, request, decided);
     const { planned, decision, diagnostics } = outcome;
     recordPlanned(context, kind, request, planned, data);
     // The step that delivers the file undoes this edit, whatever the removal of this step does.
@@ -72,7 +79,8 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
         ...request,
         ...outcome,
         local,
-      }),
+        cover,
+      }).then((result) => (cover ? withoutHiddenObject(result, cover) : result)),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, removal.request, decision, planned),
     ]);
     const checks = { checkResult, removalResult, removalErrors: removal.errors };
@@ -118,6 +126,7 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
   if (outcome?.decision.action !== "none" || findInvalidatedAspect(context, kind, outcome, config))
     return undefined;
   const { planned, decision, diagnostics } = outcome;
+  if (findPendingCover(context, kind, prior, planned) !== undefined) return undefined;
   recordPlanned(context, kind, request, planned, data);
   return {
     planned,

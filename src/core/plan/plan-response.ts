@@ -12,6 +12,7 @@ import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
+import { withCover } from "../covers/pending-cover.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import {
@@ -84,7 +85,7 @@ export async function buildPlanResponse(
   const ownPrivate =
     decision.action === "delete" && isBeforeAction(request.prior)
       ? planBeforeActionDeletion(context, request)
-      : plannedPrivate(kind, request, outcome, checkResult);
+      : withCover(kind, plannedPrivate(kind, request, outcome, checkResult), decision);
   return {
     planned: checkResult.planned ?? planned,
     decision: {
@@ -96,6 +97,7 @@ export async function buildPlanResponse(
       ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
       ...(besides.length === 0 ? {} : { besides }),
       ...(checkResult.reach && { reach: checkResult.reach }),
+      ...(checkResult.covers?.length && { covers: checkResult.covers }),
       ...(checkResult.forecast && { forecast: checkResult.forecast }),
       ...(removalResult?.leavesAccess?.length && { leavesAccess: removalResult.leavesAccess }),
       ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),

@@ -1,10 +1,14 @@
 /** @module Runs the checks that need more than one instance of a plan. Every engine calls them only through this module. */
+
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { markIdle } from "../../revision/forecast.ts";
 import { withSkip } from "../../revision/plan-decision.ts";
+import { displayName } from "../../values/step-name.ts";
 import { findConflicts } from "../conflicts/find-conflicts.ts";
+import { findStepBelow, unmountRefusedError } from "../covers/unmount-in-place.ts";
 import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
+import { removesObject } from "../objects/object-removal.ts";
 import { type Change, isCompared } from "./change.ts";
 import { findSkippedHandlers } from "./find-skipped-handlers.ts";
 import { findUnmetNeeds } from "./find-unmet-needs.ts";
@@ -70,6 +74,16 @@ function addForecasts(changes: readonly Change[], verdicts: Map<Change, Verdict>
   for (const [change, error] of findUnmetNeeds(sequence, changes))
     revise(change, () => ({ errors: [error] }));
   for (const [{ change }, errors] of failing) revise(change, () => ({ errors }));
+  for (const step of sequence) {
+    const below = findStepBelow(step, sequence);
+    if (below === undefined) continue;
+    const stepBelow = displayName(below.subject);
+    revise(step.change, ({ decision }) =>
+      removesObject(step) === "yes"
+        ? { errors: [unmountRefusedError(stepBelow)] }
+        : { decision: { ...decision, stepBelow } },
+    );
+  }
   // The plan checks of a handler do not apply if it is skipped.
   for (const [{ change }, skip] of findSkippedHandlers(sequence, changes))
     revise(change, ({ decision }) => ({ decision: withSkip(decision, skip), errors: undefined }));

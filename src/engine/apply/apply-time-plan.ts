@@ -141,6 +141,7 @@ function planAgain(
     // The provider of a saved plan has not seen the earlier changes that can affect a read.
     unsettled: updates && (unsettled || isLiveReadType(type.name)),
     dependencies: decision.dependencies ?? [],
+    cover: decision.cover ?? null,
     sensitivePaths: marks.map(({ path }) => path),
   });
 }

@@ -91,7 +91,7 @@ async function checkForUnplannedObject(
   provider: Provider,
 ): Promise<PreflightFailure | undefined> {
   const { type, decision, subject, planned, config } = instance;
-  if (!isWhollyKnown(config)) return undefined;
+  if (!isWhollyKnown(config) || decision.cover !== undefined) return undefined;
   const existedAtPlan = decision.found === "different";
   if (existedAtPlan && decision.removing === undefined) return undefined;
   const { found, removing } = await provider.findExistingObject({ type: type.name, config, planned });

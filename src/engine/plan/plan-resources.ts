@@ -2,7 +2,7 @@
  * @module Plans the instances of all resources, in dependency order.
  */
 
-import { isLiveReadType, mayInvalidate } from "../../core/index.ts";
+import { isLiveReadType, mayCover, mayInvalidate } from "../../core/index.ts";
 import { adaptOptimization } from "../../platform/v8/flags.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress } from "../../values/address.ts";
@@ -43,7 +43,7 @@ export async function planResources(
   const orphans = createOrphanedEditFinder(planning);
   const reads = new Set(
     [...planning.loaded.resources].flatMap(([address, { type }]) =>
-      isLiveReadType(type.name) ? [address] : [],
+      isLiveReadType(type.name) || mayCover(type.name) ? [address] : [],
     ),
   );
   for (const [address, resource] of planning.loaded.resources) {
@@ -63,7 +63,7 @@ export async function planResources(
   await Promise.all(started.values());
 }
 
-/** Orders the plan around reads, because the provider must have seen all earlier changes and no later one (rule L2). */
+/** Orders the plan around reads and mounts, so that the provider has seen all earlier changes and no later one (L2, L5). */
 function listReadPrerequisites(
   { loaded }: PlannerWorkingState,
   resource: LoadedResource,

@@ -1,6 +1,7 @@
 /** @module Defines the `occupies` hooks, with which a step declares the host objects that it manages. */
 
 import type { Claim } from "../../model/claim.ts";
+import type { Key } from "../../model/key.ts";
 import type { Reach } from "../../model/transition.ts";
 import type { RealNames } from "./fact-query.ts";
 import type { LocalFiles } from "./local-file.ts";
@@ -110,4 +111,9 @@ export interface OccupancyHooks<S, F> {
    * the list has changed since the plan.
    */
   readonly displaces?: (request: ObjectRequest<S> & { readonly facts: F }) => readonly string[];
+  /**
+   * Returns the keys of the directories whose content the object hides behind its own, as a mount does (rule L5). If the
+   * facts are given, it returns only those that the apply will start to cover.
+   */
+  readonly covers?: (request: ObjectRequest<S> & { readonly facts: F | undefined }) => readonly Key[];
 }

@@ -22,14 +22,21 @@ function getMountUnit(path: string): string {
   return `${escaped.replaceAll("/", "-") || "-"}.mount`;
 }
 
-/** Returns the claim that the mount unit is active or inactive. */
-export function claimMountUnit({ path, mounted, options }: Planned<MountSettings>): readonly Claim[] {
-  if (hasUnknown([mounted, options])) return [];
-  const running = desiredMountState({
-    mounted: definiteValue(mounted) ?? null,
+/** Returns the result of `desiredMountState` for planned settings, whose unknown values count as unset. */
+export const getPlannedMountState = ({ mounted, options }: Planned<MountSettings>): boolean | undefined =>
+  desiredMountState({
+    mounted: typeof mounted === "boolean" ? mounted : null,
     options: knownStrings(options),
   });
-  return claimUnitState(getMountUnit(path), { running: running ?? null }, "mounted");
+
+/** Returns the claim that the mount unit is active or inactive. */
+export function claimMountUnit(settings: Planned<MountSettings>): readonly Claim[] {
+  if (hasUnknown([settings.mounted, settings.options])) return [];
+  return claimUnitState(
+    getMountUnit(settings.path),
+    { running: getPlannedMountState(settings) ?? null },
+    "mounted",
+  );
 }
 
 /** Returns the requirement that fstab has the entry of a mount. */

@@ -24,6 +24,7 @@ import {
   type PartialValues,
   type Problems,
   pathImport,
+  pathKey,
   type ReadRequest,
   realPathId,
   reportReadFailure,
@@ -37,7 +38,7 @@ import {
 import { describeUuidMismatch, searchForUuid, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { findBootError, findEntryError } from "./boot-check.ts";
-import { claimMountEntry, claimMountUnit } from "./claims.ts";
+import { claimMountEntry, claimMountUnit, getPlannedMountState } from "./claims.ts";
 import { type MountFacts, mountFacts } from "./facts.ts";
 import type { LiveMount } from "./fstab.ts";
 import {
@@ -58,7 +59,7 @@ export const mountKind = defineStorageStep(
   {
     name: "mount",
     description:
-      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, Conn3x verifies the entry with a test mount in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept.",
+      "Mounts a file system and manages its entry in `/etc/fstab`. An entry that is required at boot is written only after the mount has succeeded. With `mounted = false`, Conn3x verifies the entry with a test mount in a private mount namespace. Removing the step removes the entry, and unmounts the file system if Conn3x mounted it. The mount point and all data are kept. A plan cannot read a file system that is not mounted yet. If a later step finds a file there that it would overwrite or delete, it fails, and the next plan shows the difference. It only warns if a step in between, such as a package, may have created the file.",
     example: `step "cache" {
   mount {
     path    = "/var/cache/web"
@@ -84,6 +85,10 @@ export const mountKind = defineStorageStep(
         ...claimSharedFile(fstabPath, "path"),
         ...claimMountEntry(settings),
       ],
+      covers: ({ settings, facts }) =>
+        settings.live && (facts === undefined || (!facts.live && getPlannedMountState(settings)))
+          ? [pathKey(settings.path)]
+          : [],
     },
     read: {
       query: mountFacts,

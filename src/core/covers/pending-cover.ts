@@ -1,0 +1,136 @@
+/**
+ * @module Handles the steps below a directory that an earlier step of the run mounts (rule L5). The plan can only read the
+ * files that the mount will hide, so it reports none of them, and the apply does not destroy what it finds instead.
+ */
+
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { findCoveringKey } from "../../model/covers.ts";
+import { getKeyPath, includesKey, pathKey } from "../../model/key.ts";
+import { creationKey, encloses, isWrite, listObjects, mayChangeKey } from "../../model/transition.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import { toReadRequest } from "../../resources/framework/hook-requests.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
+import { noChangeDecision } from "../../revision/decide-instance-action.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { hasUnknownCondition } from "../../revision/skipped-instances.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { Value } from "../../values/value.ts";
+import { listClaims } from "../claims/list-claims.ts";
+import {
+  appliesObject,
+  isEnabledObject,
+  type PlacedChange,
+  toApply,
+} from "../forecast/instance-transition.ts";
+import { getHostRecord, listClaimsOnHost, type StepScope } from "../ownership/step-scope.ts";
+import { listCompletedChanges } from "../plan/completed-changes.ts";
+import type { PlanCheckResult } from "../plan/plan-check-result.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { decodePlanned, updatePlanned, updatePrivate } from "../stored/planned-private-data.ts";
+import { listCovers, mayCover } from "./list-covers.ts";
+
+/** Returns the mount point above a planned object that an earlier change mounts, if there is one. */
+export function findPendingCover(
+  context: ProviderContext,
+  kind: Kind,
+  prior: Value,
+  planned: Value,
+): string | undefined {
+  if (kind.role !== "step" || ![...context.walk.changedTypes].some(mayCover) || !isEnabledObject(planned))
+    return undefined;
+  // A mount that may be skipped is no reason to repeat a stored step.
+  const counts = (one: PlacedChange) =>
+    appliesObject(one) && !(hasUnknownCondition(one.after) && isEnabledObject(prior));
+  const covers = listCompletedChanges(context, planned).flatMap((one) =>
+    one.decision.covers && counts(one) ? one.decision.covers : [],
+  );
+  const key = findCoveringKey(covers, listClaims(kind, planned));
+  return key && getKeyPath(key);
+}
+
+/** Drops the findings about the object that the mount will hide. */
+export const withoutHiddenObject = (
+  { diagnostics, reach, realNames, unseen, covers, planned }: PlanCheckResult,
+  cover: string,
+): PlanCheckResult => ({
+  ...{
+    diagnostics,
+    reach,
+    covers,
+    ...(realNames && { realNames }),
+    ...(unseen && { unseen }),
+    ...(planned && { planned }),
+  },
+  besides: {
+    text: [`may find existing content, which cannot be read until ${cover} is mounted`],
+    removes: [],
+  },
+});
+
+/** Passes the mount point to the apply, or clears the one of a failed apply. The stored origin is that of the hidden object. */
+export function withCover(
+  { schema }: Kind,
+  bytes: Uint8Array,
+  { action, cover }: Pick<Decision, "action" | "cover">,
+): Uint8Array {
+  if (cover === undefined && decodePlanned(bytes).cover === undefined) return bytes;
+  const isHidden = cover !== undefined && action === "update";
+  return updatePlanned(schema, isHidden ? updatePrivate(schema, bytes, { created: [] }) : bytes, { cover });
+}
+
+/** A step that is being applied. */
+interface CoveredStep extends StepScope {
+  readonly desired: PlainObject;
+  readonly request: ApplyRequest;
+  readonly warnings: Diagnostic[];
+}
+
+/**
+ * Checks that the operations of a step destroy nothing on a file system that the plan could not read. It only warns if a
+ * step after the mount, such as a package, may have created the object.
+ *
+ * @throws InstanceFailure if they overwrite or delete a file
+ */
+export function assertKeepsUnseenFiles(
+  work: CoveredStep,
+  found: ReadResult<unknown>,
+  operations: readonly Operation[],
+): void {
+  const { kind, desired, request, warnings } = work;
+  const { cover } = decodePlanned(request.plannedPrivate);
+  if (cover === undefined || found.state !== "present" || operations.length === 0) return;
+  const destroys =
+    kind.occupies.editedFile === undefined &&
+    (isDeclaredAbsent(desired) ||
+      operations.some((one) => one.do === "put" && !one.isNew) ||
+      kind.occupies.displaces?.(toReadRequest(kind, desired, found.facts)).length);
+  if (!destroys) return;
+  const problem = `${formatId(kind, desired)} already has other content on the file system at ${cover}, which was not mounted during the plan.`;
+  if (!mayStemFromRun(work, cover))
+    throw new InstanceFailure(
+      errorDiagnostic(
+        "unplanned-content",
+        "Content found on a new mount",
+        `${problem} Conn3x did not change it. Create a new plan to review the difference.`,
+      ),
+    );
+  const detail = `${problem} Conn3x replaces that content, because an earlier step of this run may have created it.`;
+  if (!warnings.some((one) => one.code === "unplanned-content"))
+    warnings.push(warningDiagnostic("unplanned-content", "Content found on a new mount", detail));
+}
+
+function mayStemFromRun(work: CoveredStep, cover: string): boolean {
+  const applied = getHostRecord(work).instances.filter(({ stage }) => stage === "applied");
+  const mount = applied.findLastIndex(({ kind, planned }) =>
+    includesKey(listCovers(kind.type, planned), pathKey(cover)),
+  );
+  const objects = listObjects(listClaimsOnHost(work, work.request.planned).filter(isWrite));
+  return applied.slice(mount + 1).some(({ kind, prior, planned }) => {
+    const earlier = toApply({ type: kind.type, decision: noChangeDecision, before: prior, after: planned });
+    return objects.some((key) => mayChangeKey(earlier, creationKey(key), encloses));
+  });
+}
