@@ -233,7 +233,7 @@ export class FailureTracker {
   #inOtherCircuit({ subject, decision, loaded }: PlannedInstance): string | undefined {
     const rank = getCircuitRank(this.#ranks, subject);
     if (rank === undefined || loaded?.resource.origin?.sharesFacts) return undefined;
-    if (decision.action === "delete") {
+    if (decision.action === "delete" || decision.removesFirst) {
       const later = subject.role === "step" ? this.#lastDeletions.get(subject.host) : undefined;
       return later && later.rank > rank ? later.because : undefined;
     }
@@ -288,7 +288,9 @@ const toTrackedInstance = (instance: PlannedInstance): TrackedInstance => ({
   subject: instance.subject,
   isAfterAction: isAfterAction(instance),
   runsForAllHosts: runsForAllHosts(instance),
-  deletesFirst: instance.subject.role === "step" && ["delete", "replace"].includes(instance.decision.action),
+  deletesFirst:
+    instance.subject.role === "step" &&
+    (instance.decision.removesFirst ?? ["delete", "replace"].includes(instance.decision.action)),
 });
 
 function isAfterAction({ loaded }: PlannedInstance): boolean {

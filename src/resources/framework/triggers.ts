@@ -3,7 +3,6 @@
  * C9, C13).
  */
 
-import { pendingTrigger } from "../../revision/handler-triggers.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { skippedRevision } from "../../revision/skipped-instances.ts";
 import { splitHostKey } from "../../values/address.ts";
@@ -78,14 +77,15 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
 }
 
 /** Checks whether a handler must run one final time because the last step that notified it has been removed. */
-export function needsFinalRun(before: PlainObject, after: PlainObject): boolean {
-  if (after.when !== false || after.suppressed === true || before.skipped === true) return false;
-  const [stored, now] = [before.triggers ?? null, after.triggers ?? null];
-  if (!Array.isArray(stored) || stored.at(-1) !== pendingTrigger) return hasRemovedTrigger(stored, now);
-  // The step that made the handler pending may never have been among its triggers.
-  const seen = stored.slice(0, -1);
-  return hasRemovedTrigger(seen, now) || areTriggersEquivalent(seen, now);
-}
+export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
+  after.when === false &&
+  mayRun(before, after) &&
+  hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
+
+/** The handler of a disabled module is left to rule C22. */
+const mayRun = (before: PlainObject, after: PlainObject): boolean =>
+  after.suppressed !== true &&
+  (after.when !== false || (before.skipped !== true && after.disable_in_place !== true));
 
 /** Checks whether any trigger entry in `before`, including entries of nested maps, is missing from `after`. */
 function hasRemovedTrigger(before: Plain, after: Plain): boolean {
@@ -104,10 +104,7 @@ function hasRemovedTrigger(before: Plain, after: Plain): boolean {
 export function runsInPlace(before: PlainObject, after: PlainObject): boolean {
   const [stored, now] = [before.triggers ?? null, after.triggers ?? null];
   if (areTriggersEquivalent(stored, now)) return false;
-  const isEnabled = after.when !== false || (before.skipped !== true && after.disable_in_place !== true);
-  return (
-    needsFinalRun(before, after) || (isEnabled && after.suppressed !== true && hasDisabledStep(stored, now))
-  );
+  return needsFinalRun(before, after) || (mayRun(before, after) && hasDisabledStep(stored, now));
 }
 
 /**

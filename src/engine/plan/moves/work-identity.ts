@@ -17,6 +17,7 @@ const generatedSettings: ReadonlySet<string> = new Set([
   "suppressed",
   "when",
   "live_when",
+  "disable_in_place",
   "delegated",
   "removal_scopes",
   "credentials",
