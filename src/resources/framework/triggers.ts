@@ -77,7 +77,7 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
 }
 
 /** Checks whether a handler must run one final time because the last step that notified it has been removed. */
-export const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
+const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
   after.when === false &&
   mayRun(before, after) &&
   hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
