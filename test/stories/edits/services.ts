@@ -7,7 +7,7 @@ import type { Fault } from "./generate.ts";
 
 export const packageName = "conn3x-lib";
 
-export const allServices = [
+const allServices = [
   ...new Set(bundleServices.flatMap((service) => keys.map((key) => service.replace(moduleKey, key)))),
 ];
 
