@@ -214,6 +214,7 @@ export const diagnosticCodes: readonly string[] = [
   "git-remote-unreadable",
   "group-in-use",
   "guarded-file-rejected",
+  "handler-not-run",
   "handler-notified-too-late",
   "handler-would-miss-removal",
   "held-package-change",
