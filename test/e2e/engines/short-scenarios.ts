@@ -278,7 +278,8 @@ removed {
   {
     name: "externally managed settings and host-specific steps",
     phases: [
-      { steps: shared() },
+      // External engines plan the revision of a skipped step, and update the handler of a disabled one (rule L5).
+      { steps: shared(), outputDiffers: true },
       {
         before: "cd /srv/case; echo theirs >ignored; echo theirs >warned; echo theirs >unseen",
         steps: shared(),
@@ -286,7 +287,7 @@ removed {
       },
       { steps: shared({ mode: "0600" }) },
       { steps: shared({ mode: "0600", text: "two", again: "b" }) },
-      { steps: shared({ mode: "0600", text: "two", again: "b", canary: false }) },
+      { steps: shared({ mode: "0600", text: "two", again: "b", canary: false }), outputDiffers: true },
     ],
   },
   {
