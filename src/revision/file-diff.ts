@@ -3,6 +3,8 @@
  * context lines, because they could contain the secrets of other steps.
  */
 
+import { generatedSettings } from "./generated-settings.ts";
+
 /** A run of adjacent changed lines. The lines have no line endings. */
 export interface FileDiffHunk {
   /** The number of the first removed line before the change. For an insertion, the line that it precedes. */
@@ -37,13 +39,4 @@ export const hideFileDiff = (diff: FileDiff, hidden: HiddenDiffReason): FileDiff
 
 /** Checks whether the value of an attribute can end up in a file. The others only control how and when a step runs. */
 export const isContentAttribute = (name: string): boolean =>
-  ![
-    "ssh",
-    "triggers",
-    "when",
-    "live_when",
-    "disable_in_place",
-    "delegated",
-    "removal_scopes",
-    "credentials",
-  ].includes(name);
+  !["ssh", "triggers", "when", "credentials", ...generatedSettings].includes(name);

@@ -2,6 +2,7 @@
 
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { maintenanceRecordType } from "../../resources/index.ts";
+import { generatedSettings } from "../../revision/generated-settings.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { kindLimits } from "./kind-limits.ts";
 import { code, codeBlock, page } from "./markdown.ts";
@@ -47,14 +48,8 @@ export const compilerSettings = [
   "removed_later",
   "pinned_by_steps",
   "later_edits",
-  "delegated",
-  "removal_scopes",
-  "live_when",
-  "disable_in_place",
+  ...generatedSettings,
 ];
-
-/** The generated settings of all kinds. The language reference describes them once, instead of each kind's page. */
-const sharedGeneratedSettings = ["delegated", "removal_scopes", "live_when", "disable_in_place"];
 
 /** Splits a kind's schema into the part that its block accepts and the settings that only its resource has. */
 export function splitSettings(kind: KindReference): Record<"block" | "resourceOnly", ResourceSchema> {
@@ -64,11 +59,12 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
     : role === "action"
       ? [...compilerSettings, "triggers", "maintenance"]
       : compilerSettings;
+  // The language reference describes the generated settings once, instead of each kind's page.
   const select = (isResourceOnly: boolean): ResourceSchema => ({
     ...schema,
     attributes: Object.fromEntries(
       Object.entries(schema.attributes).filter(
-        ([name]) => !sharedGeneratedSettings.includes(name) && names.includes(name) === isResourceOnly,
+        ([name]) => !generatedSettings.includes(name) && names.includes(name) === isResourceOnly,
       ),
     ),
   });

@@ -10,6 +10,7 @@ import { displayName } from "../../../resources/framework/drift-descriptions.ts"
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import type { PlanDetail } from "../../../resources/framework/plan-display.ts";
 import { kinds } from "../../../resources/index.ts";
+import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
@@ -42,10 +43,7 @@ import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-
  * the host.
  */
 const metaSettings: ReadonlySet<string> = new Set([
-  "delegated",
-  "removal_scopes",
-  "live_when",
-  "disable_in_place",
+  ...generatedSettings,
   "credentials",
   "ssh",
   "id",

@@ -1,6 +1,7 @@
 /** @module Identifies the object of a step or the action of a handler, independently of their names (rule C21). */
 
 import { getEndpoint } from "../../../host/login/index.ts";
+import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { getMaintenancePhase } from "../../../revision/maintenance-action.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
@@ -12,14 +13,11 @@ import type { ResourceTypeInfo } from "../../evaluate/load-configuration.ts";
 type NamedSchema = Pick<ResourceTypeInfo, "name" | "schema">;
 
 /** The settings that the compiler derives from the position of a handler in the configuration. */
-const generatedSettings: ReadonlySet<string> = new Set([
+const derivedSettings: ReadonlySet<string> = new Set([
   "triggers",
   "suppressed",
   "when",
-  "live_when",
-  "disable_in_place",
-  "delegated",
-  "removal_scopes",
+  ...generatedSettings,
   "credentials",
 ]);
 
@@ -49,7 +47,7 @@ export function identifyAction(type: NamedSchema, handler: Value): string | unde
   if (getMaintenancePhase(handler) !== undefined || !("triggers" in type.schema.attributes)) return undefined;
   const settings = attributeEntries(type.schema).filter(
     ([name, { required, optional, writeOnly }]) =>
-      (required || optional) && !writeOnly && !generatedSettings.has(name),
+      (required || optional) && !writeOnly && !derivedSettings.has(name),
   );
   return formatSettings(type, handler, settings);
 }
