@@ -14,7 +14,7 @@ import { splitResourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { isUnknown } from "../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
-import { getRevision, getSeenRevisions, isQuiet } from "../plan/idle-revisions.ts";
+import { getRevision, getSeenRevisions, getStoredRevision, isQuiet } from "../plan/idle-revisions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { StateInstance } from "../state/state.ts";
@@ -105,12 +105,7 @@ function findNotifiedHandlers({
   const steps = [...deletes, ...others].filter(mayChangeHost);
   const byResource = indexByResource(steps);
   // A step that is no longer in the configuration appears only in the stored triggers of its handlers.
-  const byOldRevision = new Map(
-    steps.map(
-      (step) =>
-        [step.existing && getRevision(step.existing.object)?.data, step] as [unknown, PlannedInstance],
-    ),
-  );
+  const byOldRevision = new Map(steps.map((step) => [getStoredRevision(step), step]));
   // A step that delivers a file also makes the edits of later steps, which may be the ones that notify.
   const delivering = groupBy(
     steps.filter(({ planned, existing }) => hasLaterEdits(planned, existing?.object ?? planned)),

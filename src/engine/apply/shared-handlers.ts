@@ -13,7 +13,7 @@ import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../v
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter, now } from "../event.ts";
-import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
+import { getRevision, getSeenRevisions, getStoredRevision } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { listSharedHandlerOrigins } from "../plan/shared-handler-origins.ts";
@@ -39,7 +39,8 @@ export function listSharedHandlerTasks(
   const { notifiers } = instance.loaded!;
   const allSteps = [
     ...deletes.filter(
-      (step) => seen.has(getOldRevision(step)) || (isPending(instance) && notifiers.includes(step.resource)),
+      (step) =>
+        seen.has(getStoredRevision(step)) || (isPending(instance) && notifiers.includes(step.resource)),
     ),
     ...others.filter(({ resource, decision }) => decision.action !== "none" && notifiers.includes(resource)),
   ];
@@ -60,9 +61,6 @@ export function listSharedHandlerTasks(
 
 const isPending = ({ existing }: PlannedInstance): boolean =>
   existing === undefined || isMarkedAsPending(existing.object);
-
-const getOldRevision = ({ existing }: PlannedInstance): unknown =>
-  existing && getRevision(existing.object)?.data;
 
 /** Runs a shared handler for one host batch. A failure stops the handler's circuit, because all its hosts rely on it. */
 export async function applySharedHandler(context: ApplyContext, task: SharedHandlerTask): Promise<void> {
@@ -113,7 +111,7 @@ function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHan
 }
 
 function hasChangedHost({ values, idleRevisions }: ApplyContext, step: PlannedInstance): boolean {
-  const before = getOldRevision(step);
+  const before = getStoredRevision(step);
   if (step.decision.action === "delete") return !idleRevisions.has(before);
   const object = values.instance(step.resource, step.key)!;
   const after = getRevision(object)?.data;

@@ -16,6 +16,10 @@ import type { RefreshedInstance } from "./stored/refresh.ts";
 /** Returns the `revision` attribute of an object, or undefined if the object is null or has no such attribute. */
 export const getRevision = (object: Value): Value | undefined => getFields(object)?.get("revision");
 
+/** Returns the revision that an instance has in the state, or undefined if it is not stored. */
+export const getStoredRevision = ({ existing }: PlannedInstance): unknown =>
+  existing && getRevision(existing.object)?.data;
+
 /**
  * Checks whether a change without operations also leaves its handlers alone. They must still run if the configuration
  * adopts drift or the step has moved to another address (rule C5).
@@ -52,7 +56,7 @@ export function hasUnrevisedChange({ existing, type, unsettled }: PlannedInstanc
 export function hasRunFor(handler: PlannedInstance, steps: readonly PlannedInstance[]): boolean {
   const seen = getSeenRevisions(handler);
   return steps.every((step) => {
-    const revision = step.existing && getRevision(step.existing.object)?.data;
+    const revision = getStoredRevision(step);
     const isSeen =
       typeof revision !== "string" || seen.has(revision) || handler.movedRevisions?.has(revision);
     return isSeen && !hasUnrevisedChange(step);

@@ -6,6 +6,7 @@ import { isUnknown } from "../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "./change-reasons.ts";
 import {
   getRevision,
+  getStoredRevision,
   hasOnlyIdleTriggerChanges,
   hasRunFor,
   isNewSkippedHandler,
@@ -66,7 +67,7 @@ function findIdleHandlers(
   pending: ReadonlySet<PlannedInstance>,
 ): readonly PlannedInstance[] {
   const quiet = new Set([...idleSteps.filter(isQuiet), ...changing.filter(isNewSkippedHandler)]);
-  const revisions = new Set([...quiet].map(({ existing }) => existing && getRevision(existing.object)?.data));
+  const revisions = new Set([...quiet].map(getStoredRevision));
   const notifying = indexByResource(
     changing.filter((one) => {
       const revision = getRevision(one.planned);
@@ -79,7 +80,7 @@ function findIdleHandlers(
     if (!hasOnlyIdleTriggerChanges(handler, handler.planned, revisions)) continue;
     if (!findReferencedInstances(handler, notifying).every((one) => idle.has(one))) continue;
     idle.add(handler);
-    revisions.add(handler.existing && getRevision(handler.existing.object)?.data);
+    revisions.add(getStoredRevision(handler));
   }
   return [...idle];
 }

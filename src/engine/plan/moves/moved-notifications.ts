@@ -10,7 +10,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { once } from "../../../values/memoize.ts";
 import type { Value } from "../../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "../change-reasons.ts";
-import { getRevision, getSeenRevisions, hasUnrevisedChange } from "../idle-revisions.ts";
+import { getRevision, getSeenRevisions, getStoredRevision, hasUnrevisedChange } from "../idle-revisions.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { MovedInstancesByAddress } from "../stored/moved-blocks.ts";
 import { identifyAction } from "./work-identity.ts";
@@ -96,8 +96,6 @@ function findMovedRevisions(
     return isMoved ? [revision] : [];
   });
 }
-
-const getStoredRevision = ({ existing }: PlannedInstance): unknown => getRevision(existing!.object)?.data;
 
 /** Checks whether a stored handler has succeeded, and has missed no change or removal of its steps since then. */
 const isUpToDate = (handler: PlannedInstance, current: ReadonlySet<unknown>): boolean =>
