@@ -55,10 +55,8 @@ function dependsOnResources(expression: Expression, { locals }: Configuration): 
   // The loop also visits the expressions that it adds.
   const reachable = new Set([expression]);
   for (const one of reachable) {
-    for (const {
-      root,
-      steps: [first],
-    } of findReferences(one)) {
+    for (const { root, steps } of findReferences(one)) {
+      const [first] = steps;
       const local =
         root === "local" && first && "attribute" in first ? locals.get(first.attribute) : undefined;
       if (local !== undefined) reachable.add(local.expression);

@@ -144,14 +144,7 @@ async function applyFinalRun(
   const warnings: Diagnostic[] = [];
   try {
     const idle = await reportsProblem(context, login, getFinalRunNeed({ type, before, after })!.check!);
-    if (!idle)
-      await runAction(
-        context,
-        kind,
-        request,
-        { settings: plainObject(object), login, isFinal: true },
-        warnings,
-      );
+    if (!idle) await runAction(context, kind, request, { settings: plainObject(object), login }, warnings);
     const recorded = isNull(after)
       ? deletedResponse(request)
       : await recordAction(context, kind, request, idle);
@@ -218,11 +211,7 @@ async function runAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
-  {
-    settings: desired,
-    login,
-    isFinal,
-  }: { readonly settings: PlainObject; readonly login: Value | undefined; readonly isFinal?: true },
+  { settings: desired, login }: { readonly settings: PlainObject; readonly login: Value | undefined },
   warnings: Diagnostic[],
 ): Promise<void> {
   if (isSkippedInImage(kind, desired)) return;
@@ -234,6 +223,7 @@ async function runAction(
   assertWritesAllowed(context.writes.refusal(host));
   const renewal = kind.restarts?.(toObjectRequest(kind, desired));
   const fresh = renewals.recentStart(host, renewal);
+  const isFinal = hasFinalRun(request.decision);
   const checks = (!isFinal && kind.verify?.(desired)) || [];
   // The next handler must not start before the verification has succeeded.
   const mayOverlap = onWatching !== undefined && checks.length === 0;

@@ -57,14 +57,12 @@ export const withoutHiddenObject = (
   { diagnostics, reach, realNames, unseen, covers, planned }: PlanCheckResult,
   cover: string,
 ): PlanCheckResult => ({
-  ...{
-    diagnostics,
-    reach,
-    covers,
-    ...(realNames && { realNames }),
-    ...(unseen && { unseen }),
-    ...(planned && { planned }),
-  },
+  diagnostics,
+  reach,
+  covers,
+  ...(realNames && { realNames }),
+  ...(unseen && { unseen }),
+  ...(planned && { planned }),
   besides: {
     text: [`may find existing content, which cannot be read until ${cover} is mounted`],
     removes: [],

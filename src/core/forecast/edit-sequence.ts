@@ -97,13 +97,10 @@ function listEdits<C extends Change & Verdict>(changes: readonly C[]): readonly 
   return [
     ...changes.filter(({ decision }) => decision.action === "delete").flatMap(toRemoval),
     ...replaced.filter(({ decision }) => !decision.createFirst).flatMap(toRemoval),
-    ...changes.flatMap((change) =>
-      change.decision.action === "update" && removesObject(change) === "yes"
-        ? change.decision.removesFirst
-          ? []
-          : toRemoval(change)
-        : toWrite(change),
-    ),
+    ...changes.flatMap((change) => {
+      if (change.decision.action !== "update" || removesObject(change) !== "yes") return toWrite(change);
+      return change.decision.removesFirst ? [] : toRemoval(change);
+    }),
     ...replaced.filter(({ decision }) => decision.createFirst).flatMap(toRemoval),
   ];
 }

@@ -28,13 +28,10 @@ export function withFinalRuns(
   const groups = [...groupBy(handlers, (one) => `final ${one.resource} ${getBatch(one)}`)].map(
     ([name, instances]): ApplyTaskGroup => {
       const [{ circuit }, batch] = [instances[0]!.subject, getBatch(instances[0]!)];
-      const members = [...work.loaded.resources].flatMap(
-        ([
-          address,
-          {
-            resource: { origin },
-          },
-        ]) => (origin?.circuit === circuit && !origin?.maintenance ? appliedBarrierName(address, batch) : []),
+      const members = [...work.loaded.resources].flatMap(([address, { resource }]) =>
+        resource.origin?.circuit === circuit && !resource.origin?.maintenance
+          ? appliedBarrierName(address, batch)
+          : [],
       );
       const previous = latest.get(`${circuit} ${batch}`) ?? [];
       latest.set(`${circuit} ${batch}`, name);

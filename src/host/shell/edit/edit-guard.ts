@@ -1,6 +1,6 @@
 /** @module Keeps an edit from overwriting content that it has not read (rule P7). `edit-guard.sh` describes the protocol. */
 
-import { createHash } from "node:crypto";
+import { computeSha256 } from "../../../values/sha256.ts";
 import { raw, type Script, script } from "../script.ts";
 import { registerLibrary } from "../shared-script-fragments.ts";
 import { sweepParentDirectories, temporaryName } from "../temporary-files.ts";
@@ -11,7 +11,7 @@ const editGuardFunctions = registerLibrary(raw(editGuardLibrary));
 
 /** Returns the SHA-256 hash of the content that an edit is based on, or an empty string for a missing file. */
 export const hashOriginal = (content: Buffer | undefined): string =>
-  content === undefined ? "" : createHash("sha256").update(content).digest("hex");
+  content === undefined ? "" : computeSha256(content);
 
 const beginEdit = (directory: string, path: string, original: string): Script => script`${editGuardFunctions}
 c3x_edit=${directory}/${temporaryName(path, original.slice(0, 8).padEnd(8, "0"))}

@@ -115,16 +115,13 @@ export const downloadKind = defineStep({
     },
   },
   execution: {
-    prefetch: ({ desired, ...request }) => [
-      prefetchOperation(
-        { desired, ...request },
-        {
-          fetch: downloadToFile(desired, raw("content")),
-          prerequisites: listFetchPrerequisites(desired),
-          isPinned: desired.checksum !== null,
-          ...fetchAdvice(desired),
-        },
-      ),
+    prefetch: (request) => [
+      prefetchOperation(request, {
+        fetch: downloadToFile(request.desired, raw("content")),
+        prerequisites: listFetchPrerequisites(request.desired),
+        isPinned: request.desired.checksum !== null,
+        ...fetchAdvice(request.desired),
+      }),
     ],
   },
   display: { details: ({ before, after }) => describeLaterEdits(before, after) },
