@@ -4,7 +4,7 @@
  *
  * These engines order a deletion only by the dependencies in the state, and a pending handler is not in the state.
  * However, an update waits for the deletion of everything that depended on the updated resource. The barrier therefore
- * precedes the circuit's first step, and its input changes whenever a step or one of its keys goes.
+ * precedes the circuit's first step, and its input changes whenever a step or one of its keys is removed.
  */
 
 import { findReferences } from "../lang/eval/references.ts";

@@ -19,7 +19,7 @@ export interface ApplyOutcome {
   readonly failed: readonly FailedInstance[];
   /** The addresses of instances that were skipped because an earlier instance failed or the run was stopped. */
   readonly notDone: readonly string[];
-  /** The addresses of the planned handlers that are missing from the state after the run, and so are pending. */
+  /** The addresses of the planned handlers that are still pending after the run. */
   readonly unrecordedHandlers?: readonly string[];
   /** The hosts whose `after` actions are pending at the end of the run, if any, with one warning for each block. */
   readonly inMaintenance?: { readonly hosts: readonly string[]; readonly warnings: readonly Diagnostic[] };

@@ -76,8 +76,8 @@ const stoppedDiagnostic = errorDiagnostic(
 /**
  * Applies the resource that a handler compiles to.
  * Creating the resource runs the handler (rule C9). An update or delete only changes the state, except that an update
- * that removes the last trigger runs the handler one final time. A failed run is not recorded, so the next apply
- * retries it.
+ * for which `runsInPlace` is true and a final run (rule C22) also run the handler. A failed run is not recorded, so
+ * the next apply retries it.
  */
 async function applyAction(
   context: ProviderContext,

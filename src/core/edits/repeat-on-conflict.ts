@@ -14,8 +14,8 @@ export const isEditConflict = (error: unknown): boolean =>
     ?.failureCause === "edit-conflict";
 
 /**
- * Calls `edit` until it ends without a conflict, and returns its result. The pauses are random, because two edits that
- * meet may both give way.
+ * Calls `edit` until it ends without a conflict, and returns its result. The pauses are random, because two concurrent
+ * edits may both report a conflict.
  *
  * @param edit must read the host again if `isRepeated` is true
  * @throws the error of the last attempt

@@ -94,7 +94,7 @@ export function decideFinalRun(
     ? 'its "when" condition is false'
     : decision.reasons.map(({ kind }) => causesWithoutRun[kind]).find(Boolean);
   if (need === undefined) {
-    // A handler that only loses its last step is still enabled, and runs (see `needsFinalRun`).
+    // A handler that only loses its last step is still enabled, and runs (see `runsInPlace`).
     if (cause !== undefined || decision.runs || isNull(handler.before)) return undefined;
     const reason = isNull(after) ? "it is no longer in the configuration" : "its module is disabled";
     return { reason, isCertain: true, isFinal: true };

@@ -67,9 +67,9 @@ export interface TaskGraphInput {
 }
 
 /**
- * Returns the resource instances that are deleted before any create or update starts. These are the removed instances
- * and the destroy-before-create replacements, except for those of handlers and for handlers with a final run.
- * A disabled step is updated instead (rule L5).
+ * Returns the instances whose objects are deleted before any create or update starts. These are the removed instances,
+ * the disabled steps (rule L5) and the destroy-before-create replacements. Replaced handlers and handlers with a final
+ * run come later.
  */
 export const listEarlyDeletions = ({
   deletes,
@@ -84,7 +84,7 @@ const isDeletedFirst = ({ decision }: PlannedInstance): boolean =>
   decision.action === "replace" && decision.createFirst !== true;
 
 /**
- * Checks whether the old instance of a handler stays in the state until a notifying step starts, or until the handler's
+ * Checks whether the old instance of a handler only becomes pending when a notifying step starts, or in the handler's
  * own turn (rule C17). A maintenance action is deleted early, because that begins the maintenance (rule C16).
  */
 export const isDeletedLate = (instance: PlannedInstance): boolean =>

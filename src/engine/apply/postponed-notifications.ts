@@ -30,7 +30,7 @@ export function postponeNotifications(
 
 function postpone(context: ApplyContext, handler: PlannedInstance): void {
   const { object, marks, stored, private: data } = handler.existing!;
-  // A skipped handler has no final run (see `needsFinalRun`).
+  // A skipped handler does not run when it loses its last step (see `runsInPlace`).
   const state = setPath(markAsPending(object), at("skipped"), (skipped) =>
     isNull(skipped) ? skipped : boolValue(false),
   );

@@ -1,4 +1,4 @@
-/** @module Has hosts fetch the content of replacements before anything is deleted (rule X14). */
+/** @module Fetches the content of replacements on their hosts before anything is deleted (rule X14). */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";

@@ -67,7 +67,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   readonly needs?: (request: ValidateRequest<NoInfer<S>>) => readonly HandlerNeed[];
   /**
    * Returns the condition under which the handler runs for a removal although it is deleted or disabled itself (rule
-   * C22). It does not run if the last step with one of the claims goes, or if the check reports a problem.
+   * C22). It does not run if the last step with one of the claims is removed, or if the check reports a problem.
    */
   readonly finalRun?: (request: ValidateRequest<NoInfer<S>>) => HandlerNeed | undefined;
   readonly display?: DisplayHooks<NoInfer<S>>;

@@ -20,7 +20,7 @@ type SuccessorLookup = (instance: PlannedInstance) => string | undefined;
 /**
  * Returns the instances with the `movedRevisions` of their handlers.
  *
- * @param getSuccessor returns the address of the instance that takes over the old object of an instance
+ * @param getSuccessor returns the address of the instance that adopts the old object of an instance
  */
 export function withMovedNotifications(
   instances: readonly PlannedInstance[],

@@ -1,6 +1,6 @@
 # Lets an edit replace content only if it is still the content that was read (rule P7).
 #
-# An edit first creates a marker, then looks for the markers of other edits of the same content, and only then compares the
+# An edit first creates a marker, then checks for the markers of other edits of the same content, and only then compares the
 # content. Of two concurrent edits, at least one therefore finds the other's marker or its result. Unlike flock(1), this needs no
 # program that a host may lack, and a user who can only read the directory cannot block it.
 

@@ -154,7 +154,7 @@ function needUnit(name: string): HandlerNeed["claims"] {
   return [[getUnitKey(name)], ...files].map((key) => ({ key, role: "needs", setting: "name" }));
 }
 
-/** A restart would start a stopped service, which a handler must not do on its way out. */
+/** A restart would start a stopped service, which the final run of a handler must not do. */
 function needRunningService({
   config: { name },
 }: ValidateRequest<ServiceActionSettings>): HandlerNeed | undefined {
