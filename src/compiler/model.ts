@@ -246,6 +246,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
    * `{ host, key, value }`. Otherwise the instance key is the host name.
    */
   readonly ownKeys: boolean;
+  /** The step's own `for_each`, which may refer to `host`. */
+  readonly forEach?: Expression;
   /** The keys of the step's `for_each`, if they are all literals. */
   readonly literalKeys?: readonly string[] | undefined;
   /** Whether the step sets `run_once`, so that it runs only on the first host. */

@@ -10,6 +10,7 @@
 import { findReferences } from "../lang/eval/references.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import { memoize } from "../values/memoize.ts";
+import { hostsLocalName } from "./generated-names.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type { Circuit, Configuration, ModuleCall, Resource } from "./model.ts";
 
@@ -30,14 +31,22 @@ export function getBarrierName({ name, isCalled, handlers, sequence }: Circuit):
 export function buildBarrierInput(circuit: Circuit, configuration: Configuration): Expression {
   const build = buildAt(circuit.range);
   const members = indexMembers(configuration);
+  const hosts = build.path("local", hostsLocalName(circuit.name));
+  const listKeys = (collection: Expression): Expression => {
+    const keys = build.forTuple({ keyName: "k", valueName: "v", collection, value: build.path("k") });
+    // The member itself reports an invalid `for_each`.
+    const value = build.call("try", keys, build.nullValue());
+    const isPerHost = findReferences(collection).some(({ root }) => root === "host");
+    return isPerHost ? build.forTuple({ valueName: "host", collection: hosts, value }) : value;
+  };
   const entries = circuit.sequence.toSorted().flatMap((address) => {
     const member = members.get(address)!;
-    if ("origin" in member && member.origin!.role === "handler") return [];
-    const keyed = "origin" in member && !member.origin!.ownKeys ? undefined : member.forEach;
-    if (keyed === undefined || dependsOnResources(keyed, configuration)) return [build.string(address)];
-    const keys = build.forTuple({ keyName: "k", valueName: "v", collection: keyed, value: build.path("k") });
-    // The member itself reports an invalid `for_each`.
-    return [build.string(address), build.call("try", keys, build.nullValue())];
+    const [origin, forEach] =
+      "origin" in member ? [member.origin!, member.origin!.forEach] : [undefined, member.forEach];
+    // Only a shared handler is notified by the removal of a host.
+    if (origin?.role === "handler") return origin.isShared ? [build.call("keys", hosts)] : [];
+    const isListed = forEach !== undefined && !dependsOnResources(forEach, configuration);
+    return [build.string(address), ...(isListed ? [listKeys(forEach)] : [])];
   });
   return build.call("sha1", build.call("jsonencode", build.tuple(entries)));
 }
@@ -60,7 +69,7 @@ function dependsOnResources(expression: Expression, { locals }: Configuration): 
       const local =
         root === "local" && first && "attribute" in first ? locals.get(first.attribute) : undefined;
       if (local !== undefined) reachable.add(local.expression);
-      else if (root !== "var") return true;
+      else if (root !== "var" && root !== "host") return true;
     }
   }
   return false;

@@ -128,10 +128,12 @@ export function lowerStep(
   );
   const resolveOptional = (written: Expression | undefined) =>
     written && resolveExpression(written, scope, report);
+  const own = step.forEach && resolveExpression(step.forEach, createForEachScope(setting), report);
   return {
     ...buildResourceIdentity(circuit, step, kind, {
       role: "step",
       ownKeys: step.forEach !== undefined,
+      ...(own && { forEach: own }),
       literalKeys: step.forEach && literalKeys(step.forEach),
       runOnce: step.runOnce,
       ...(step.isSequential && { isSequential: true }),
@@ -145,7 +147,7 @@ export function lowerStep(
       ...(step.tags.length === 0 ? {} : { tags: step.tags }),
       ...(step.procedure && { procedure: step.procedure }),
     }),
-    forEach: buildForEach(step, setting, context),
+    forEach: buildForEach(step, own, setting, context),
     body: withLogin(withCrossStepArguments(withEdits, step, scope, context), step, scope, context),
     dependsOn: position.dependsOn,
     lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
@@ -194,16 +196,16 @@ function withCrossStepArguments(
 /** Builds the `for_each` of a step's resource, with one element for each host or for each pair of host and key. */
 function buildForEach(
   step: StepDeclaration,
+  own: Expression | undefined,
   setting: ReturnType<typeof createScopeBase>,
-  { circuit, report }: StepCompileContext,
+  { circuit }: StepCompileContext,
 ): Expression {
   const build = buildAt(step.nameRange);
   const hosts = step.runOnce
     ? buildFirstHost(circuit, build)
     : build.path("local", hostsLocalName(circuit.name));
-  if (step.forEach === undefined) return hosts;
+  if (step.forEach === undefined || own === undefined) return hosts;
   const scope = createForEachScope(setting);
-  const own = resolveExpression(step.forEach, scope, report);
   const isIncluded = buildRunCondition([step.forEach], scope, buildAt(step.forEach));
   const guard = buildForEachFallback(step, own, scope);
   const both = isIncluded && guard && build.conditional(isIncluded, guard, build.keyword(false));
