@@ -255,7 +255,7 @@ describe("failure handling", () => {
       'test_action.web__reload["h2"]': "none",
     });
     await apply(circuit("two"));
-    expect(hosts.log).toEqual(["write h1:/b", "run h1:nginx"]);
+    expect(hosts.log).toEqual(["write h1:/b", "forget h1:nginx", "run h1:nginx"]);
   });
 
   test("leaves a failed handler pending", async () => {

@@ -45,7 +45,7 @@ export function withdrawFinalRuns(
     const skip = skipFinalRun("this engine deletes it before its steps");
     verdicts.set(handler, { decision: { ...handler.decision, ...(!isCovered && { skip }) } });
     const remedy =
-      "To run it, apply without -engine. Alternatively, keep the handler for one more apply, in which you remove its steps or set when = false on its module.";
+      "Instead of applying this plan, apply without -engine, or keep the handler for one more apply in which you remove its steps or disable its module. Otherwise, perform the action yourself after the apply.";
     return isCovered ? [] : missedHandlerWarning(handler, remedy);
   });
 }

@@ -149,7 +149,7 @@ export function checkMissedNotifications(
       const removal = byRevision.get(revision);
       if (removal === undefined) continue;
       const summary = `Handler "${member}" would miss the removal of "${removal.member}"`;
-      const detail = `${displayName(subjectFromAddress(removal.address))} is no longer in the configuration. Removing it would notify the handler, but this run does not include the removal. Apply the removal first with -step=${removal.member}, or postpone the handler with -exclude=${member}.`;
+      const detail = `${displayName(subjectFromAddress(removal.address))} is no longer in the configuration. Removing it would notify the handler, but this run does not include the removal. Add -step=${removal.member} to include it, or postpone the handler with -exclude=${member}.`;
       if (!errors.has(summary))
         errors.set(summary, errorDiagnostic("handler-would-miss-removal", summary, detail));
     }

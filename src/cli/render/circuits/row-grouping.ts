@@ -152,7 +152,7 @@ export function groupIntoSections(
   const getTurn = ([, [first]]: [string, readonly PlannedChange[]]) => turns.get(first!.circuit)!;
   const sections = [...groupBy(all, getSectionTitle)].sort((a, b) => getTurn(a) - getTurn(b));
   return sections.flatMap(([circuit, changes]) => {
-    const ordered = inExecutionOrder(changes).toSorted((a, b) => +followsSteps(a) - +followsSteps(b));
+    const ordered = inExecutionOrder(changes).toSorted((a, b) => getLateness(a) - getLateness(b));
     const byFirstChange = new Map<PlannedChange, PlanStepRow>();
     // The steps are described one at a time, because the diffs of a whole fleet are several times as large as its plan.
     for (const [name, instances] of groupBy(ordered, createRowNamer(changes))) {
@@ -171,9 +171,12 @@ export function groupIntoSections(
   });
 }
 
-/** A deleted handler that a removal notifies belongs after the steps, although the plan lists deletions first. */
-const followsSteps = ({ decision }: PlannedChange): boolean =>
-  decision.action === "delete" && decision.skip !== undefined;
+/** A deleted handler runs between the steps and the end of a maintenance, although the plan lists deletions first. */
+function getLateness(change: PlannedChange): number {
+  const { action, skip } = change.decision;
+  if (action === "delete") return skip === undefined ? 0 : 1;
+  return getActionPhase(change) === "after" ? 2 : 0;
+}
 
 /** Moves the `before` actions that run to the front. The plan lists them last, in the order in which they are created. */
 function inExecutionOrder(changes: readonly PlannedChange[]): readonly PlannedChange[] {

@@ -33,7 +33,8 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
     (event.kind === "apply_start" || event.kind === "apply_complete") && event.action === "delete"
       ? removals.get(event.subject.address)
       : undefined;
-  const changes = new Map(plan.changes.map((change) => [change.address, change]));
+  // The plan of a host batch is not reviewed again.
+  const changes = new Map(plan.changes.map((change) => [change.address, log.approved.withSkip(change)]));
   const trackRunning = forwardProgress(log.approved, events);
   return (reported) => {
     const event = toUpdateEvent(reported, changes);

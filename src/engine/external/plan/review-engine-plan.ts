@@ -11,7 +11,6 @@ import {
   withDeliveredFiles,
 } from "../../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { withSkip } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { withoutSecrets } from "../../evaluate/redact-diagnostics.ts";
@@ -85,8 +84,7 @@ const applyReview = (
   ...plan,
   changes: plan.changes.map((change, i) => {
     const verdict = review.verdicts.get(changes[i]!);
-    const skip = approved.skips.get(change.address);
-    if (skip !== undefined) return { ...change, decision: withSkip(change.decision, skip) };
+    if (approved.skips.has(change.address)) return approved.withSkip(change);
     return verdict === undefined ? change : { ...change, decision: verdict.decision };
   }),
   diagnostics: [...plan.diagnostics, ...describeRetentions(review, changes), ...review.hazards],

@@ -14,7 +14,7 @@ import {
 } from "../../../core/index.ts";
 import { isOnboardedRevision } from "../../../revision/onboarded-revision.ts";
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
-import type { Decision, HandlerSkip } from "../../../revision/plan-decision.ts";
+import { type Decision, type HandlerSkip, withSkip } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -38,6 +38,12 @@ export class ApprovedChanges {
 
   /** @param skips the skipped handlers by address. Neither a saved plan nor that of a host batch has the data to find them again. */
   constructor(readonly skips = new Map<string, HandlerSkip>()) {}
+
+  /** Returns a change with the skip that the review of the approved plan has found for it, if there is one. */
+  withSkip(change: PlannedChange): PlannedChange {
+    const skip = this.skips.get(change.address);
+    return skip === undefined ? change : { ...change, decision: withSkip(change.decision, skip) };
+  }
 
   /** Checks whether a command or handler turned out to have nothing to do. */
   wasIdle({ address }: PlannedChange): boolean {

@@ -1,6 +1,6 @@
 /** @module Adds shared handlers to the host batches of a rollout under OpenTofu or Terraform (rule C6). */
 
-import { listRevisions } from "../../../revision/handler-triggers.ts";
+import { isMarkedAsPending, listRevisions } from "../../../revision/handler-triggers.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getRevision } from "../../plan/idle-revisions.ts";
@@ -48,7 +48,7 @@ export function selectBatchHandlers(
       (handler) =>
         replaced.includes(handler) ||
         isNotifiedBy(handler, changing) ||
-        (isFirst && handler.decision.action === "create"),
+        (isFirst && (handler.decision.action === "create" || isMarkedAsPending(handler.before))),
     ),
     // An update is the final run of a handler that has lost all its steps, and a replacement would be skipped.
     replace: replaced.filter(({ decision }) => decision.action !== "update").map(({ address }) => address),
