@@ -60,6 +60,7 @@ export function buildHostResourceSchema(
       }),
       disable_in_place: bool({
         optional: true,
+        internal: true,
         hostEffect: false,
         description:
           "Whether OpenTofu and Terraform must update the instance when `when` becomes false, instead of replacing it. Conn3x sets it if a `lifecycle` block would affect that replacement. In a handler, it is set while the module is disabled, so that its disabled steps do not run the handler.",
