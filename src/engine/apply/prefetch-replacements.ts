@@ -3,6 +3,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
+import { listEarlierResources } from "../evaluate/hosts/circuit-sequences.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createHostLimiter } from "../plan/host-limiter.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
@@ -40,7 +41,9 @@ export async function prefetchReplacements(
   const limiter = createHostLimiter();
   await Promise.all(
     replacements.map((instance) => {
-      const followsChanges = instance.loaded!.allPredecessors.some((other) => changing.has(other));
+      const followsChanges = listEarlierResources(context.loaded, instance.loaded!).some((other) =>
+        changing.has(other),
+      );
       return limiter.run(instance.subject.host, () => prefetch(context, instance, followsChanges));
     }),
   );
