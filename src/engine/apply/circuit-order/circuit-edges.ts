@@ -5,6 +5,7 @@
  * linear in the number of hosts. Ranks follow all dependencies, so the edges cannot close a cycle.
  */
 
+import { hasFinalRun } from "../../../revision/plan-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { getCircuitRank } from "../../evaluate/circuit-order.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
@@ -40,8 +41,8 @@ export function withCircuitBarriers(
       turns.add(subject.host, getCircuitRank(ranks, subject), circuit, { circuit, partition });
       join(`finished ${partition}`, group.name);
       join(`finished ${circuit}`, `finished ${partition}`);
-      if (task.taskType !== "destroy" && !loaded?.resource.origin?.sharesFacts)
-        gates.add(`ready ${partition}`);
+      const isEarly = task.taskType === "destroy" && !hasFinalRun(task.instance.decision);
+      if (!isEarly && !loaded?.resource.origin?.sharesFacts) gates.add(`ready ${partition}`);
     }
     return { ...group, after: [...group.after, ...gates] };
   });
