@@ -65,8 +65,17 @@ export function findNotifiedByRemovals<C extends Change>(changes: readonly C[], 
 }
 
 /** Identifies the host and the circuit or module instance that declares a step or handler. */
-const getScope = ({ subject: { circuit, host, member = "" } }: Change): string =>
-  JSON.stringify([circuit, host, member.slice(0, member.lastIndexOf("/") + 1)]);
+const getScope = ({ subject }: Change): string =>
+  JSON.stringify([subject.circuit, subject.host, getModulePath(subject)]);
+
+const getModulePath = ({ member = "" }: Change["subject"]): string =>
+  member.slice(0, member.lastIndexOf("/") + 1);
+
+/** Checks whether a handler is in a module that also contains a step, directly or in a nested module. */
+export function isInModuleOf({ subject: step }: Change, { subject: handler }: Change): boolean {
+  const path = getModulePath(handler);
+  return path !== "" && step.circuit === handler.circuit && getModulePath(step).startsWith(path);
+}
 
 /** The steps on the host of a handler. */
 export interface HostSteps {

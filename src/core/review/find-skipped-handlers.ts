@@ -15,6 +15,7 @@ import type { HandlerSkip } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { once } from "../../values/memoize.ts";
 import { isNull } from "../../values/value.ts";
 import { listClaims } from "../claims/list-claims.ts";
 import { toModelStep } from "../claims/model-step.ts";
@@ -30,7 +31,13 @@ import { imageSkip, isSkippedInImage } from "../hosts/image-hosts.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { Change } from "./change.ts";
-import { decideFinalRun, findNotifiedByRemovals, getHandlerObject, type HostSteps } from "./final-runs.ts";
+import {
+  decideFinalRun,
+  findNotifiedByRemovals,
+  getHandlerObject,
+  type HostSteps,
+  isInModuleOf,
+} from "./final-runs.ts";
 
 /**
  * Returns the reason for skipping each such handler, and each handler or step that an image skips (rule D7). It also
@@ -61,9 +68,14 @@ export function findSkippedHandlers<C extends Change>(
   );
   for (const [host, local] of handlers) {
     if (host === undefined) continue;
-    const steps = describeHost(declared.get(host) ?? [], removed.get(host) ?? []);
+    const [onHost, removals] = [declared.get(host) ?? [], removed.get(host) ?? []];
+    const steps = once(() => describeHost(onHost, removals));
     for (const handler of local) {
-      const skip = ending.has(handler) ? decideFinalRun(handler, steps) : findUnmetNeed(handler, steps);
+      // A step that an earlier run has disabled counts only if that run was disabling the handler's module.
+      const counts = (step: Change) => isEnabledObject(step.after) || isInModuleOf(step, handler);
+      const skip = ending.has(handler)
+        ? decideFinalRun(handler, describeHost(onHost.filter(counts), removals))
+        : findUnmetNeed(handler, steps());
       if (skip !== undefined) skipped.set(handler, skip);
     }
   }
