@@ -1,4 +1,6 @@
 import { resourceAddress, splitResourceAddress } from "../../values/address.ts";
+import { once } from "../../values/memoize.ts";
+import { compareText } from "../../values/set-order.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
@@ -48,6 +50,12 @@ export function storeRefreshed({ decided, loaded, store, counter }: ApplyContext
   }
   for (const { resource, key, object, stored } of decided.deposed)
     if (isNull(object)) store.remove(resource, key, stored.deposed);
+  const changing = once(
+    () =>
+      new Set(
+        decided.others.flatMap(({ decision, existing }) => (decision.action === "none" ? [] : existing)),
+      ),
+  );
   // An invalid object of an unselected host is left as it is. A run that includes the host reports it.
   const outdated = decided.bypassed.loadOutdated(new DiagnosticCollector());
   for (const instances of [...[...decided.refreshed.values()].map((byKey) => byKey.values()), outdated]) {
@@ -65,7 +73,12 @@ export function storeRefreshed({ decided, loaded, store, counter }: ApplyContext
         continue;
       }
       const unsettled = store.begun.isUpdating(address, key);
-      store.put(type.name, name, refreshedToStateInstance(refreshed, loaded), module);
+      const stored = refreshedToStateInstance(refreshed, loaded);
+      // As in OpenTofu, a pending change keeps its old dependencies, which order the deletions after a failed run.
+      const dependencies = changing().has(refreshed)
+        ? [...new Set([...stored.dependencies, ...refreshed.stored.dependencies])].sort(compareText)
+        : stored.dependencies;
+      store.put(type.name, name, { ...stored, dependencies }, module);
       // If an earlier update was interrupted, keep the instance flagged as partially updated. Only a successful apply
       // may clear that flag, not a refresh.
       if (unsettled) store.beginUpdate(address, key);
