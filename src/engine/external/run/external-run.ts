@@ -22,6 +22,7 @@ import type { RunAwaitingApply } from "../../run.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { runOnceWarnings } from "../../select/run-once.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
+import { warnAboutLateRemovals } from "../plan/late-removals.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
 import {
@@ -209,6 +210,7 @@ async function checkAndNarrowPlan(
       diagnostics: [
         ...plan.diagnostics,
         ...warnAboutEmptiedCircuits(plan, loaded),
+        ...warnAboutLateRemovals(plan, loaded),
         ...runOnceWarnings(plan, loaded, options),
       ],
     },
