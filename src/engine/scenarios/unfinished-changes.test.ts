@@ -2,11 +2,13 @@
  * Tests recovery after a run is killed during a create or update. Later runs must treat the object as managed, whether
  * they complete the change or delete the object.
  */
+
 import { existsSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { journalPath } from "../../platform/files/state-paths.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";
+import { memoryProject, thingStep } from "../testing/memory-project.ts";
 
 let engine: TestEngine;
 beforeEach(() => {
@@ -112,4 +114,16 @@ test("leaves no journal after a create fails without changing the host", async (
   engine.hosts.failing.set("here:/second", "wholly");
   expect((await engine.apply(steps)).failed).toHaveLength(1);
   expect(existsSync(journalPath(engine.statePath))).toBe(false);
+});
+
+test("keeps the order of removals on a host that a failed rollout has not reached", async () => {
+  const { hosts, write, apply } = memoryProject(["h0", "h1"]);
+  const circuit = (steps: string) =>
+    `circuit "c" {\nhosts = { h0 = "h0", h1 = "h1" }\nrollout {\nbatch = 1\n}\n${steps}}\n`;
+  write(circuit(thingStep("first") + thingStep("second")));
+  await apply("1");
+  write(circuit(thingStep("second", "when = false")));
+  hosts.get("h0")!.fails = "drop second";
+  expect((await apply("1")).hosts).toEqual([]);
+  expect((await apply("1", { limit: ["h1"] })).on("h1")).toBe("second first");
 });
