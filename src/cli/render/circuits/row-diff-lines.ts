@@ -10,6 +10,7 @@ import { displayName } from "../../../resources/framework/drift-descriptions.ts"
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import type { PlanDetail } from "../../../resources/framework/plan-display.ts";
 import { kinds } from "../../../resources/index.ts";
+import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
@@ -108,13 +109,17 @@ function renderSettings(
     case "runs":
       return renderScripts(change, expand);
     case "recorded":
-      return decision.action === "none" || isNull(before)
+      // A condition that is added to one instance of a module reaches all others, and would flood the plan.
+      return decision.action === "none" || isNull(before) || editsOnlyCondition(change)
         ? []
         : renderChangedSettings(change, before, after, expand);
     default:
       return [];
   }
 }
+
+const editsOnlyCondition = ({ decision: { edits } }: PlannedChange): boolean =>
+  edits.length > 0 && edits.every(({ path }) => getRootName(path) === "when");
 
 function renderAdoptedSettings(
   change: PlannedChange,
