@@ -1,13 +1,7 @@
 /** @module Derives the `moved` block that would turn the removal of one instance and the creation of another into a move. */
 
 import { splitResourceName } from "../../../compiler/index.ts";
-import {
-  formatAddress,
-  type InstanceAddress,
-  parseAddress,
-  splitHostKey,
-  withKey,
-} from "../../../values/address.ts";
+import { formatAddress, type InstanceAddress, parseAddress, splitHostKey } from "../../../values/address.ts";
 import { isIdentifier } from "../../../values/lexical-rules.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import { subjectFromAddress } from "../../step-address.ts";
@@ -76,7 +70,8 @@ function detectRename(
   const [{ noun, circuit, name: from }, { name: to }] = [before[at]!, after[at]!];
   if (from === undefined || to === undefined) return undefined;
   if (noun === "module" && !isGone(path.slice(0, at - old.modules.length).join(" / "))) return undefined;
-  const modules = old.modules.slice(0, at).map(({ name, key }) => `module.${withKey(name, key)}.`);
+  // One block covers all instances of a module.
+  const modules = old.modules.slice(0, at).map(({ name }) => `module.${name}.`);
   return {
     circuit: modules.join("") + circuit,
     from: formatReference(noun, from),
