@@ -160,8 +160,8 @@ function buildNeverApplied(
 ): Expression {
   const test = build.equal(build.attributeOf(instance, "applied"), build.keyword(false));
   if (step.kind?.schema.attributes.on_remove === undefined) return test;
-  const isRandom = build.binary(build.attributeOf(instance, "revision"), "!=", build.string(skippedRevision));
-  return build.dualForm(test, build.call("alltrue", build.tuple([isRandom, test])));
+  const isSkipped = build.equal(build.attributeOf(instance, "revision"), build.string(skippedRevision));
+  return build.dualForm(test, build.parentheses(build.conditional(isSkipped, build.keyword(false), test)));
 }
 
 /** Writes a step's instances as a list instead of a map, which is shorter and has the same order. */
