@@ -7,7 +7,9 @@
  * precedes the circuit's first step, and its input changes whenever a step or one of its keys is removed.
  */
 
+import { createHash } from "node:crypto";
 import { findReferences } from "../lang/eval/references.ts";
+import { printExpression } from "../lang/hcl/print/print.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import { memoize } from "../values/memoize.ts";
 import { hostsLocalName } from "./generated-names.ts";
@@ -39,16 +41,24 @@ export function buildBarrierInput(circuit: Circuit, configuration: Configuration
     const isPerHost = findReferences(collection).some(({ root }) => root === "host");
     return isPerHost ? build.forTuple({ valueName: "host", collection: hosts, value }) : value;
   };
-  const entries = circuit.sequence.toSorted().flatMap((address) => {
+  const names: string[] = [];
+  const keys = new Map<string, Expression>();
+  for (const address of circuit.sequence.toSorted()) {
     const member = members.get(address)!;
-    const [origin, forEach] =
-      "origin" in member ? [member.origin!, member.origin!.forEach] : [undefined, member.forEach];
+    const origin = "origin" in member ? member.origin : undefined;
     // Only a shared handler is notified by the removal of a host.
-    if (origin?.role === "handler") return origin.isShared ? [build.call("keys", hosts)] : [];
+    if (origin?.isShared) keys.set("hosts", build.call("keys", hosts));
+    if (origin?.role === "handler") continue;
+    const { forEach } = origin ?? member;
     const isListed = forEach !== undefined && !dependsOnResources(forEach, configuration);
-    return [build.string(address), ...(isListed ? [listKeys(forEach)] : [])];
-  });
-  return build.call("sha1", build.call("jsonencode", build.tuple(entries)));
+    const text = isListed ? printExpression(forEach) : "";
+    names.push(`${address} ${text}`);
+    if (isListed) keys.set(text, listKeys(forEach));
+  }
+  const steps = build.string(createHash("sha1").update(names.join("\n")).digest("hex"));
+  return keys.size === 0
+    ? steps
+    : build.call("sha1", build.call("jsonencode", build.tuple([steps, ...keys.values()])));
 }
 
 const indexMembers = memoize(
