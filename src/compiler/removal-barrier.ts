@@ -7,11 +7,11 @@
  * precedes the circuit's first step, and its input changes whenever a step or one of its keys is removed.
  */
 
-import { createHash } from "node:crypto";
 import { findReferences } from "../lang/eval/references.ts";
 import { printExpression } from "../lang/hcl/print/print.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import { memoize } from "../values/memoize.ts";
+import { computeSha256 } from "../values/sha256.ts";
 import { hostsLocalName } from "./generated-names.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
 import type { Circuit, Configuration, ModuleCall, Resource } from "./model.ts";
@@ -55,7 +55,7 @@ export function buildBarrierInput(circuit: Circuit, configuration: Configuration
     names.push(`${address} ${text}`);
     if (isListed) keys.set(text, listKeys(forEach));
   }
-  const steps = build.string(createHash("sha1").update(names.join("\n")).digest("hex"));
+  const steps = build.string(computeSha256(names.join("\n")).slice(0, 16));
   return keys.size === 0
     ? steps
     : build.call("sha1", build.call("jsonencode", build.tuple([steps, ...keys.values()])));
