@@ -43,9 +43,29 @@ export function buildCircuitChanges(
     build.call("flatten", build.tuple(all.flatMap((one) => one[part] ?? [])));
   return {
     revisions: build.call("compact", flat("revisions")),
-    applied: build.call("anytrue", flat("applied")),
+    applied: build.call(
+      "anytrue",
+      build.call(
+        "flatten",
+        build.tuple(
+          mergeLoops(
+            all.flatMap((one) => one.applied ?? []),
+            build,
+          ),
+        ),
+      ),
+    ),
     handlers: build.call("compact", flat("handlers")),
   };
+}
+
+/** Writes the loops over the instances of several steps as one loop. They must all compute the same value. */
+function mergeLoops(parts: readonly Expression[], build: SyntaxNodeBuilder): readonly Expression[] {
+  const loops = parts.filter((part) => part.kind === "for");
+  if (loops.length < 2) return parts;
+  const collection = build.call("concat", ...loops.map((loop) => loop.collection));
+  const others = parts.filter((part) => part.kind !== "for");
+  return [...others, build.dualForm(build.tuple(loops), { ...loops[0]!, collection })];
 }
 
 /**
