@@ -126,7 +126,9 @@ describe.each(cells)("hosts written as %s, secret location %s", (form, secret) =
         expect(await apply(before, { mode: "destroy", circuit: ["c"], limit: [host] })).toEqual([]);
       }
       expect(await apply(after)).toEqual([]);
-    } else if (change !== "a host is renamed") expect(diagnostics).toEqual([]);
+    } else if (change === "all hosts are removed")
+      expect(diagnostics.filter((text) => !text.includes('Circuit "c" no longer has any hosts'))).toEqual([]);
+    else if (change !== "a host is renamed") expect(diagnostics).toEqual([]);
     else expect(diagnostics.filter((text) => text.startsWith("error"))).toEqual([]);
     expect(things()).toEqual(expectedThings(after));
 
