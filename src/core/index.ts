@@ -68,6 +68,7 @@ export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { getPathTraits } from "../resources/framework/paths/path-traits.ts";
 export { getStepPath, listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { mayCover } from "./covers/list-covers.ts";
+export { deletesObject } from "./forecast/instance-transition.ts";
 export { mayInvalidate } from "./plan/find-invalidated-aspect.ts";
 export { createConflictCheck, findConflicts } from "./conflicts/find-conflicts.ts";
 export type { DeclaredInstance } from "./claims/model-step.ts";

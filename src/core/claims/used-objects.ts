@@ -1,44 +1,52 @@
 /** @module Relates the instances whose objects use another object to the instances that manage that object. */
 
 import { isOnObject } from "../../model/claim.ts";
-import type { Step } from "../../model/host-model.ts";
 import { HostModel } from "../../model/host-model.ts";
-import { startsWithPath } from "../../model/key.ts";
+import { containsKey, startsWithPath } from "../../model/key.ts";
 import { kinds } from "../../resources/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { Value } from "../../values/value.ts";
-import { findHost, getExtent } from "../forecast/instance-transition.ts";
+import { listCovers, mayCover } from "../covers/list-covers.ts";
+import { findHost, getExtent, isEnabledObject } from "../forecast/instance-transition.ts";
 
 /**
- * Returns a pair for each instance that uses the object of another one, such as a container and its network. Paths are left
- * out, because using a path does not prevent its deletion. So are objects that use each other.
+ * Returns a pair for each instance that uses the object of another one, such as a container and its network, or a file and
+ * the mount above it. Other paths are left out, because using a path does not prevent its deletion. So are objects that
+ * use each other.
  */
 export function findUsedObjects<I extends { readonly type: string; readonly object: Value }>(
   instances: readonly I[],
 ): readonly (readonly [user: I, owner: I])[] {
-  const candidates = instances.filter(({ type }) => {
-    const kind = kinds.get(type);
-    return kind?.role === "step" && typeof kind.occupies.reach === "function";
-  });
-  return [...groupBy(candidates, ({ type, object }) => findHost(type, object)).values()].flatMap((local) => {
+  const enabled = instances.filter(({ object }) => isEnabledObject(object));
+  return [...groupBy(enabled, ({ type, object }) => findHost(type, object)).values()].flatMap((local) => {
+    if (!local.some(({ type }) => mayBeUsed(type) || mayCover(type))) return [];
     const steps = local.map((instance) => ({
       instance,
       ...getExtent(instance.type, instance.object, {}),
+      covers: mayCover(instance.type) ? listCovers(instance.type, instance.object) : [],
       isCertain: true,
       isChanging: true,
     }));
-    const model = new HostModel(steps);
-    const listOwners = ({ claims }: Step) =>
-      claims
+    const model = new HostModel(steps.filter(({ instance }) => mayBeUsed(instance.type)));
+    const mounts = steps.filter(({ covers }) => covers.length > 0);
+    const listOwners = ({ claims }: (typeof steps)[number]) => [
+      ...claims
         .filter(
           ({ key, role }) => !startsWithPath(key) && (role === "needs" || role === "creates-if-missing"),
         )
         .flatMap(({ key }) => model.at(key))
-        .flatMap(({ step, claim }) => (claim.role === "sets" && isOnObject(claim) ? step : []));
+        .flatMap(({ step, claim }) => (claim.role === "sets" && isOnObject(claim) ? step : [])),
+      ...mounts.filter(({ covers }) => covers.some((one) => claims.some(({ key }) => containsKey(one, key)))),
+    ];
     return steps.flatMap((user) =>
       listOwners(user)
         .filter((owner) => !listOwners(owner).includes(user))
         .map((owner) => [user.instance, owner.instance] as const),
     );
   });
+}
+
+function mayBeUsed(type: string): boolean {
+  const kind = kinds.get(type);
+  return kind?.role === "step" && typeof kind.occupies.reach === "function";
 }

@@ -21,6 +21,7 @@ import { describeRetentions } from "./objects/retained-object-warnings.ts";
 import { findUnselectedObjects } from "./objects/untargeted-step-objects.ts";
 import { objectName, type PlannedInstance } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { checkUnselectedBelowMounts } from "./stored/object-users.ts";
 
 /**
  * Reviews a plan and reports its problems.
@@ -68,6 +69,7 @@ export async function reviewInstances(
   const final = instances.map(({ decision }, i) =>
     decision === own[i]!.decision ? own[i]! : { ...own[i]!, decision },
   );
+  problems.reportAll(checkUnselectedBelowMounts(planning, final));
   problems.reportAll(describeRetentions(review, final));
   return { instances, verdicts };
 }

@@ -1,11 +1,11 @@
 /** @module Orders deletions in the reverse of the creation order, except that an object is deleted after its users. */
 
-import { findUsedObjects } from "../../../core/index.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { type DependenciesByNode, sortTopologically } from "../../graph/topological-sort.ts";
 import { createDependencyResolver } from "../../state/stored-dependencies.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
+import { findObjectUsers } from "./object-users.ts";
 
 /** Sorts instances for deletion, so that dependents come before their dependencies. */
 export function sortForDestroy(
@@ -13,7 +13,7 @@ export function sortForDestroy(
   loaded: LoadedConfiguration,
 ): readonly PlannedInstance[] {
   const byResource = groupByResource(instances);
-  return resourceDestroyOrder(byResource, loaded, findOwners(byResource)).flatMap(
+  return resourceDestroyOrder(byResource, loaded, findOwners(byResource, loaded)).flatMap(
     (resource) => byResource.get(resource)!,
   );
 }
@@ -23,7 +23,7 @@ export function destroyDependencies(
   byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
   loaded: LoadedConfiguration,
 ): DependenciesByNode {
-  const owners = findOwners(byResource);
+  const owners = findOwners(byResource, loaded);
   const order = resourceDestroyOrder(byResource, loaded, owners);
   const position = new Map(order.map((resource, i) => [resource, i]));
   const before = new Map<string, string[]>(order.map((resource) => [resource, []]));
@@ -49,20 +49,25 @@ function resourceDestroyOrder(
   const { ranks } = loaded.circuitOrder;
   const getRank = (name: string) => ranks.get(byResource.get(name)![0]!.subject.circuit ?? "") ?? ranks.size;
   const byRank = [...creationDependencies(byResource, loaded)].sort(([a], [b]) => getRank(a) - getRank(b));
-  // A set keeps the first position of a resource, so an owner moves ahead of its users if it is declared after them.
-  const { names } = sortTopologically(new Map(byRank));
-  return [...new Set(names.flatMap((name) => [...(owners.get(name) ?? []), name]))].reverse();
+  const dependencies = new Map(byRank);
+  // An owner in an unrelated circuit counts as a dependency, so that the steps before it are still deleted after it.
+  for (const [name, own] of byRank) {
+    const unrelated = owners.get(name)?.filter((owner) => !dependencies.get(owner)!.includes(name));
+    if (unrelated) dependencies.set(name, [...own, ...unrelated]);
+  }
+  // The second sort moves an owner ahead of its users if it is declared after them.
+  const { names } = sortTopologically(dependencies);
+  return sortTopologically(new Map(names.map((name) => [name, owners.get(name) ?? []]))).names.toReversed();
 }
 
 /** Maps each resource to the resources that manage the objects which its stored objects use. */
-function findOwners(byResource: ReadonlyMap<string, readonly PlannedInstance[]>): DependenciesByNode {
-  const stored = [...byResource.values()]
-    .flat()
-    .flatMap(({ resource, type, existing }) =>
-      existing ? [{ resource, type: type.name, object: existing.object }] : [],
-    );
-  const byUser = groupBy(findUsedObjects(stored), ([user]) => user.resource);
-  return new Map([...byUser].map(([user, pairs]) => [user, pairs.map(([, owner]) => owner.resource)]));
+function findOwners(
+  byResource: ReadonlyMap<string, readonly PlannedInstance[]>,
+  loaded: LoadedConfiguration,
+): DependenciesByNode {
+  const stored = [...byResource.values()].flat().flatMap(({ existing }) => existing ?? []);
+  const byUser = groupBy(findObjectUsers(stored, loaded), ({ user }) => user.resource);
+  return new Map([...byUser].map(([user, pairs]) => [user, pairs.map(({ owner }) => owner.resource)]));
 }
 
 /**

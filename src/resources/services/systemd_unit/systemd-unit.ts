@@ -18,11 +18,13 @@ import {
   getRootName,
   getUnitKey,
   ignored,
+  knownStrings,
   listClaimedNames,
   type Operation,
   type PlanContext,
   type Planned,
   type Problems,
+  propertyKey,
   quickScript,
   redactPrivateText,
   removeText,
@@ -38,6 +40,7 @@ import { observeService } from "../service/facts.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { findServiceLockout } from "../service/lockout.ts";
 import { changeService, checkService, detectServiceStart } from "../service/operations.ts";
+import { readValues } from "../timer/parse-units.ts";
 import { isTemplate, type UnitFacts, unitDirectory, unitFacts } from "./facts.ts";
 import {
   checkUnitFiles,
@@ -91,6 +94,11 @@ handler "restart" {
         ? [{ key: [getUnitKey(settings.name)], role: "sets", setting: "name" } as const]
         : []),
       ...claimWholeFile(`${unitDirectory}/${fileName(settings)}`, "systemd_unit", { setting: "name" }),
+      // The processes of the unit prevent the deletion of its user. The user need not exist, as with DynamicUser=.
+      ...knownStrings([settings.content])
+        .flatMap((content) => readValues(content, "User"))
+        .map((user) => propertyKey([`user:${user}`], "processes"))
+        .map((key) => ({ key, role: "needs", value: "allowed", setting: "content" }) as const),
     ],
   },
   read: {

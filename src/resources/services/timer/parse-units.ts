@@ -4,7 +4,7 @@ import type { PartialValues } from "../../framework/index.ts";
 import type { TimerSettings } from "./schema.ts";
 
 /** Returns the values of a key in a unit file, in which `%%` stands for a percent sign. */
-const readValues = (unit: string, key: string): readonly string[] =>
+export const readValues = (unit: string, key: string): readonly string[] =>
   [...unit.matchAll(new RegExp(`^${key} *= *(.+)$`, "gm"))].map(([, value]) => value!.replaceAll("%%", "%"));
 
 const readValue = (unit: string, key: string): string | null => readValues(unit, key).at(-1) ?? null;
