@@ -31,7 +31,10 @@ export interface StepClaim<S extends Step = Step> {
 }
 
 /** Checks whether one step is known to run before another. */
-export function precedes({ order: first }: Step, { order: second }: Step): boolean {
+export function precedes(
+  { order: first }: Pick<Step, "order">,
+  { order: second }: Pick<Step, "order">,
+): boolean {
   if (first === undefined || second === undefined) return false;
   const isEarlierCircuit = (first.circuitRank ?? Number.POSITIVE_INFINITY) < (second.circuitRank ?? -1);
   return (isEarlierCircuit && first.host === second.host) || second.predecessors.includes(first.resource);

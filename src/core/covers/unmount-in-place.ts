@@ -5,9 +5,10 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findCoveringKey } from "../../model/covers.ts";
+import { precedes } from "../../model/host-model.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { Value } from "../../values/value.ts";
-import { deletesObject, findHost, getExtent } from "../forecast/instance-transition.ts";
+import { deletesObject, findHost, getExtent, getOrder } from "../forecast/instance-transition.ts";
 import { getHostRecord, listClaimsOnHost, type StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
@@ -24,7 +25,7 @@ export function findStepBelow(mount: Change, changes: readonly Change[]): Change
   return changes.find(
     (step) =>
       changesInPlace(step) &&
-      step.predecessors?.includes(mount.resource) &&
+      precedes({ order: getOrder(mount) }, { order: getOrder(step) }) &&
       findHost(step.type, step.before) === host &&
       findCoveringKey(covers, getExtent(step.type, step.before, { realNames: step.realNames }).claims),
   );

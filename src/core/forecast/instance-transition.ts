@@ -76,7 +76,8 @@ export function toRemoval<C extends PlacedChange>(change: C): InstanceTransition
   };
 }
 
-const getOrder = ({
+/** Returns the position of a change in the apply, if it is known. */
+export const getOrder = ({
   resource,
   predecessors = [],
   subject,
