@@ -134,7 +134,7 @@ export interface PlanRequest {
   readonly mayInherit?: boolean;
   /** Whether a step on another host may run first. Errors that it could resolve are then returned as deferred errors. */
   readonly followsOtherHosts?: boolean;
-  /** For a read, the objects on its host that the run deletes, but has not planned yet. */
+  /** The objects on the host that the run deletes, but has not planned yet. Only a read gets more than the mounts. */
   readonly removals?: readonly { readonly type: string; readonly object: Value }[];
   /**
    * The dependencies of this resource that the plan updates or replaces, in sorted order. Omitted if the caller cannot

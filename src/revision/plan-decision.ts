@@ -196,7 +196,7 @@ export interface Decision {
   readonly reach?: Reach;
   /** The directories that the create or update starts to cover. See `OccupancyHooks.covers`. */
   readonly covers?: readonly Key[] | undefined;
-  /** The mount point above the object that an earlier step mounts, so that the plan could not read the object (rule L5). */
+  /** The mount point above the object that the run mounts or unmounts first, so that the plan could not read the object (rule L5). */
   readonly cover?: string;
   /** The name of a later step that forbids this update to unmount its file system. Only the review of a whole plan sets it. */
   readonly stepBelow?: string;

@@ -15,7 +15,7 @@ export const describeUnknownCondition = ({ after }: PlannedChange): string =>
 export function describeCreationDoubt(change: PlannedChange): string {
   return (
     describeUnknownCondition(change) ||
-    (change.decision.cover ? " if the new mount requires that" : "") ||
+    (change.decision.cover ? " if the changed mount requires that" : "") ||
     (isUpToDate(change.decision) ? " only if an earlier step makes that necessary" : "")
   );
 }

@@ -1,6 +1,6 @@
 /**
- * @module Handles the steps below a directory that an earlier step of the run mounts (rule L5). The plan can only read the
- * files that the mount will hide, so it reports none of them, and the apply does not destroy what it finds instead.
+ * @module Handles the steps below a directory that the run mounts or unmounts before them (rule L5). The plan can only read
+ * the files that will be out of reach, so it reports none of them, and the apply does not destroy what it finds instead.
  */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -21,33 +21,45 @@ import type { Value } from "../../values/value.ts";
 import { listClaims } from "../claims/list-claims.ts";
 import {
   appliesObject,
+  deletesObject,
+  findHost,
   isEnabledObject,
   type PlacedChange,
   toApply,
 } from "../forecast/instance-transition.ts";
+import { removesObject } from "../objects/object-removal.ts";
 import { getHostRecord, listClaimsOnHost, type StepScope } from "../ownership/step-scope.ts";
 import { listCompletedChanges } from "../plan/completed-changes.ts";
 import type { PlanCheckResult } from "../plan/plan-check-result.ts";
-import type { ApplyRequest } from "../provider.ts";
+import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { decodePlanned, updatePlanned, updatePrivate } from "../stored/planned-private-data.ts";
 import { listCovers, mayCover } from "./list-covers.ts";
 
-/** Returns the mount point above a planned object that an earlier change mounts, if there is one. */
+/** Returns the mount point above a planned object that an earlier change mounts or unmounts, if there is one. */
 export function findPendingCover(
   context: ProviderContext,
   kind: Kind,
-  prior: Value,
+  { prior, removals = [] }: PlanRequest,
   planned: Value,
 ): string | undefined {
-  if (kind.role !== "step" || ![...context.walk.changedTypes].some(mayCover) || !isEnabledObject(planned))
-    return undefined;
+  const hasMounts = removals.length > 0 || [...context.walk.changedTypes].some(mayCover);
+  if (kind.role !== "step" || !hasMounts || !isEnabledObject(planned)) return undefined;
   // A mount that may be skipped is no reason to repeat a stored step.
   const counts = (one: PlacedChange) =>
     appliesObject(one) && !(hasUnknownCondition(one.after) && isEnabledObject(prior));
-  const covers = listCompletedChanges(context, planned).flatMap((one) =>
-    one.decision.covers && counts(one) ? one.decision.covers : [],
-  );
+  // An external engine does not plan a removal again during the apply, so the two plans of the step would differ.
+  const unmounts = (one: PlacedChange) =>
+    context.engine === "embedded" && mayCover(one.type) && removesObject(one) === "yes" && deletesObject(one);
+  const covers = [
+    ...listCompletedChanges(context, planned).flatMap((one) => [
+      ...(one.decision.covers && counts(one) ? one.decision.covers : []),
+      ...(unmounts(one) ? listCovers(one.type, one.before) : []),
+    ]),
+    ...removals.flatMap(({ type, object }) =>
+      findHost(type, object) === findHost(kind.type, planned) ? listCovers(type, object) : [],
+    ),
+  ];
   const key = findCoveringKey(covers, listClaims(kind, planned));
   return key && getKeyPath(key);
 }
@@ -64,7 +76,7 @@ export const withoutHiddenObject = (
   ...(unseen && { unseen }),
   ...(planned && { planned }),
   besides: {
-    text: [`may find existing content, which cannot be read until ${cover} is mounted`],
+    text: [`may find existing content, which cannot be read until the mount at ${cover} has changed`],
     removes: [],
   },
 });
@@ -107,18 +119,18 @@ export function assertKeepsUnseenFiles(
       operations.some((one) => one.do === "put" && !one.isNew) ||
       kind.occupies.displaces?.(toReadRequest(kind, desired, found.facts)).length);
   if (!destroys) return;
-  const problem = `${formatId(kind, desired)} already has other content on the file system at ${cover}, which was not mounted during the plan.`;
+  const problem = `${formatId(kind, desired)} already has other content on the file system at ${cover}, which the plan could not read.`;
   if (!mayStemFromRun(work, cover))
     throw new InstanceFailure(
       errorDiagnostic(
         "unplanned-content",
-        "Content found on a new mount",
+        "Content found after a change of mounts",
         `${problem} Conn3x did not change it. Create a new plan to review the difference.`,
       ),
     );
   const detail = `${problem} Conn3x replaces that content, because an earlier step of this run may have created it.`;
   if (!warnings.some((one) => one.code === "unplanned-content"))
-    warnings.push(warningDiagnostic("unplanned-content", "Content found on a new mount", detail));
+    warnings.push(warningDiagnostic("unplanned-content", "Content found after a change of mounts", detail));
 }
 
 function mayStemFromRun(work: CoveredStep, cover: string): boolean {

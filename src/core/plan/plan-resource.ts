@@ -53,9 +53,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
     const cover =
-      request.cover === undefined
-        ? findPendingCover(context, kind, request.prior, own.planned)
-        : request.cover;
+      request.cover === undefined ? findPendingCover(context, kind, request, own.planned) : request.cover;
     const aspect = findInvalidatedAspect(context, kind, own, request.config, cover);
     const decided = aspect
       ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), {
@@ -126,7 +124,7 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
   if (outcome?.decision.action !== "none" || findInvalidatedAspect(context, kind, outcome, config))
     return undefined;
   const { planned, decision, diagnostics } = outcome;
-  if (findPendingCover(context, kind, prior, planned) !== undefined) return undefined;
+  if (findPendingCover(context, kind, request, planned) !== undefined) return undefined;
   recordPlanned(context, kind, request, planned, data);
   return {
     planned,

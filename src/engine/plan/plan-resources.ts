@@ -217,7 +217,7 @@ function expandInstances(
   const dependencies: InstanceToPlan["dependencies"] = (referring) =>
     changingDependencies(referring, (other) => listFleetInstances(planning, other, false));
   const followsOtherHosts = mayFollowOtherHosts(planning, loaded);
-  const listRemovals = isLiveReadType(type.name) ? indexPendingRemovals(planning, loaded) : undefined;
+  const listRemovals = indexPendingRemovals(planning, loaded);
   const usesReads = loaded.uses.some((used) =>
     isLiveReadType(planning.loaded.resources.get(used)!.type.name),
   );
@@ -241,7 +241,7 @@ function expandInstances(
       unsettled: isUnsettled(planning, address, key),
       followsOtherHosts,
       usesReads,
-      ...(listRemovals && { removals: listRemovals(subject.host) }),
+      ...(listRemovals && { removals: listRemovals(subject) }),
       ...(planning.adopts && { checksRunConditions: true }),
       ...(isRecordable &&
         refreshed === undefined &&

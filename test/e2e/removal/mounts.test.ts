@@ -3,7 +3,7 @@ import { beforeEach, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 
-const steps = (condition: string) => `
+const steps = (condition: string, fileCondition = condition) => `
   step "probe" {
     command { run = "printf \${var.enabled}" }
   }
@@ -17,7 +17,7 @@ const steps = (condition: string) => `
     }
   }
   step "config" {
-    when = ${condition}
+    when = ${fileCondition}
     file {
       path    = "/srv/data/config"
       content = "managed"
@@ -36,11 +36,20 @@ describeLab("steps below a mount point", () => {
   test("neither overwrites nor deletes a file on the volume before a plan has shown it", async () => {
     await lab.hosts[0].must("echo precious >/srv/volume/config");
     const { run } = createCircuitFixture(lab, steps("var.enabled"), variable);
-    expect(await run("apply -auto-approve", 1)).toContain("cannot be read until /srv/data is mounted");
+    expect(await run("apply -auto-approve", 1)).toContain("cannot be read until the mount at /srv/data");
     expect(await readBoth()).toBe("/srv/data/config:precious\n/srv/volume/config:precious\n");
     expect(await run("apply -auto-approve")).toContain("precious");
     await run("apply -auto-approve -var=enabled=false");
     expect(await readBoth()).toBe("/srv/data/config:hidden\n/srv/volume/config:managed\n");
+  });
+
+  test("does not unmount below an unselected file, and otherwise restores the file in the same apply", async () => {
+    await lab.hosts[0].must("rm /srv/data/config");
+    const { run } = createCircuitFixture(lab, steps("var.enabled", "true"), variable);
+    await run("apply -auto-approve");
+    expect(await run("plan -var=enabled=false -step volume", 1)).toContain("Select that step as well");
+    await run("apply -auto-approve -var=enabled=false");
+    expect(await readBoth()).toBe("/srv/data/config:managed\n/srv/volume/config:managed\n");
   });
 
   test("refuses to unmount for an unknown condition, and removes the file first in the next apply", async () => {

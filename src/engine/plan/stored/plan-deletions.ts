@@ -114,7 +114,7 @@ function removalReason(
  * Checks whether `destroy = false` applies to an instance. As in OpenTofu, a `removed` block takes precedence, and
  * otherwise it is enough that either the configuration or the state has the setting.
  */
-function skipsDestroy(
+export function skipsDestroy(
   { loaded }: PlannerWorkingState,
   removed: readonly DeclaredRemovedBlock[],
   instance: RefreshedInstance,
