@@ -22,13 +22,14 @@ const changesInPlace = ({ decision }: Change): boolean =>
 export function findStepBelow(mount: Change, changes: readonly Change[]): Change | undefined {
   if (!mayCover(mount.type) || !changesInPlace(mount) || !deletesObject(mount)) return undefined;
   const [covers, host] = [listCovers(mount.type, mount.before), findHost(mount.type, mount.before)];
-  return changes.find(
-    (step) =>
-      changesInPlace(step) &&
+  return changes.find((step) => {
+    const object = changesInPlace(step) ? step.before : step.after;
+    return (
       precedes({ order: getOrder(mount) }, { order: getOrder(step) }) &&
-      findHost(step.type, step.before) === host &&
-      findCoveringKey(covers, getExtent(step.type, step.before, { realNames: step.realNames }).claims),
-  );
+      findHost(step.type, object) === host &&
+      findCoveringKey(covers, getExtent(step.type, object, { realNames: step.realNames }).claims)
+    );
+  });
 }
 
 /** @param step the name of the result of {@link findStepBelow} */

@@ -25,6 +25,8 @@ import { nullValue, Unknown, type Value } from "../../values/value.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { prefetchRunningCommands } from "../apply/still-running-commands.ts";
 import { listClaims } from "../claims/list-claims.ts";
+import { listCovers, mayCover } from "../covers/list-covers.ts";
+import { isEnabledObject } from "../forecast/instance-transition.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { checkImageSupport, isSkippedInImage } from "../hosts/image-hosts.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -87,7 +89,12 @@ export async function checkPlan(
       : checkPrivilegeEscalation(context, session);
     return withPaths(checking, true).catch((error) => handleHostError(context, session, error));
   }
-  if (object.id instanceof Unknown) return checkPrivilegeEscalation(context, session);
+  if (object.id instanceof Unknown) {
+    // An unknown `when` hides the ID, but not the claims or the directories that a new object may cover.
+    const isNewMount = mayCover(kind.type) && !isEnabledObject(prior) && listClaims(kind, planned).length > 0;
+    const result = await checkPrivilegeEscalation(context, session);
+    return isNewMount ? { ...result, covers: listCovers(kind.type, planned) } : result;
+  }
   changes.addClaims(() => listClaims(kind, planned));
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
   const needs = listRequirements(kind, object, local);
