@@ -67,6 +67,7 @@ export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { getPathTraits } from "../resources/framework/paths/path-traits.ts";
 export { getStepPath, listEditedDeliveries } from "./later-edits/plan-edits.ts";
+export { findHiddenSteps } from "./covers/hidden-steps.ts";
 export { mayCover } from "./covers/list-covers.ts";
 export { deletesObject } from "./forecast/instance-transition.ts";
 export { mayInvalidate } from "./plan/find-invalidated-aspect.ts";

@@ -493,6 +493,7 @@ export const diagnosticCodes: readonly string[] = [
   "module-not-pinned",
   "module-outside-package",
   "module-without-circuit",
+  "mount-hides-step",
   "mount-point-in-use",
   "mount-source-not-found",
   "move-between-shards",

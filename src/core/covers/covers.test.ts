@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { pathKey } from "../../model/key.ts";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { findUsedObjects } from "../claims/used-objects.ts";
 import type { Change } from "../review/change.ts";
 import { declareInstance } from "../testing/declared-instance.ts";
+import { findHiddenSteps } from "./hidden-steps.ts";
 import { findStepBelow } from "./unmount-in-place.ts";
 
 const volume = { path: "/srv/data", source: "tmpfs", type: "tmpfs" };
@@ -17,6 +19,7 @@ function update(kind: string, settings: PlainObject, circuitRank = 0): Change {
     subject: { address: kind, host: "web1" },
     decision: { ...noChangeDecision, action: "update" },
     circuitRank,
+    wanted: new Set(Object.keys(settings)),
   };
 }
 
@@ -39,4 +42,15 @@ test("only a step in a later circuit forbids an unmount in place", () => {
   const mount = { ...update("mount", volume, 1), after };
   const files = [0, 2].map((rank) => update("file", { path: "/srv/data/config" }, rank));
   expect(findStepBelow(mount, files)).toBe(files[1]);
+});
+
+test.each<[string, PlainObject, number, number]>([
+  ["file", { path: "/srv/data/config" }, 0, 1],
+  ["file", { path: "/srv/data/config" }, 2, 0],
+  ["directory", { path: "/srv/data", mode: "0770" }, 0, 1],
+  ["directory", { path: "/srv/data" }, 0, 0],
+])("a new mount in circuit 1 and the %s %j in circuit %i give %i warnings", (kind, settings, rank, count) => {
+  const mount = update("mount", volume, 1);
+  const decision = { ...mount.decision, covers: [pathKey(volume.path)] };
+  expect(findHiddenSteps([update(kind, settings, rank), { ...mount, decision }])).toHaveLength(count);
 });

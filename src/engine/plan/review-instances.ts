@@ -1,6 +1,7 @@
 /** @module Passes the plan of the embedded engine to `reviewPlan`, and applies the verdicts. */
 import {
   type Change,
+  findHiddenSteps,
   mergeRealNames,
   reviewPlan,
   type Verdict,
@@ -70,6 +71,7 @@ export async function reviewInstances(
     decision === own[i]!.decision ? own[i]! : { ...own[i]!, decision },
   );
   problems.reportAll(checkUnselectedBelowMounts(planning, final));
+  problems.reportAll(findHiddenSteps(final));
   problems.reportAll(describeRetentions(review, final));
   return { instances, verdicts };
 }
