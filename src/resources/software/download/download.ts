@@ -158,7 +158,9 @@ function applyDownload({
   const desired = { ...settings, mode: mode ?? settings.mode };
   const { path } = desired;
   const fetch =
-    prefetched === undefined ? downloadToFile(desired, newFile) : script`cat ${prefetched} >${newFile}`;
+    prefetched === undefined
+      ? downloadToFile(desired, newFile)
+      : lines([script`cat ${prefetched} >${newFile} || exit`, verifyChecksum(desired.checksum, newFile)]);
   const download = {
     ...writeOperation(desired, `download ${path}`, fetch),
     ...fetchAdvice(desired),
