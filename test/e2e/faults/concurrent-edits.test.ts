@@ -44,8 +44,8 @@ describeLab("concurrent edits", () => {
   });
 
   test("gives way to an edit that has compared the file but not yet replaced it (P7)", async () => {
-    const marker = "/etc/.conn3x-000000000000-$(sha256sum </etc/held | cut -c1-8)-00000000-1";
-    await sh(`echo first >/etc/held; touch ${marker}`);
+    const marker = "/etc/.conn3x-000000000000-$(printf held | sha256sum | cut -c1-8)-00000000-1";
+    await sh(`echo first >/etc/held; mkdir -m 700 ${marker}`);
     const steps = ["a", "b"].map(
       (name) => `step "${name}" {\n line {\n path = "/etc/held"\n line = "${name}"\n }\n }`,
     );
@@ -57,5 +57,21 @@ describeLab("concurrent edits", () => {
     await sh(`touch -d '2 minutes ago' ${marker}`);
     await run("apply -auto-approve");
     expect(await sh("cat /etc/held")).toBe("first\na\nb\n");
+  });
+
+  test("ignores the markers that another user can forge, and those from the future (P7)", async () => {
+    const file = "/home/plain/keys";
+    await sh(`marker() { echo "$1/.conn3x-x-$(printf %s "$2" | sha256sum | cut -c1-8)-x-$3"; }
+echo revoked >${file}; chown plain ${file}
+# The owner of a directory can rename root's entries in it.
+mkdir -m 700 $(marker /home/plain keys renamed) $(marker /home/plain ${file} renamed) /root/fresh
+install -d -m 700 -o plain $(marker /tmp ${file} foreign)
+ln -s /root/fresh $(marker /tmp ${file} link)
+mkdir -m 777 $(marker /tmp ${file} writable)
+mkdir -m 700 $(marker /tmp ${file} future); touch -d 2099-01-01 $(marker /tmp ${file} future)`);
+    const step = `step "revoke" {\n line {\n path = "${file}"\n line = "revoked"\n state = "absent"\n }\n }`;
+
+    await createCircuitFixture(lab, step).run("apply -auto-approve");
+    expect(await sh(`cat ${file}`)).toBe("");
   });
 });

@@ -265,7 +265,7 @@ c3x_crontab ${crontab} -r </dev/null`;
 
 const beginCrontabEdit = (user: string, { listing = Buffer.alloc(0) }: CronFacts): Script =>
   script`${crontabFunction}
-${beginIndirectEdit("crontab", script`c3x_crontab ${user} -l 2>/dev/null </dev/null`, listing)}`;
+${beginIndirectEdit(`crontab ${user}`, script`c3x_crontab ${user} -l 2>/dev/null </dev/null`, listing)}`;
 
 /** Matches a `#` that the shell would not treat as the start of a comment. */
 const literalHash = /(\S|\\\s)#/;
