@@ -29,7 +29,10 @@ describeLab("offboarding", () => {
         original.replace(steps, () => user("renamed", "carol") + others),
       );
     await run("apply -auto-approve");
-    await sh(`systemd-run -q -u session -p Type=exec --uid bob sh -c 'trap "" TERM; sleep infinity'`);
+    await sh(`systemd-run -q -u session -p Type=exec --uid bob sh -c 'trap "" TERM; sleep infinity'
+# Neither process is in a list of the processes that have the host's root directory.
+systemd-run -q -u hopper -p ExitType=cgroup --uid bob perl -e 'local $SIG{TERM} = "IGNORE"; while (1) { fork and exit; select undef, undef, undef, 0.01 }'
+systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv"; setuid $uid; sleep'`);
 
     replaceSteps("");
     expect((await run("plan")).match(/The account stays.*?\)/g)).toEqual([
@@ -40,10 +43,12 @@ describeLab("offboarding", () => {
     replaceSteps(user("login", "deploy", absent));
     expect(await run("plan", 1)).toContain("cannot end the processes of that user");
 
+    expect(await sh("systemctl is-active hopper jailed")).toBe("active\nactive\n");
     replaceSteps(user("leaver", "bob", absent));
     const output = await run("apply -auto-approve");
     expect(output).toContain("ends the user's processes");
     expect(output).not.toContain("The account stays");
     expect(await sh("grep -w bob /etc/passwd /etc/group; systemctl is-active session; :")).toBe("failed\n");
+    expect(await sh("systemctl is-active hopper jailed; :")).not.toMatch(/^active/m);
   });
 });

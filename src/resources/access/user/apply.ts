@@ -16,7 +16,9 @@ import {
   type Script,
   script,
   subtractStrings,
+  switchUserFunctions,
   type User,
+  walkFunctions,
 } from "../../framework/index.ts";
 import { createHome } from "../shared/accounts/account-files.ts";
 import {
@@ -82,10 +84,12 @@ export function applyUser(
 }
 
 /** The account expires first, so that the user cannot log in again even if the deletion then fails. */
-const endProcesses = (tools: AccountScriptBuilder, { name, uid }: User): Script => script`${processFunctions}
+const endProcesses = (tools: AccountScriptBuilder, { name, uid }: User): Script => script`${walkFunctions}
+${switchUserFunctions}
+${processFunctions}
 c3x_refuse_own_session ${uid}
 ${tools.setExpiry(name, 1)}
-c3x_end_processes ${uid}`;
+c3x_end_processes ${uid} ${name}`;
 
 /**
  * Returns the operations that delete the group that is named after a deleted user, if no other account uses it. userdel(8) only

@@ -14,6 +14,7 @@ import {
   isDesiredAbsent,
   knownStrings,
   lockoutWarning,
+  markBlocking,
   markPersistent,
   type PlanContext,
   type Planned,
@@ -86,10 +87,9 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
   // Running processes do not necessarily prevent a user from being destroyed, because the service that runs them may be
   // destroyed first.
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
-  const problem =
-    context?.login?.user === planned.name && isDesiredAbsent(planned) && planned.end_processes
-      ? ownSessionError(planned.name)
-      : findUserProblem(planned, facts);
+  if (context?.login?.user === planned.name && isDesiredAbsent(planned) && planned.end_processes)
+    return [markBlocking(ownSessionError(planned.name))];
+  const problem = findUserProblem(planned, facts);
   const problems = problem ? [markPersistent(problem)] : [];
   return [
     ...(isRemoval ? downgradePersistentErrors(problems, true) : problems),

@@ -11,6 +11,7 @@ import {
   definiteValue,
   type FactQuery,
   type FollowUpHooks,
+  isDesiredAbsent,
   isPlanRead,
   knownStrings,
   lines,
@@ -180,7 +181,7 @@ const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
       type: "script",
       script: script`${buildHomeQuery(facts.user)}
 ${processFunctions}
-for process in $(c3x_list_processes ${facts.user.uid}); do
+for process in $(c3x_list_processes ${facts.user.uid} ${isDesiredAbsent(settings) && settings.end_processes === true ? "all" : ""}); do
   if read -r name <"/proc/$process/comm"; then printf '%s (%s)' "$process" "$name"; break; fi
 done`,
     };
