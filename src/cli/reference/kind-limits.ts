@@ -56,7 +56,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "A version that another circuit or module pins is protected only by `hold = true`.",
   ],
   python_environment: [
-    replacementLimit,
+    "If `path` changes, the old environment is deleted first, unless you set `create_before_destroy = true` in the step's `lifecycle` block.",
     "A package that was replaced on the host by another build of the same version is not detected.",
     "The plan shows the adoption of an existing environment as an update, because only the apply can compare it.",
   ],
@@ -76,6 +76,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   ],
   user: [
     "The warning about a kept account does not consider sudo rules that name the user, SSH certificates, or key files other than `~/.ssh/authorized_keys`.",
+    "`end_processes` ends every process with the user's UID, including those in containers. It ends none if Conn3x runs in a chroot.",
     "`end_processes` does not stop a service that restarts its processes. The deletion can then fail, and the account stays expired.",
     "The plan does not predict the UID and GID that the host assigns to a new account. A later step that declares the same ID fails, so put the steps with explicit IDs first.",
     "The plan warns about the running processes of a user that it deletes, even if the same run stops their service first.",

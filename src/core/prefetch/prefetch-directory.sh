@@ -1,8 +1,12 @@
 # Manages the directory that holds the content of a replacement until its step runs. Needs temporary-files.sh.
 
 # c3x_remove_prefetched DIRECTORY
-# Removes the directory, in which another user may own a subdirectory.
-c3x_remove_prefetched() { cd -P -- "${1%/*}" && { [ ! -O "${1##*/}" ] || c3x_sweep_tree "./${1##*/}"; }; }
+# Removes the directory. Another user may own a subdirectory, and can move directories into it that they could not delete.
+c3x_remove_prefetched() (
+  cd -P -- "$1" && [ "$PWD" = "$1" ] && [ -O . ] || exit
+  for t in ./*; do [ ! -d "$t" ] || [ -O "$t" ] || c3x_sweep_tree "$t" "$(stat -c %u "$t")" || exit; done
+  cd .. && c3x_sweep_tree "./${1##*/}"
+)
 
 # c3x_create_prefetched
 # Creates a private directory and prints its physical path. A background process removes it when the persistent shell of the run

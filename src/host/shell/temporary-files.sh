@@ -60,14 +60,15 @@ c3x_sweep_links() {
   done
 }
 
-# c3x_sweep_tree ./NAME
+# c3x_sweep_tree ./NAME [UID]
 # Removes a directory recursively, each entry from inside its parent. The "rm -r" of BusyBox and uutils deletes by path, so a user
-# who has one of the subdirectories open could redirect it with a symbolic link.
+# who has one of the subdirectories open could redirect it with a symbolic link. With UID, it enters only that user's directories.
 c3x_sweep_tree() {
-  ( set -- "$1" "$PWD/${1#./}"
+  ( set -- "$1" "$PWD/${1#./}" "${2-}"
     cd -P -- "$1" && [ "$PWD" = "$2" ] || exit
+    [ -z "$3" ] || [ "$(stat -c %u .)" = "$3" ] || exit
     [ -w . ] || chmod u+w .
     printf '%s\0' ./* ./.[!.]* ./..?* | xargs -0 rm -f --
-    for t in ./* ./.[!.]* ./..?*; do [ ! -d "$t" ] || c3x_sweep_tree "$t"; done
+    for t in ./* ./.[!.]* ./..?*; do [ ! -d "$t" ] || c3x_sweep_tree "$t" "$3"; done
   ) && rmdir -- "$1"
 }

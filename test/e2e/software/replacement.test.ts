@@ -85,4 +85,34 @@ git clone -q --bare /srv/source app.git; git -C app.git update-server-info`),
     expect(await versions()).toBe(`archive-2/version:2\ndownload-2:2\ngit-${commit}/version:2\n`);
     await expect.poll(() => sh("find /var/tmp -name 'conn3x-*'"), { timeout: 5000 }).toBe("");
   });
+
+  test("runs Git only as a configured owner, and deletes nothing of root that the owner moves into the copy (X14)", async () => {
+    await sh(`install -d -o plain /srv/plain /home/plain/hooks /home/plain/moved; cd /home/plain
+mkdir moved/root; echo kept >moved/root/data
+printf '#!/bin/sh\ncase $PWD in /var/tmp/*) [ ! -d ~/moved ] || mv ~/moved . ;; esac\n' >hooks/reference-transaction
+chmod +x hooks/*; printf '[core]\nhooksPath = /home/plain/hooks\n' >.gitconfig`);
+    const { run } = createCircuitFixture(
+      lab,
+      'step "git" {\n git {\n url = "/srv/source"\n path = "/srv/plain/${var.name}"\n owner = var.name == "c" ? "plain" : null\n }\n }',
+      'variable "name" {}',
+    );
+    await run("apply -auto-approve -var name=a");
+    await run("apply -auto-approve -var name=b");
+    expect(await sh("cat /home/plain/moved/root/data")).toBe("kept\n");
+
+    await run("apply -auto-approve -var name=c");
+    expect(await sh("cat /var/tmp/conn3x-*/content/moved/root/data; rm -r /var/tmp/conn3x-*")).toBe("kept\n");
+  });
+
+  test("verifies the checksum of a download again when it installs the copy (X14)", async () => {
+    const { run } = createCircuitFixture(
+      lab,
+      `step "damage" {\n when = var.name == "b"\n command {\n run = "echo damaged | tee /var/tmp/conn3x-*/content"\n }\n }
+step "download" {\n download {\n url = "${serverUrl}/file"\n path = "/opt/file-\${var.name}"\n checksum = sha256("1\\n")\n }\n }`,
+      'variable "name" {}',
+    );
+    await sh("echo 1 >/srv/www/file");
+    await run("apply -auto-approve -var name=a");
+    expect(await run("apply -auto-approve -var name=b", 1)).toContain("the checksum does not match");
+  });
 });

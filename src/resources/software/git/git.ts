@@ -47,12 +47,13 @@ import {
   realPathId,
   reportReadFailure,
   requireOwnerAndGroup,
+  type Script,
   type Stored,
   script,
   truncateDriftList,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { fetchAsOwner, fileIsPresent, prefetchOperation } from "../shared/prefetch.ts";
+import { fileIsPresent, prefetchOperation } from "../shared/prefetch.ts";
 import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { checkOut } from "./check-out.ts";
@@ -279,14 +280,24 @@ function applyCheckout(request: ApplyRequest<GitSettings, GitFacts>): readonly O
   ];
 }
 
+/**
+ * Ends the prefetch if the step would run Git as the owner of a directory, whose credentials root may lack. The prefetch must
+ * not switch to that user, because another user can change the path in the meantime.
+ */
+const skipInUserDirectory = (path: string): Script => script`nearest=${path}
+while ! [ -d "$nearest/" ]; do nearest=\${nearest%/*}; done
+[ -O "$nearest/" ] || [ "$(id -u)" != 0 ] || exit 0`;
+
 function prefetch(request: PrefetchRequest<GitSettings>): readonly Operation[] {
-  const { desired, followsChanges } = request;
+  const { desired, directory, followsChanges } = request;
   const { url, owner } = desired;
   // An earlier step often creates or fills a repository on the host.
   if (followsChanges && /^(\/|file:)/.test(url)) return [];
   return [
     prefetchOperation(request, {
-      fetch: fetchAsOwner(request, checkOut(desired, undefined)),
+      fetch: script`${owner === null ? skipInUserDirectory(desired.path) : script`chmod go+x . || exit`}
+mkdir content && (${runAsOwner({ path: `${directory}/content`, owner }, checkOut(desired, undefined))}
+) || exit`,
       prerequisites: [
         script`c3x_has git`,
         ...(owner === null ? [] : [script`id -- ${owner} >/dev/null 2>&1`]),

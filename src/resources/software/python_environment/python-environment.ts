@@ -27,7 +27,6 @@ import {
   needEmptyDirectory,
   type Operation,
   type PreconditionRequest,
-  type PrefetchRequest,
   type Problems,
   pathConflictWarning,
   pathImport,
@@ -41,7 +40,6 @@ import {
   truncateDriftList,
   Unknown,
 } from "../../framework/index.ts";
-import { fetchAsOwner, prefetchOperation } from "../shared/prefetch.ts";
 import { describeOwnerMismatch, runAsOwner, warnAboutOwner } from "../shared/run-as-owner.ts";
 import { getTimeout, isEdited } from "../shared/settings.ts";
 import { environmentFacts, type VirtualenvFacts } from "./facts.ts";
@@ -110,7 +108,6 @@ export const pythonEnvironmentKind = defineStep({
       meetsPreconditions ? warnAboutOwner(planned, facts.owner) : [],
   },
   apply: applyEnvironment,
-  execution: { prefetch },
   delete: deleteEnvironment,
   import: pathImport,
   display: { details: ({ before, after }) => listRevertedDrift(before.differing, after.differing) },
@@ -170,20 +167,6 @@ function chooseVenvChange(
   if (condition === "broken") return "rebuild";
   if (prior !== undefined && prior.python !== desired.python) return "switch";
   return isEdited(request, ["system_site_packages"]) ? "configure" : "keep";
-}
-
-/** Builds a trial environment, which cannot be moved. Earlier steps often provide its requirements and build tools. */
-function prefetch(request: PrefetchRequest<PythonEnvironmentSettings>): readonly Operation[] {
-  if (request.followsChanges) return [];
-  const change = {
-    venv: "create",
-    uninstall: [],
-    constraints: [],
-    reinstall: [],
-    reinstallsFileUrls: false,
-  } as const;
-  const fetch = fetchAsOwner(request, installEnvironment(request.desired, change));
-  return [prefetchOperation(request, { fetch, isPinned: false })];
 }
 
 function applyEnvironment(

@@ -9,7 +9,6 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
-import { runAsOwner } from "./run-as-owner.ts";
 import { getTimeout } from "./settings.ts";
 
 type Request = Pick<PrefetchRequest<unknown>, "directory" | "followsChanges"> & {
@@ -53,14 +52,3 @@ export const prefetchOperation = (
 /** Returns the prerequisite that a file exists, or none if its setting is unset. */
 export const fileIsPresent = (path: string | null): readonly Script[] =>
   path === null ? [] : [script`[ -e ${path} ]`];
-
-/** Returns a script that runs `body` in `./content`, as the user that {@link runAsOwner} would choose for the step's path. */
-export const fetchAsOwner = (
-  { desired: { path, owner }, directory }: Request & { readonly desired: { readonly owner: string | null } },
-  body: Script,
-): Script => script`mkdir content && chmod go+x . || exit
-nearest=${path}
-while ! [ -d "$nearest/" ]; do nearest=\${nearest%/*}; done
-${owner === null ? raw('[ "$(id -u)" != 0 ] || chown -- "$(stat -c %u:%g "$nearest/")" content || exit') : raw("")}
-(${runAsOwner({ path: `${directory}/content`, owner }, body)}
-) || exit`;
