@@ -101,7 +101,8 @@ export function acknowledgeRecords(
       ? []
       : findChangeRecords(context, session, [settings])),
   ];
-  return { settings, run: context.walk.id, names: [...new Set([...own, ...found])] };
+  const run = needsRecord(work) ? context.walk.id : known?.run;
+  return { settings, ...(run !== undefined && { run }), names: [...new Set([...own, ...found])] };
 }
 
 /** Deletes the records of a removed instance. A host that cannot be reached keeps them, which is harmless. */

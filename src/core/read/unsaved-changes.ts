@@ -17,7 +17,7 @@ export const findChangeRecords = ({ machines }: ProviderContext, session: Sessio
 
 /** Checks whether a stored instance accounts for a record. */
 export const isKnownRecord = (name: string, known: KnownChangeRecords | undefined): boolean =>
-  known !== undefined && (name.endsWith(known.run) || known.names.includes(name));
+  known !== undefined && (name.split(".").at(-1) === known.run || known.names.includes(name));
 
 /** Returns the keys under which the host can have evidence about a stored instance. */
 export const listRecordKeys = (stored: Value, known: KnownChangeRecords | undefined): readonly string[] =>

@@ -4,8 +4,8 @@ import { asObject, isStringArray, type Json } from "../../values/json/json-tree.
 export type KnownChangeRecords = {
   /** The hash of the settings of the last apply, which is the key of a repair's record. */
   readonly settings: string;
-  /** The ID of the run that applied the instance. All records of that run are known. */
-  readonly run: string;
+  /** The ID of the run that applied the instance, unless it wrote no records. All records of that run are known. */
+  readonly run?: string;
   /** The names of the instance's records that the last apply wrote or found. */
   readonly names: string[];
 };
@@ -16,7 +16,7 @@ const isName = (value: unknown): value is string =>
 /** Returns undefined for invalid data, because the strings become file names on the host. */
 export function knownChangeRecordsFromJson(json: Json): KnownChangeRecords | undefined {
   const { settings, run, names } = asObject(json);
-  return isName(settings) && isName(run) && isStringArray(names) && names.every(isName)
-    ? { settings, run, names: [...names] }
+  return isName(settings) && isStringArray(names) && names.every(isName)
+    ? { settings, ...(isName(run) && { run }), names: [...names] }
     : undefined;
 }
