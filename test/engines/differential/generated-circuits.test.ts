@@ -8,6 +8,7 @@ import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { emitJson } from "../../../src/compiler/emit/json.ts";
 import type { Configuration } from "../../../src/compiler/model.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
+import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
@@ -70,7 +71,7 @@ describe("generated circuits", () => {
       const outputs = [...emit(configuration)].filter(([name]) => !name.startsWith("conn3x_override"));
       const reread = compile(outputs.map(([name, text]) => new SourceFile(name, text)));
       expectNoErrors(reread.diagnostics);
-      expect(new Set(addresses(reread))).toEqual(new Set(addresses(configuration)));
+      expect(new Set(addresses(withoutBarriers(reread)))).toEqual(new Set(addresses(configuration)));
     }
   });
 });

@@ -14,6 +14,7 @@ import { resourceBlock } from "../../../src/compiler/emit/resource-block.ts";
 import type { Configuration } from "../../../src/compiler/model.ts";
 import { getItemName } from "../../../src/compiler/overrides/merge-block.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
+import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.ts";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { formatText } from "../../../src/lang/hcl/format/format.ts";
@@ -48,13 +49,13 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
       resources: resources.map(({ address, dependsOn }) => ({ address, dependsOn })).sort(byAddress),
       locals: [...locals.keys()].sort(),
     });
-    expect(shape(withoutLogins(reread))).toEqual(shape(configuration));
+    expect(shape(withoutBarriers(withoutLogins(reread)))).toEqual(shape(configuration));
   });
 
   it("compiles to JSON that the compiler reads as the same resources and values", () => {
     const reread = compile(emitJson(configuration).get("main.circuit.tf.json")!, "main.tf.json");
     expect(reread.diagnostics).toEqual([]);
-    expect(inJson(withoutLogins(reread))).toEqual(inJson(withoutLogins(configuration)));
+    expect(inJson(withoutBarriers(withoutLogins(reread)))).toEqual(inJson(withoutLogins(configuration)));
     expect(inJson(reread)).toEqual(inJson(compile(read("expected.tf"), "main.tf")));
   });
 

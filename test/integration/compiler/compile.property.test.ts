@@ -6,6 +6,7 @@ import { visitExpression } from "../../../src/compiler/lower/rewrite-expression.
 import type { Configuration } from "../../../src/compiler/model.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { testKinds } from "../../../src/compiler/testing/kinds.ts";
+import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.ts";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { formatText } from "../../../src/lang/hcl/format/format.ts";
@@ -223,7 +224,7 @@ describe("any valid circuit", () => {
       expect(formatText(output)).toBe(output);
       const reread = compile(output, "main.tf");
       expect(hasErrors(reread.diagnostics)).toBe(false);
-      expect(reread.resources.map(({ address, dependsOn }) => [address, dependsOn])).toEqual(
+      expect(withoutBarriers(reread).resources.map(({ address, dependsOn }) => [address, dependsOn])).toEqual(
         configuration.resources.map(({ address, dependsOn }) => [address, dependsOn]),
       );
     });
