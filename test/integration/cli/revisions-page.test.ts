@@ -40,8 +40,7 @@ test("matches the documented revisions", { timeout: 120_000 }, async () => {
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const read = (name: string) => readFileSync(join(cwd, name), "utf8");
   const seen = new Set<string>();
-  const letter = (revision?: string) =>
-    revision === undefined ? "none" : "ABCDE"[[...seen.add(revision)].indexOf(revision)];
+  const letter = (revision = "") => "ABCDE"[[...seen.add(revision)].indexOf(revision)];
 
   async function row(files: Record<string, string>, args = ["apply", "-auto-approve"]) {
     for (const [name, text] of Object.entries({ ...files, reloaded: "" }))
@@ -53,7 +52,9 @@ test("matches the documented revisions", { timeout: 120_000 }, async () => {
         ?.attributes;
     const on = (host: string) => [
       letter(stored("config", host)?.revision),
-      letter(stored("reload", host)?.triggers?.value[0]),
+      stored("reload", host)
+        ?.triggers?.value.map((entry) => (entry === "pending" ? entry : letter(entry)))
+        .join(", "),
     ];
     return [...on("web1"), ...new Set(on("web2")), read("reloaded").trim().split("\n").sort().join(", ")];
   }
