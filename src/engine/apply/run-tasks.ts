@@ -85,8 +85,14 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
  * reported as failed and left unchanged (rule P5). So is a host that cannot fetch the content of a replacement (rule X14).
  */
 export async function blockChangedHosts(context: ApplyContext, batch: string): Promise<void> {
-  const instances = context.batches.get(batch) ?? [];
   if (getStopReason(context) !== undefined) return;
+  // An update that an earlier failure has ruled out needs no check, and would only add errors.
+  const instances = (context.batches.get(batch) ?? []).filter(
+    (one) =>
+      one.decision.action !== "update" ||
+      one.decision.removesFirst ||
+      context.failureTracker.getSkipReason(one, one.loaded!.allPredecessors) === undefined,
+  );
   const failures = await runPreflightCheck(instances, context.provider);
   // If the run was interrupted during the drift check, do not report the resulting connection errors as failures.
   if (getStopReason(context) !== undefined) return;
