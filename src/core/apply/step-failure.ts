@@ -140,7 +140,8 @@ function partialCreateResponse(
   ]);
   const state = assignRevision(objectValue(Object.fromEntries(entries)), generateRevision);
   const data = recordResult(work, state, buildPrivateData(work, before), "applied");
-  return { state, private: encodePrivate(kind.schema, data), diagnostics };
+  const stored = isNull(request.prior) ? { ...data, unsettled: true } : data;
+  return { state, private: encodePrivate(kind.schema, stored), diagnostics };
 }
 
 /**

@@ -23,26 +23,50 @@ const listInheritable = memoize((schema: ResourceSchema) =>
   ),
 );
 
-/** Returns undefined if the object has no records to pass on, or if its host or ID is unknown. */
-function getPeerKey(context: ProviderContext, { type, schema }: Kind, object: Value): string | undefined {
+function hasRecords({ schema }: Kind, object: Value): boolean {
+  const edits = getFields(object)?.get("later_edits");
+  return listInheritable(schema).length > 0 || (edits !== undefined && !isNull(edits));
+}
+
+const hasFailed = ({ schema }: Kind, peer: ObjectPeer): boolean =>
+  decodePrivate(schema, peer.private).unsettled === true;
+
+/** Returns undefined if the host or the ID of the object is unknown. */
+function getPeerKey(context: ProviderContext, { type }: Kind, object: Value): string | undefined {
   const fields = getFields(object);
-  const [id, edits] = [fields?.get("id")?.data, fields?.get("later_edits")];
+  const id = fields?.get("id")?.data;
   if (typeof id !== "string" || wasSkipped(fields)) return undefined;
-  if (listInheritable(schema).length === 0 && (edits === undefined || isNull(edits))) return undefined;
   const session = findSession(context, getSshBlock(object));
   return session && `${getHostIdentity(session)} ${type} ${id}`;
 }
 
 /** Records a refreshed, stored or applied instance. */
 export function recordPeer(context: ProviderContext, kind: Kind, peer: ObjectPeer): void {
-  const key = getPeerKey(context, kind, peer.state);
+  const isNeeded = hasRecords(kind, peer.state) || (context.engine !== "embedded" && hasFailed(kind, peer));
+  const key = isNeeded ? getPeerKey(context, kind, peer.state) : undefined;
   if (key !== undefined) context.peers.set(key, peer);
 }
 
 /** Returns the latest instance that manages a planned object. It can be the planned instance itself. */
-export function findPeer(context: ProviderContext, kind: Kind, planned: Value): ObjectPeer | undefined {
+export const findPeer = (context: ProviderContext, kind: Kind, planned: Value): ObjectPeer | undefined =>
+  hasRecords(kind, planned) ? findAnyPeer(context, kind, planned) : undefined;
+
+function findAnyPeer(context: ProviderContext, kind: Kind, planned: Value): ObjectPeer | undefined {
   const key = context.peers.size === 0 ? undefined : getPeerKey(context, kind, planned);
   return key === undefined ? undefined : context.peers.get(key);
+}
+
+/**
+ * Returns the private data of the tainted instance that a planned create replaces. OpenTofu and Terraform withhold it,
+ * so the object would be kept and adopted, and a later removal would leave it on the host.
+ */
+export function findTaintedPrivate(
+  context: ProviderContext,
+  kind: Kind,
+  planned: Value,
+): Uint8Array | undefined {
+  const peer = context.engine === "embedded" ? undefined : findAnyPeer(context, kind, planned);
+  return peer && !peer.isApplied && hasFailed(kind, peer) ? peer.private : undefined;
 }
 
 /** Checks whether an object lacks a value without which the plan cannot compare it with the host. */

@@ -21,7 +21,7 @@ import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
 import { planLiveRead } from "../live-reads/plan-live-read.ts";
 import { withStoredPaths } from "../login/current-login.ts";
-import { inheritComputedValues } from "../objects/object-peers.ts";
+import { findTaintedPrivate, inheritComputedValues } from "../objects/object-peers.ts";
 import { recordPlannedInstance } from "../ownership/step-scope.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext, toDiagnostic } from "../provider-context.ts";
@@ -52,6 +52,9 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
+    const isNew = isNull(request.prior) && request.priorPrivate.length === 0;
+    const tainted = isNew ? findTaintedPrivate(context, kind, own.planned) : undefined;
+    if (tainted !== undefined) return await planResource(context, { ...given, priorPrivate: tainted });
     const cover =
       request.cover === undefined ? findPendingCover(context, kind, request, own.planned) : request.cover;
     const aspect = findInvalidatedAspect(context, kind, own, request.config, cover);

@@ -53,7 +53,7 @@ export interface PrivateData {
    */
   readonly exact?: ReadonlyMap<string, string>;
   /**
-   * Whether an update failed or was not saved, and may have changed the host. If so, the next apply changes the
+   * Whether an apply failed or was not saved, and may have changed the host. If so, the next apply changes the
    * `revision` attribute even if the host is up to date, so that handlers still run.
    */
   readonly unsettled?: boolean;
