@@ -19,7 +19,7 @@ for (const { name, version, program } of findEngines()) {
   describeLab(`a tainted step under ${name} ${version}`, () => {
     const lab = labHosts(1);
 
-    test("is replaced without an adoption, and its removal stops and deletes the unit", async () => {
+    test("is replaced, and its later removal stops and deletes the unit", async () => {
       const [host] = lab.hosts;
       const directory = mkdtempSync(join(tmpdir(), "conn3x-tainted-"));
       onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -41,7 +41,7 @@ for (const { name, version, program } of findEngines()) {
         host.must("systemctl is-active tainted.service; ls /etc/systemd/system | grep -c tainted; true");
 
       await apply(unit("/bin/false"), 1);
-      expect(await apply(unit("/bin/true"), 0)).not.toMatch(/adopt/i);
+      expect(await apply(unit("/bin/true"), 0)).toContain("1 replaced");
       expect(await inspect()).toBe("active\n1\n");
       await apply("", 0);
       expect(await inspect()).toBe("inactive\n0\n");
