@@ -54,3 +54,6 @@ export function findPlannedAction(plan: PlanJson | undefined, address: string): 
 export function findStateInstance(state: StateJson, address: string): ResourceJson | undefined {
   return state.values?.root_module.resources?.find((resource) => resource.address === address);
 }
+
+/** Matches the address of a barrier, which the engines list and Conn3x does not (rule C23). */
+export const barrierAddress = /terraform_data\.conn3x_[\w-]+__steps$/;

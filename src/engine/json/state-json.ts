@@ -3,7 +3,7 @@
  * Source: https://opentofu.org/docs/internals/json-format/#state-representation
  */
 
-import { providerSource } from "../../compiler/index.ts";
+import { isBarrier, providerSource } from "../../compiler/index.ts";
 import { compareText } from "../../values/set-order.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { readCheckResults } from "../state/check-results.ts";
@@ -79,7 +79,7 @@ export const storedInstanceJson = (
     ...instanceFields(instanceName, naming),
     schema_version: plainJson(stored.schemaVersion),
     ...texts,
-    depends_on: stored.dependencies.length === 0 ? undefined : plainJson(stored.dependencies),
+    depends_on: dependenciesJson(stored.dependencies),
     tainted: stored.tainted ? "true" : undefined,
     deposed_key: deposed === undefined ? undefined : plainJson(deposed),
     urn: urnJson(instanceName.address, naming.urnOf),
@@ -106,3 +106,11 @@ function compactOutputsJson(outputs: ReadonlyMap<string, StateOutput>): string {
 
 /** Applies Go's escaping to a single-line JSON value, to match OpenTofu's output. */
 export const compactJson = (json: string): string => escapeLikeGo(json);
+
+/** Omits the barriers, which the document does not list either (rule C23). */
+function dependenciesJson(dependencies: readonly string[]) {
+  const shown = dependencies.filter(
+    (address) => !isBarrier(address.split(".").at(-2), address.split(".").at(-1)),
+  );
+  return shown.length === 0 ? undefined : plainJson(shown);
+}

@@ -11,6 +11,7 @@ import type { Json, JsonObject } from "../../../src/values/json/json-tree.ts";
 import { openSite, type Site } from "../../integration/cli/site.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { type Engine, findEngines } from "../engine.ts";
+import { barrierAddress } from "../json.ts";
 import { openWorkspace, type Workspace } from "../workspace.ts";
 
 let program: Program;
@@ -133,7 +134,7 @@ for (const engine of findEngines()) {
     const theirs = async (...args: string[]) => {
       const { status, stdout, stderr } = await workspace.run(args);
       if (status !== 0) throw new Error(stdout + stderr);
-      return stdout;
+      return args.includes("-json") ? withoutBarriers(stdout) : stdout;
     };
     /** Returns the plans of the external and the embedded engine for the same state. */
     const plans = async (...args: string[]) => {
@@ -227,6 +228,25 @@ for (const engine of findEngines()) {
 }
 
 const parse = (text: string): JsonObject<number> => JSON.parse(text);
+
+/** Removes the barriers, which Conn3x never shows (rule C23), from the JSON documents or events of an engine. */
+function withoutBarriers(stdout: string): string {
+  const isBarrier = (json: unknown): boolean =>
+    barrierAddress.test(String((json as { address?: string } | null)?.address ?? json));
+  const lines = stdout.trimEnd().split("\n");
+  const isEvent = (line: string) => /"addr":"terraform_data\.conn3x_/.test(line);
+  const count = (action: string) =>
+    lines.filter((line) => isEvent(line) && line.includes(`"action":"${action}"},"type":"planned_change"`))
+      .length;
+  const hidden: Record<string, number> = { add: count("create"), change: count("update") };
+  const strip = (name: string, value: unknown): unknown => {
+    if (typeof value === "number" && name in hidden) return value - hidden[name]!;
+    if (name === "terraform" && JSON.stringify(value).includes("builtin")) return undefined;
+    if (!Array.isArray(value) || !value.some(isBarrier)) return value;
+    return value.every(isBarrier) ? undefined : value.filter((item) => !isBarrier(item));
+  };
+  return lines.flatMap((line) => (isEvent(line) ? [] : JSON.stringify(JSON.parse(line, strip)))).join("\n");
+}
 
 /** The fields that Conn3x adds deliberately. */
 const additions = new Set(["urn", "conn3x"]);

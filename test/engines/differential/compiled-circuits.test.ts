@@ -127,6 +127,8 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
       'module.web["a"].conn3x_file.web__page["h1"]',
       'module.web["a"].module.inner.conn3x_directory.inner__root["h1"]',
       'module.web["a"].module.web__role.conn3x_command.role__hello["h1"]',
+      'module.web["a"].module.web__role.terraform_data.conn3x_role__steps',
+      'module.web["a"].terraform_data.conn3x_web__steps',
     ]);
   });
 

@@ -16,6 +16,7 @@ import { isPlainObject, type Plain, toPlain } from "../../../src/values/plain-da
 import { Unknown, type Value } from "../../../src/values/value.ts";
 import { circuitNames, compileAsModules, compileCircuit, inputs } from "../../differential/circuit-corpus.ts";
 import { findEngines } from "../engine.ts";
+import { barrierAddress } from "../json.ts";
 import { openWorkspace } from "../workspace.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 180_000 });
@@ -79,7 +80,9 @@ describe.skipIf(engine === undefined)("plans of circuits", () => {
       const { plan, stdout, stderr } = await workspace.plan();
       if (plan === undefined) throw new Error(stdout + stderr);
       expected = Object.fromEntries(
-        plan.resource_changes!.map(({ address, change }) => [address, change.after]),
+        plan.resource_changes!.flatMap(({ address, change }) =>
+          barrierAddress.test(address) ? [] : [[address, change.after]],
+        ),
       );
     } finally {
       workspace.remove();
