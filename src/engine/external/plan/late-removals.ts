@@ -18,20 +18,26 @@ export function warnAboutLateRemovals(
   { changes }: Plan,
   { resources }: Pick<LoadedConfiguration, "resources">,
 ): readonly Diagnostic[] {
-  const postponed = new Set(
+  const getResource = (change: PlannedChange) => withoutModuleKeys(getResourceAddress(change));
+  const creatingFirst = new Map(
     changes
       .filter((change) => resources.get(getResourceAddress(change))?.createBeforeDestroy)
-      .flatMap((change) => [
-        withoutModuleKeys(getResourceAddress(change)),
-        ...(change.prior?.dependencies ?? []),
-      ]),
+      .map((change) => [getResource(change), change]),
   );
-  if (postponed.size === 0) return [];
+  if (creatingFirst.size === 0) return [];
   const running = changes.filter((change) => change.role === "handler" && classifyEffect(change) === "runs");
   const triggers = new Set<unknown>(running.flatMap(({ before }) => listTriggers(before)));
+  const handlers = new Map(running.map((handler) => [getResource(handler), handler.circuit]));
+  // The engine's plan only has the old dependencies of deleted resources, so the order is derived from those.
+  const isPostponed = ({ circuit, prior }: PlannedChange): boolean =>
+    [...creatingFirst].some(
+      ([resource, later]) =>
+        !prior?.dependencies.includes(resource) &&
+        (later.circuit === circuit || later.prior?.dependencies.some((one) => handlers.get(one) === circuit)),
+    );
   const isLate = (change: PlannedChange): boolean =>
     (change.decision.action === "delete" || change.decision.removesFirst === true) &&
-    postponed.has(withoutModuleKeys(getResourceAddress(change))) &&
+    isPostponed(change) &&
     triggers.has(getRevision(change.before)?.data) &&
     classifyEffect(change) === "removed";
   const steps = [...new Set(changes.filter(isLate).flatMap(({ member }) => member ?? []))];
