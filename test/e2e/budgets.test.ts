@@ -98,7 +98,8 @@ systemctl restart ssh`),
       ...renderSteps({ line: (n) => ({ path: "/srv/d1/lines", line: `line ${n}`, create: true }) }, upTo(5)),
       ...renderSteps({ link: (n) => ({ path: `/srv/d1/l${n}`, target: "lines" }) }, upTo(2)),
     ]);
-    await expectAtMost({ roundTrips: 4, processes: 58, kilobytes: 120 }, "apply", "-auto-approve");
+    // Four of the processes guard the edited file against a concurrent edit (rule P7).
+    await expectAtMost({ roundTrips: 4, processes: 62, kilobytes: 120 }, "apply", "-auto-approve");
   });
 
   test("a first apply of a package, a service and a handler stays within its budget", once, async () => {
