@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { builtProgram } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { barrierAddress } from "./json.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
 import type { Workspace } from "./workspace.ts";
 
@@ -106,10 +107,9 @@ function getEndpoint(after: Record<string, unknown>): readonly unknown[] {
 
 const summarise = ({ resource_changes, output_changes }: ComparedPlan) => ({
   ...Object.fromEntries(
-    resource_changes.map(({ address, change: { after } }) => [
-      address,
-      [after.content, after.mode, getEndpoint(after)],
-    ]),
+    resource_changes
+      .filter(({ address }) => !barrierAddress.test(address))
+      .map(({ address, change: { after } }) => [address, [after.content, after.mode, getEndpoint(after)]]),
   ),
   ...Object.fromEntries(
     Object.entries(output_changes).map(([name, { after, after_sensitive }]) => [

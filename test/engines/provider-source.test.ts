@@ -38,7 +38,9 @@ function openSite(engine: Engine, files: Readonly<Record<string, string>>) {
   const conn3x = (...args: readonly string[]) => builtProgram.run(args, { cwd: workspace.directory });
   const listProviders = (): readonly string[] => {
     const state = JSON.parse(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8"));
-    return state.resources.map(({ provider }: { provider: string }) => provider);
+    return state.resources.flatMap(({ type, provider }: { type: string; provider: string }) =>
+      type === "terraform_data" ? [] : [provider],
+    );
   };
   return { ...workspace, conn3x, listProviders };
 }

@@ -10,6 +10,7 @@ interface StateJson {
       readonly index_key?: string;
       readonly sensitive_attributes?: readonly unknown[];
       readonly private?: string;
+      readonly attributes: { readonly triggers?: unknown };
     }[];
   }[];
 }
@@ -43,9 +44,16 @@ export function readComparableState(
     '"ID",',
   );
   const { outputs, resources } = JSON.parse(text, withoutUnsetLoginSettings) as StateJson;
+  // A pending handler has a mark under the embedded engine, and is missing under the others (rule C17).
+  const settled = resources.flatMap((resource) => {
+    const instances = resource.instances.filter(
+      ({ attributes }) => !JSON.stringify(attributes.triggers ?? null).includes('"pending"'),
+    );
+    return instances.length === 0 ? [] : [{ ...resource, instances }];
+  });
   return {
     outputs,
-    resources: resources.map(({ instances, ...resource }) => ({
+    resources: settled.map(({ instances, ...resource }) => ({
       ...resource,
       instances: instances.map(({ sensitive_attributes: paths = [], ...instance }) => ({
         ...instance,

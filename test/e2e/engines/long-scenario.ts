@@ -116,7 +116,10 @@ export async function runScenario(
         writeFileSync(join(directory, path), text);
       }
       await chapter.before?.(stage);
-      records.push(await runPhase(stage, directory, chapter, engine(index)));
+      const record = await runPhase(stage, directory, chapter, engine(index));
+      // The engine that has left a handler pending decides whether it is replaced or created (rule C17).
+      const addresses = record.plan.flatMap((line) => /^ *# ([a-z]\S+)/.exec(line)?.[1] ?? []);
+      records.push(records.at(-1)?.applyStatus === 1 ? { ...record, plan: addresses } : record);
       await chapter.after?.(stage);
     }
     const destroyed = await conn3x(
