@@ -67,7 +67,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
       expect((stdout + stderr).match(/Unsupported state from a development build/g), stderr).toHaveLength(1);
     }
     // Follow the advice of the error.
-    const addresses = (await alone.run(["state", "list"])).stdout.trim().split("\n");
+    const addresses = (await alone.run(["state", "list"])).stdout.match(/^conn3x_.+/gm)!;
     expect(await conn3x("state", "rm", ...addresses)).toMatchObject({ status: 0 });
     expect(await conn3x("apply", "-adopt", "-auto-approve")).toMatchObject({ status: 0 });
     expect((await alone.destroy()).status).toBe(0);

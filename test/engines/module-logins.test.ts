@@ -109,10 +109,9 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     const shared = { transport: "local", become_user: "hush", bastion: [] };
     const host = { ...shared, address: "a", port: 2222 };
     const bastion = [{ address: "jump", port: 23 }];
-    const logins = readState(workspace).resources.map(({ name, instances }) => [
-      name,
-      withoutNulls(instances[0]!.attributes.ssh),
-    ]);
+    const logins = readState(workspace)
+      .resources.filter(({ name }) => !name.endsWith("__steps"))
+      .map(({ name, instances }) => [name, withoutNulls(instances[0]!.attributes.ssh)]);
     expect(Object.fromEntries(logins)).toEqual({
       outer__plain: { ...host, bastion },
       outer__log: { ...host, bastion },
