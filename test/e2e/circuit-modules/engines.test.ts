@@ -207,7 +207,8 @@ function parseInstances(text: string): unknown {
     resources.flatMap(({ module, type, name, instances }) =>
       instances.map(({ index_key, attributes }) => [
         `${module} ${type}.${name} ${index_key}`,
-        type === "conn3x_facts" ? attributes.ssh : attributes,
+        // Each engine chooses its own ID for a barrier (rule C23).
+        type === "conn3x_facts" ? attributes.ssh : type === "terraform_data" ? attributes.input : attributes,
       ]),
     ),
   );
