@@ -204,6 +204,8 @@ import {
     hosts: 1,
     phases: [
       { steps: file("old", "a", "a") },
+      // The embedded engine would turn a direct rename into a move (rule C21).
+      { steps: `${file("old", "a", "a")}${file("young", "a", "a")}` },
       { steps: file("young", "a", "a") },
       {
         steps: file("young", "a", "a"),
@@ -307,7 +309,8 @@ removed {
       { steps: handled("echo one >>/srv/case/runs", "one"), down: ["web2"] },
       { steps: handled("echo one >>/srv/case/runs", "one") },
       { steps: handled("echo two >>/srv/case/runs", "two"), down: ["web2"] },
-      { steps: handled("echo two >>/srv/case/runs", "two") },
+      // The embedded engine replaces a pending handler, and the other engines create it (rule C17).
+      { steps: handled("echo two >>/srv/case/runs", "two"), outputDiffers: true },
     ],
   },
 ];
