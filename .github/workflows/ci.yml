@@ -27,7 +27,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: ${{ inputs.selection && 360 || 75 }}
     container:
-      # Debian 12 with Git and the oldest supported major version of Node.js.
+      # Debian 12 with Git and the oldest supported major version of Node.js, on which the README's commands run.
       image: node:20-bookworm
       # The lab boots systemd-nspawn hosts, which need mounts, a network bridge and their own control groups.
       # --init reaps orphaned processes, so that tests can see that they have ended.

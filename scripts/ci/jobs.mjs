@@ -79,6 +79,7 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
       titlePattern: " contract conn3x_",
       env: { CONN3X_TEST_PROFILE: profile },
     })),
+    { name: "unit on Node.js 24", files: hasMatrix ? findTestFiles(tiers.unit) : [], asUser: true },
     { name: "virtual machine", files: select(tiers.vm) },
   ];
   return jobs.filter((job) => job.files.length > 0);

@@ -11,7 +11,7 @@ Without a selection, runs the gate: the fixed set and the slice of the current c
 
   --fixed     Select the checks and the fixed set.
   --slice N   Select slice N. N-M selects a range, and N- continues to the last slice.
-  --matrix    Select the contract suite on the additional host profiles.
+  --matrix    Select the contract suite on the additional host profiles, and the unit tests on Node.js 24.
   --vm        Select the tests on the virtual machine.
   --all       Select all of the above.
   --list      Print the selected files instead of running them.

@@ -58,10 +58,13 @@ function readVersion(directory) {
   ).join(".");
 }
 
-/** Returns the path of the licence of the running Node.js, as nodejs.org and NodeSource install it. */
+/** Finds the licence where nodejs.org or NodeSource installs it. */
+const findLicence = (directory) =>
+  ["LICENSE", "share/doc/nodejs/LICENSE"].map((path) => join(directory, path)).find(existsSync);
+
+/** Returns the path of the licence of the running Node.js. */
 export function nodeLicence() {
-  const paths = ["LICENSE", "share/doc/nodejs/LICENSE"].map((path) => join(process.execPath, "../..", path));
-  const found = paths.find(existsSync);
+  const found = findLicence(join(process.execPath, "../.."));
   if (found === undefined || process.config.variables.node_shared)
     throw new Error(
       `The release would include ${process.execPath}, which must be self-contained and have a LICENSE file. Use a build from nodejs.org.`,
@@ -70,10 +73,10 @@ export function nodeLicence() {
 }
 
 function findDistributionFiles(directory) {
-  const files = [join(directory, "bin/node"), join(directory, "LICENSE")];
+  const files = [join(directory, "bin/node"), findLicence(directory)];
   const lib = join(directory, "lib");
   const isShared = existsSync(lib) && readdirSync(lib).some((name) => name.startsWith("libnode."));
-  if (isShared || !files.every(existsSync))
+  if (isShared || files[1] === undefined || !existsSync(files[0]))
     throw new Error(
       `Invalid runtime: ${directory} must contain a self-contained bin/node and a LICENSE file. Use an extracted archive from nodejs.org.`,
     );

@@ -10,6 +10,7 @@ import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
+import { packagedNode } from "../support/packaged-node.ts";
 
 const name = `conn3x-${manifest.version}-linux-${process.arch}`;
 const circuit = `circuit "self" {
@@ -31,7 +32,7 @@ describeLab("a release on a controller", () => {
 
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));
-    await promisify(execFile)(process.execPath, [
+    await promisify(execFile)(packagedNode, [
       join(import.meta.dirname, "../../scripts/release/build.mjs"),
       "--allow-unsupported-node",
       directory,

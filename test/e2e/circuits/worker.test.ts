@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import manifest from "../../../package.json" with { type: "json" };
 import { type ForwardedPort, forwardPort } from "../../support/forward-port.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { packagedNode } from "../../support/packaged-node.ts";
 import { builtProgram } from "../../support/program.ts";
 import { hasFleetServers, patiently, useFleetServers } from "../fleet/worker-fixture.ts";
 import { createLabProject, type LabProject, repositoryRoot } from "./lab-project.ts";
@@ -92,7 +93,7 @@ circuit "app" {
     beforeAll(async () => {
       root = mkdtempSync(join(tmpdir(), "conn3x-worker-circuit-"));
       await execute(
-        process.execPath,
+        packagedNode,
         join(repositoryRoot, "scripts/release/build.mjs"),
         "--allow-unsupported-node",
         root,
