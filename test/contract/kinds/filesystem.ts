@@ -6,7 +6,7 @@ const prepare = "rm -f /srv/a.img; truncate -s 8M /srv/a.img";
 
 export const contract: KindContract = {
   type: "conn3x_filesystem",
-  labTest: "system/storage.test.ts",
+  labTest: "system/storage-contract.test.ts",
   valid: settings,
   invalid: [
     [{ device: "sdb" }, "device"],

@@ -12,7 +12,7 @@ const prepare = "wipefs -a /dev/lab/*";
 
 export const contract: KindContract = {
   type: "conn3x_lvm",
-  labTest: "system/storage.test.ts",
+  labTest: "system/storage-contract.test.ts",
   valid: settings,
   invalid: [
     [{ name: "-f" }, "name"],

@@ -5,7 +5,7 @@ const settings = { path: "/mnt/contract", source: "tmpfs", type: "tmpfs", option
 
 export const contract: KindContract = {
   type: "conn3x_mount",
-  labTest: "system/storage.test.ts",
+  labTest: "system/storage-contract.test.ts",
   valid: settings,
   invalid: [
     [{ path: "~/data" }, "path"],

@@ -3,21 +3,15 @@
  * machine. The tests in `test/vm` cover active volumes and swap.
  */
 
-import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test } from "vitest";
 import type { AppliedInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
-import { attachDevice } from "../../support/lab/loop-devices.ts";
-import { labContractSuite } from "../lab-contract.ts";
-import { storageCases } from "../removal/cases.ts";
-import { defineRemovalTests } from "../removal/removal-suite.ts";
-import { setUpSystemTests } from "./system-fixture.ts";
+import { setUpStorageDevices, setUpSystemTests } from "./system-fixture.ts";
 
 describeLab("storage kinds", () => {
+  const fixture = setUpSystemTests();
   const {
-    lab,
-    host,
     must,
-    install,
     settled,
     object,
     driver,
@@ -28,24 +22,9 @@ describeLab("storage kinds", () => {
     forcedApplyErrors,
     removed,
     imported,
-  } = setUpSystemTests();
-  const releases: (() => void)[] = [];
+  } = fixture;
   const [a, b] = ["/dev/lab/a", "/dev/lab/b"];
-  const blank = () => must("wipefs -af /dev/lab/*; echo '# theirs' >/etc/fstab");
-  beforeAll(async () => {
-    await install("lvm2 xfsprogs dosfstools");
-    await must(`printf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
-    for (const name of ["a", "b", "c"]) releases.push(await attachDevice(host(), name, "404M"));
-  });
-  afterAll(() => {
-    for (const release of releases) release();
-  });
-  labContractSuite(lab, import.meta.filename);
-
-  describe("on blank devices", () => {
-    beforeEach(async () => void (await blank()));
-    defineRemovalTests(lab, storageCases);
-  });
+  const blank = setUpStorageDevices(fixture, "lvm2 xfsprogs dosfstools");
 
   describe("mount", () => {
     beforeEach(async () => void (await blank()));

@@ -1,11 +1,12 @@
 /** @module Shared helpers for testing the system kinds. */
-import { expect } from "vitest";
+import { afterAll, beforeAll, expect } from "vitest";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import type { StoredInstance } from "../../../src/sdk/testing/engine-simulator.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
 import type { TestHosts } from "../../support/lab/host.ts";
+import { attachDevice } from "../../support/lab/loop-devices.ts";
 import { createKindFixtureOn } from "../kind-fixture.ts";
 
 /** Reserves a container and returns the helpers for it. */
@@ -88,4 +89,21 @@ export function setUpSystemTestsOn<Reserved extends TestHosts>(lab: Reserved) {
       return stage.object(imported[0]!);
     },
   };
+}
+
+/** Installs the packages and attaches three loop devices. Returns a function that wipes the devices and resets fstab. */
+export function setUpStorageDevices(
+  { host, must, install }: ReturnType<typeof setUpSystemTests>,
+  packages: string,
+) {
+  const releases: (() => void)[] = [];
+  beforeAll(async () => {
+    await install(packages);
+    await must(`printf 'global/activation=0\\nglobal/use_aio=0\\n' >/etc/lvm/lvm.conf`);
+    for (const name of ["a", "b", "c"]) releases.push(await attachDevice(host(), name, "404M"));
+  });
+  afterAll(() => {
+    for (const release of releases) release();
+  });
+  return () => must("wipefs -af /dev/lab/*; echo '# theirs' >/etc/fstab");
 }
