@@ -9,6 +9,7 @@ import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts, labCases, lifecycleCases, ownershipCases } from "../contract/kinds.ts";
 import { ownershipSuite } from "../contract/ownership-suite.ts";
 import { adoptionSuite } from "../contract/suites/adoption-suite.ts";
+import { checkImportedSettings } from "../contract/suites/check-import.ts";
 import { fullSuite } from "../contract/suites/full-suite.ts";
 import { unsupportedSuite } from "../contract/suites/unsupported-suite.ts";
 import { findEngines } from "../engines/engine.ts";
@@ -17,6 +18,10 @@ import type { TestHosts } from "../support/lab/host.ts";
 import { defaultProfile, selectedProfile } from "../support/lab/profiles.ts";
 
 const provider = { directory: join(import.meta.dirname, "../../dist/provider") };
+
+/** Engines generate the configuration of all kinds alike, so they run only for one kind and for those with missing settings. */
+const isGeneratedByEngine = (type: string): boolean =>
+  type === "conn3x_file" || contracts.get(type)!.notGenerated !== undefined;
 
 /**
  * Runs the contract cases of the kinds whose `labTest` is the calling file, on the first lab host. A kind without
@@ -57,14 +62,19 @@ export function labContractSuite(lab: TestHosts, file: string): () => ContractHo
     ...lifecycleCases.filter(({ type }) => contracts.get(type)!.labLife === undefined),
     ...labCases,
   ];
-  const engines = selectedProfile() === defaultProfile ? findEngines() : [];
   // The general cases run in full on the demo host, and the lab's own cases on the default profile.
   const isRepeated = (row: LifecycleCase) => selectedProfile() !== defaultProfile || !labCases.includes(row);
   describe("contract", () => {
     fullSuite(stage, lives.filter(runsHere), {
       isRepeated,
-      defineImportTests(subject) {
-        for (const engine of engines)
+      checksCore: false,
+      defineImportTests(subject, type) {
+        if (selectedProfile() !== defaultProfile) return;
+        if (!isGeneratedByEngine(type)) {
+          test("plans no changes with its imported settings", () => checkImportedSettings(subject()));
+          return;
+        }
+        for (const engine of findEngines())
           test(`${engine.name} generates its configuration`, () =>
             checkGeneratedConfiguration(subject(), engine, provider));
       },

@@ -31,6 +31,8 @@ export interface ContractTestOptions {
   readonly defineExtraTests?: (fixture: ContractTestFixture) => void;
   /** Returns whether another suite runs all tests of a case, so that only its life cycle is repeated here. */
   readonly isRepeated?: (row: LifecycleCase) => boolean;
+  /** Whether to test unreachable hosts and the record of drift, which the core handles for all kinds. Default: true. */
+  readonly checksCore?: boolean;
 }
 
 /**
@@ -42,7 +44,7 @@ export interface ContractTestOptions {
 export function defineContractTests(
   getHost: () => ContractHost,
   cases: readonly LifecycleCase[],
-  { open = openInProcess, defineExtraTests, isRepeated }: ContractTestOptions = {},
+  { open = openInProcess, defineExtraTests, isRepeated, checksCore = true }: ContractTestOptions = {},
 ): void {
   let provider: ProviderUnderTest;
   beforeAll(async () => {
@@ -58,11 +60,12 @@ export function defineContractTests(
       const fixture = createFixture(row, getHost, () => provider);
       defineFullLifecycleTest(fixture);
       if (!isRepeated?.(row)) {
+        if (checksCore) defineDriftRecordTest(fixture);
         defineExternalChangeTests(fixture);
         defineUnknownValueTests(fixture);
         defineConfigurationTests(fixture);
         defineReplacementTests(fixture);
-        defineFailureTests(fixture);
+        if (checksCore) defineFailureTests(fixture);
       }
       defineExtraTests?.(fixture);
     },
@@ -124,10 +127,10 @@ function defineFullLifecycleTest(fixture: ContractTestFixture): void {
   }
 }
 
-function defineExternalChangeTests(fixture: ContractTestFixture): void {
-  const { row, stage, root, settings, isProven, provable, driver, created, expectReason } = fixture;
+function defineDriftRecordTest(fixture: ContractTestFixture): void {
+  const { row, stage, root, settings, driver, created, expectReason } = fixture;
 
-  const { drift, vanish } = row;
+  const { drift } = row;
   test.skipIf(drift === undefined)("clears the recorded drift after reverting it", async () => {
     const initial = await created();
     await stage().shell(drift!.script(root()));
@@ -143,7 +146,12 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
     expect((await driver().plan(back, settings())).decision.action).toBe("none");
     expect(back.private).toEqual(initial.private);
   });
+}
 
+function defineExternalChangeTests(fixture: ContractTestFixture): void {
+  const { row, stage, root, settings, isProven, provable, driver, created } = fixture;
+
+  const { vanish } = row;
   test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
     const initial = await created();
     expect(await stage().shell(vanish!(root()))).toBe(0);

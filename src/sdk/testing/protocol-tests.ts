@@ -62,7 +62,7 @@ export function defineUnknownValueTests(fixture: ContractTestFixture): void {
 }
 
 export function defineConfigurationTests(fixture: ContractTestFixture): void {
-  const { row, stage, provider, root, settings, driver, created } = fixture;
+  const { row, stage, provider, root, settings, edited, driver, created } = fixture;
 
   test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
@@ -85,6 +85,18 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
       const { [name]: _, ...rest }: PlainObject = { ...settings(), when: true };
       if (await isValid(rest)) await driver().plan(enabled, rest);
     }
+  });
+
+  test("does not change the host during a plan or refresh", async () => {
+    const list = `ls -laiRc '${root()}'`;
+    const expectHostUnchanged = async (work: () => Promise<unknown>) => {
+      expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
+      await work();
+      expect(await stage().shell(`${list} | cmp - '${root()}.before'`)).toBe(0);
+    };
+    await expectHostUnchanged(() => driver().plan(undefined, settings()));
+    const initial = await created();
+    await expectHostUnchanged(async () => driver().plan(await driver().read(initial), edited()));
   });
 
   const isValid = async (plain: PlainObject): Promise<boolean> => {
@@ -142,7 +154,7 @@ export function defineReplacementTests(fixture: ContractTestFixture): void {
 }
 
 export function defineFailureTests(fixture: ContractTestFixture): void {
-  const { row, stage, provider, root, settings, edited, driver, created } = fixture;
+  const { row, stage, provider, root, settings, driver, created } = fixture;
 
   test("R6: keeps the prior state when an apply fails", async () => {
     const initial = await driver().apply(undefined, settings());
@@ -161,18 +173,6 @@ export function defineFailureTests(fixture: ContractTestFixture): void {
     const changed = await driver().apply(stored, { ...row.edited(root()), ssh: down });
     expect(changed.diagnostics).toMatchObject([{ severity: "error", summary: "Host is unreachable" }]);
     expect(changed.state).toEqual(state);
-  });
-
-  test("does not change the host during a plan or refresh", async () => {
-    const list = `ls -laiRc '${root()}'`;
-    const expectHostUnchanged = async (work: () => Promise<unknown>) => {
-      expect(await stage().shell(`${list} >'${root()}.before'`)).toBe(0);
-      await work();
-      expect(await stage().shell(`${list} | cmp - '${root()}.before'`)).toBe(0);
-    };
-    await expectHostUnchanged(() => driver().plan(undefined, settings()));
-    const initial = await created();
-    await expectHostUnchanged(async () => driver().plan(await driver().read(initial), edited()));
   });
 
   test("keeps the prior state and warns when the host is unreachable", async () => {

@@ -22,7 +22,6 @@ export const contract: KindContract = {
       settings: () => ({ exclude: ["other"], update_cache: false }),
       known: "exclude",
       edited: () => ({ exclude: ["other", "another"], update_cache: false }),
-      editedRunsNothing: true,
       drift: { script: downgrade, paths: ["pending_changes[0]"] },
       staysWhenRemoved: true,
     },

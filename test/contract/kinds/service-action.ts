@@ -31,9 +31,7 @@ export const contract: KindContract = {
       edited: () => ({ name: "lab-web", action: "restart", triggers: ["a"] }),
       another: () => ({ name: "lab-web", action: "reload", triggers: ["b"] }),
       anotherBy: "triggers",
-      editedRunsNothing: true,
       staysWhenRemoved: true,
-      isNeverRead: true,
     },
   ],
   leftOut: {

@@ -9,9 +9,9 @@ import { type CaseFixture, createCaseFixture } from "./case-fixture.ts";
 import { checkImport } from "./check-import.ts";
 import { checkKills } from "./check-kills.ts";
 
-export interface FullSuiteOptions extends Pick<ContractTestOptions, "isRepeated"> {
+export interface FullSuiteOptions extends Pick<ContractTestOptions, "isRepeated" | "checksCore"> {
   /** Defines further tests for the first case of each kind that supports import. */
-  readonly defineImportTests?: (subject: () => CaseFixture) => void;
+  readonly defineImportTests?: (subject: () => CaseFixture, type: string) => void;
 }
 
 /** Defines the lifecycle, import and kill tests for the given cases. */
@@ -27,7 +27,7 @@ export function fullSuite(
     const subject = () => createCaseFixture(stage(), sessions, row, root());
     const isImported =
       kind.role === "step" && kind.import && row === cases.find(({ type }) => type === row.type);
-    if (isImported) defineImportTests?.(subject);
+    if (isImported) defineImportTests?.(subject, row.type);
     if (options.isRepeated?.(row)) return;
     if (isImported)
       test("is imported without being replaced, and kept when it is removed", () => checkImport(subject()));
