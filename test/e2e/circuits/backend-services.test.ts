@@ -10,11 +10,11 @@ import {
   setUpCircuitScenarios,
 } from "./circuit-scenarios.ts";
 import { startRestServer } from "./rest-server.ts";
-import { backendScenarios, prepareForServices, redis } from "./service-scenarios.ts";
+import { backendScenarios, prepareForServices, redis, withHardenedLogins } from "./service-scenarios.ts";
 
 describeLab("ready-made circuits for backend services", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
-  const stage = setUpCircuitScenarios(lab, backendScenarios);
+  const stage = setUpCircuitScenarios(lab, backendScenarios, withHardenedLogins);
   const { host, place, configure, check } = stage;
 
   beforeAll(() => prepareForServices(host()), 500_000);

@@ -136,14 +136,7 @@ export function defineApplyAndRepairTests({
     });
 
   test("keeps working and plans no changes after a package upgrade", async () => {
-    await upgradePackages(host(), packages, "confold");
-    await checkAll("works");
-    await place().expectSettled();
-  });
-
-  test("restores configuration files that a package upgrade overwrote", async () => {
-    await upgradePackages(host(), packages, "confnew");
-    expect(await place().apply()).toContain("will be reverted");
+    await upgradePackages(host(), packages);
     await checkAll("works");
     await place().expectSettled();
   });

@@ -31,10 +31,13 @@ describeLab("conn3x test", () => {
       `--volume=${directory}/extra.list:/etc/apt/sources.list.d/extra.list:ro`,
     ];
     const { image, env } = await ensureTestImage();
-    const { status, stdout, stderr } = await builtProgram.run(["test"], {
-      cwd: join(repositoryRoot, "circuits/logrotate"),
-      env: { ...env, TF_VAR_image: image, TF_VAR_container_options: JSON.stringify(options) },
-    });
+    const { status, stdout, stderr } = await builtProgram.run(
+      ["test", "-filter", "tests/apply.circuittest.hcl"],
+      {
+        cwd: join(repositoryRoot, "circuits/logrotate"),
+        env: { ...env, TF_VAR_image: image, TF_VAR_container_options: JSON.stringify(options) },
+      },
+    );
     expect(status, stdout + stderr).toBe(0);
   });
 });

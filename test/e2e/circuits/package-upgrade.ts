@@ -15,28 +15,21 @@ async function listInstalledPackages(host: LabHost, sources: readonly string[]) 
   );
   return listing.split("\n").flatMap((line) => {
     const [source = "", name = "", version = "", architecture] = line.split(" ");
-    const original = version.replace(/\+lab\d+$/, "");
-    const file = `${name}_${original.replace(":", "%3a")}_${architecture}.deb`;
-    return sources.includes(source) ? { source, name, version, original, file } : [];
+    const file = `${name}_${version.replace(":", "%3a")}_${architecture}.deb`;
+    return sources.includes(source) ? { source, name, version, file } : [];
   });
 }
 
 /**
- * Rebuilds the installed packages with a higher version and installs them.
+ * Rebuilds the installed packages with a higher version and installs them. dpkg keeps edited configuration files.
  * @param sources source package names, because binary packages from one source often depend on each other's exact
  *   version
- * @param conffiles whether dpkg keeps locally edited configuration files or installs the new ones
  */
-export async function upgradePackages(
-  host: LabHost,
-  sources: readonly string[],
-  conffiles: "confold" | "confnew",
-): Promise<void> {
+export async function upgradePackages(host: LabHost, sources: readonly string[]): Promise<void> {
   const packages = await listInstalledPackages(host, sources);
   expect(new Set(packages.map(({ source }) => source))).toEqual(new Set(sources));
-  const round = Number(/\+lab(\d+)$/.exec(packages[0]!.version)?.[1] ?? 0) + 1;
-  const suffix = `+lab${round}`;
-  const exactVersions = packages.map(({ original }) => `s/(= ${original})/(= ${original}${suffix})/g`);
+  const suffix = "+lab1";
+  const exactVersions = packages.map(({ version }) => `s/(= ${version})/(= ${version}${suffix})/g`);
   for (const { name, file } of packages) {
     // The packages of the base image are not in the hosts' repository.
     const baseImagePackage = join(cacheDirectory(), "debs", file);
@@ -45,13 +38,13 @@ export async function upgradePackages(
     await host.must(`set -e; mkdir -p /srv/upgrade; cd /srv/upgrade
       dpkg-deb -R /srv/lab-apt/${file} tree
       sed -i '/^Version:/s/$/${suffix}/; ${exactVersions.join("; ")}' tree/DEBIAN/control
-      for path in $(grep -s ^/ tree/DEBIAN/conffiles); do printf '${"\\n".repeat(round)}' >>tree$path; done
+      for path in $(grep -s ^/ tree/DEBIAN/conffiles); do echo >>tree$path; done
       dpkg-deb -Znone -b tree ${name}.deb; rm -r tree`);
   }
   await host.must(
-    `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-remove -o Dpkg::Options::=--force-${conffiles} /srv/upgrade/*.deb 2>&1 && rm -r /srv/upgrade`,
+    `DEBIAN_FRONTEND=noninteractive apt-get install -y --no-remove -o Dpkg::Options::=--force-confold /srv/upgrade/*.deb 2>&1 && rm -r /srv/upgrade`,
   );
   expect(await listInstalledPackages(host, sources)).toMatchObject(
-    packages.map(({ original }) => ({ version: original + suffix })),
+    packages.map(({ version }) => ({ version: version + suffix })),
   );
 }

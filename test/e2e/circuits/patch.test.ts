@@ -1,5 +1,5 @@
 /** Runs `conn3x//patch` on real hosts, as its README and the patching guide describe. */
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -77,10 +77,11 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
       boots.map((id) => expect.not.stringMatching(id)),
     );
 
-    // The service does not come back after the reboot.
+    // The example's own procedure runs from here on. The service does not come back after the reboot.
     await makeOutdated(web2);
     await web2.must("systemctl disable shop");
-    project.write("patch.circuit.hcl", project.read("patch.circuit.hcl").replace("= 120", "= 45"));
+    const example = readFileSync(join(repositoryRoot, "examples/cluster/patch.circuit.hcl"), "utf8");
+    project.write("patch.circuit.hcl", example.replace('"conn3x//patch"', "$&\ntimeout = 30"));
     expect(await project.run(1, "procedure", "patch", "-auto-approve")).toMatch(
       /"patch"\s+have\s+not\s+succeeded\s+on\s+web2,/,
     );
@@ -88,6 +89,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
     await web2.must("systemctl enable --now shop");
     await project.run(0, "procedure", "patch", "-auto-approve");
     expect(await balancer.must("haproxy-server status")).not.toContain("MAINT");
+    expect(await readVersion(web2)).toBe("2.0");
 
     expect(project.read("terraform.tfstate")).toBe(state);
     await project.expectSettled();

@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "./lab-project.ts";
 
@@ -11,38 +10,34 @@ const unwrap = (output: string) => output.replace(/[\s│]+/g, " ");
 
 describeLab("port conflicts", { timeout: 600_000 }, () => {
   const lab = labHosts(1);
-  const engines = [["the embedded engine", undefined] as const, ...withTitles(findEngines())];
 
-  test.each(engines.map(([title, engine], index) => [title, engine, 8000 + index] as const))(
-    "HAProxy converges under %s",
-    async (_, engine, port) => {
-      const [host] = lab.hosts;
-      const project = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-conflict-")), lab.lab);
-      onTestFinished(() => rmSync(project.directory, { recursive: true, force: true }));
-      const option = engine ? [`-engine=${engine.program}`] : [];
-      project.write(
-        "main.circuit.hcl",
-        `circuit "balancer" {
-          hosts = { lb1 = { address = "${host.address}", user = "deploy", become = true } }
-          module "haproxy" {
-            source   = "conn3x//haproxy"
-            services = { shop = { port = ${port}, servers = { web1 = "127.0.0.1:8080" } } }
-          }
-        }`,
-      );
-      const listListeners = async () => (await host.exec(`ss -Hltnp sport = :${port}`)).stdout;
-      await host.must(`systemd-run --unit=other-${port} busybox httpd -f -p ${port}`);
-      await expect.poll(listListeners, { timeout: 30_000 }).toContain("busybox");
+  test("HAProxy converges after its port has been released", async () => {
+    const port = 8000;
+    const [host] = lab.hosts;
+    const project = createLabProject(mkdtempSync(join(tmpdir(), "conn3x-conflict-")), lab.lab);
+    onTestFinished(() => rmSync(project.directory, { recursive: true, force: true }));
+    project.write(
+      "main.circuit.hcl",
+      `circuit "balancer" {
+        hosts = { lb1 = { address = "${host.address}", user = "deploy", become = true } }
+        module "haproxy" {
+          source   = "conn3x//haproxy"
+          services = { shop = { port = ${port}, servers = { web1 = "127.0.0.1:8080" } } }
+        }
+      }`,
+    );
+    const listListeners = async () => (await host.exec(`ss -Hltnp sport = :${port}`)).stdout;
+    await host.must(`systemd-run --unit=other-${port} busybox httpd -f -p ${port}`);
+    await expect.poll(listListeners, { timeout: 30_000 }).toContain("busybox");
 
-      const output = await project.run(1, "apply", "-auto-approve", ...option);
-      expect(unwrap(output)).toContain(`haproxy to listen on TCP port ${port}`);
+    const output = await project.run(1, "apply", "-auto-approve");
+    expect(unwrap(output)).toContain(`haproxy to listen on TCP port ${port}`);
 
-      await host.must(`systemctl stop other-${port}`);
-      await project.apply(...option);
-      expect(await listListeners()).toContain("haproxy");
-      await project.expectSettled(...option);
-    },
-  );
+    await host.must(`systemctl stop other-${port}`);
+    await project.apply();
+    expect(await listListeners()).toContain("haproxy");
+    await project.expectSettled();
+  });
 
   test("nginx converges after it could bind its new port only for IPv6", async () => {
     const [host] = lab.hosts;

@@ -4,7 +4,6 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect } from "vitest";
-import { findEngines, withTitles } from "../../engines/engine.ts";
 import type { ReservedHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { unpackScript } from "../software/software-fixture.ts";
@@ -38,12 +37,6 @@ ExecStart=/srv/shop/current/bin/serve
 [Install]
 WantedBy=multi-user.target
 `;
-
-/** Lists the title and the CLI options of each engine. */
-export const listEngines = (): readonly (readonly [string, readonly string[]])[] => [
-  ["the embedded engine", []],
-  ...withTitles(findEngines()).map(([title, { program }]) => [title, [`-engine=${program}`]] as const),
-];
 
 /** Registers the hooks that prepare the project and the hosts, and returns the helpers. Call it inside `describe`. */
 export function createReleaseFixture(lab: ReservedHosts<2>) {

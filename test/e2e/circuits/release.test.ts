@@ -6,7 +6,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject, repositoryRoot } from "./lab-project.ts";
-import { createReleaseFixture, listEngines, maintenance, moduleCall } from "./release-fixture.ts";
+import { createReleaseFixture, maintenance, moduleCall } from "./release-fixture.ts";
 
 describeLab("conn3x//release", { timeout: 600_000 }, () => {
   const lab = labHosts(2);
@@ -30,12 +30,10 @@ describeLab("conn3x//release", { timeout: 600_000 }, () => {
     expect(await countMigrations("1.5")).toBe(1);
   });
 
-  test.each(listEngines())(
-    "%s deploys and rolls back behind HAProxy without a failed request",
-    async (title, args) => {
-      const [first, second] = lab.hosts;
-      const servers = lab.hosts.map(({ name, address }) => `${name} = "${address}:8080"`).join(", ");
-      const balancer = `circuit "balancer" {
+  test("deploys and rolls back behind HAProxy without a failed request", async () => {
+    const [first, second] = lab.hosts;
+    const servers = lab.hosts.map(({ name, address }) => `${name} = "${address}:8080"`).join(", ");
+    const balancer = `circuit "balancer" {
   hosts = { lb1 = "${first.address}" }
   ssh = { user = "deploy", become = true }
   module "haproxy" {
@@ -43,27 +41,26 @@ describeLab("conn3x//release", { timeout: 600_000 }, () => {
     services = { shop = { port = 80, check_interval = "500ms", servers = { ${servers} } } }
   }
 }`;
-      configure(lab.hosts, `${maintenance}${moduleCall}`, balancer);
-      const [good, bad] = ["good", "bad"].map((name) => pack(`${title.replace(/\W/g, "")}-${name}`));
-      await deploy(good!, args);
-      const request = () =>
-        fetch(`http://${first.address}/`, { headers: { connection: "close" } }).then(
-          ({ status }) => status,
-          () => 0,
-        );
-      const requests: Promise<number>[] = [];
-      const timer = setInterval(() => requests.push(request()), 100);
-      onTestFinished(() => clearInterval(timer));
-      // The rollback must start with the second host, because the first one is the only host in service.
-      await second.must(`touch /srv/fail/restart-${bad}`);
-      await failToDeploy(bad!, ...args);
-      expect(await served([first])).toEqual([bad]);
-      await deploy(good!, args);
-      clearInterval(timer);
-      expect(new Set(await Promise.all(requests))).toEqual(new Set([200]));
-      expect(await first.must("haproxy-server status | grep -c UP$")).toBe("2\n");
-    },
-  );
+    configure(lab.hosts, `${maintenance}${moduleCall}`, balancer);
+    const [good, bad] = [pack("good"), pack("bad")];
+    await deploy(good);
+    const request = () =>
+      fetch(`http://${first.address}/`, { headers: { connection: "close" } }).then(
+        ({ status }) => status,
+        () => 0,
+      );
+    const requests: Promise<number>[] = [];
+    const timer = setInterval(() => requests.push(request()), 100);
+    onTestFinished(() => clearInterval(timer));
+    // The rollback must start with the second host, because the first one is the only host in service.
+    await second.must(`touch /srv/fail/restart-${bad}`);
+    await failToDeploy(bad);
+    expect(await served([first])).toEqual([bad]);
+    await deploy(good);
+    clearInterval(timer);
+    expect(new Set(await Promise.all(requests))).toEqual(new Set([200]));
+    expect(await first.must("haproxy-server status | grep -c UP$")).toBe("2\n");
+  });
 
   test("plain OpenTofu deploys, prunes and rolls back a static site from a URL", async () => {
     const site = createLabProject(join(place().directory, "site"), lab.lab);

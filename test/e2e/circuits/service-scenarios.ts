@@ -89,6 +89,10 @@ export const backendScenarios: Readonly<Record<string, CircuitScenario>> = {
   },
 };
 
+/** Adds the hardened umask and limits ahead of the module calls, so that the services are installed under them. */
+export const withHardenedLogins = (calls: string): string =>
+  `module "users_baseline" { source = "conn3x//users_baseline" }\n${calls}`;
+
 /** Installs curl for the checks, and stops apt from installing recommended packages. */
 export async function installCurl(host: LabHost): Promise<void> {
   await host.must("echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean; apt-get install -y curl");

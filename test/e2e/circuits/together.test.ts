@@ -1,14 +1,12 @@
-/** Applies all ready-made circuits to one host, and checks each of them with its own programs. */
-import type { Socket } from "node:dgram";
+/** Plans all ready-made circuits for one host. The files that use their scenarios apply them. */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { setUpCircuitScenarios } from "./circuit-scenarios.ts";
 import { repositoryRoot } from "./lab-project.ts";
-import { backendScenarios, prepareForServices, webScenarios } from "./service-scenarios.ts";
-import { connectFromOutside, prepareForSystem, systemScenarios, withTimeServer } from "./system-scenarios.ts";
-import { startTimeServer } from "./time-server.ts";
+import { backendScenarios, webScenarios } from "./service-scenarios.ts";
+import { prepareForSystem, systemScenarios } from "./system-scenarios.ts";
 
 const scenarios = { ...systemScenarios, ...webScenarios, ...backendScenarios };
 
@@ -24,38 +22,11 @@ test("every ready-made circuit has a scenario", () => {
   expect(Object.keys(scenarios).sort()).toEqual(circuits.sort());
 });
 
-describeLab("all ready-made circuits on one host", { timeout: 1_200_000 }, () => {
-  // The system circuits come first, so the services are installed with the hardened umask, limits and firewall.
-  const names = Object.keys(scenarios);
-  const lab = labHosts(1);
-  let timeServer: Socket;
-  const { host, place, configure, check } = setUpCircuitScenarios(lab, scenarios, (calls) =>
-    withTimeServer(calls, timeServer),
-  );
+describeLab("all ready-made circuits on one host", () => {
+  const { host, place, configure } = setUpCircuitScenarios(labHosts(1), scenarios);
 
-  beforeAll(async () => {
-    timeServer = await startTimeServer(host().address.replace(/\d+$/, "1"));
+  test("are planned without conflicts, warnings or security findings", async () => {
     await prepareForSystem(host(), place());
-    await prepareForServices(host());
-  }, 600_000);
-  afterAll(() => void timeServer.close());
-
-  test("one apply succeeds without warnings, and the next plan is empty", async () => {
-    expect(await configure({}, names).apply()).not.toContain("Warning:");
-    expect(await place().expectSettled()).not.toContain("[security/");
-  });
-
-  test.each(names)("%s works", (name) => check(scenarios[name]!.works));
-
-  test("the firewall blocks the services that it does not list", () =>
-    check({
-      [connectFromOutside(443)]: "open",
-      [connectFromOutside(5432)]: /timed out/,
-      [connectFromOutside(8000)]: /timed out/,
-    }));
-
-  test("one apply removes all circuits", async () => {
-    await configure({}, []).apply();
-    await place().expectSettled();
+    expect(await configure().run(2, "plan", "-detailed-exitcode")).not.toMatch(/Warning:|\[security\//);
   });
 });

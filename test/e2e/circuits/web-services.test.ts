@@ -6,10 +6,10 @@ import {
   defineUpgradeAndRemovalTests,
   setUpCircuitScenarios,
 } from "./circuit-scenarios.ts";
-import { installCurl, webScenarios } from "./service-scenarios.ts";
+import { installCurl, webScenarios, withHardenedLogins } from "./service-scenarios.ts";
 
 describeLab("ready-made circuits for web services", { timeout: 600_000 }, () => {
-  const stage = setUpCircuitScenarios(labHosts(1), webScenarios);
+  const stage = setUpCircuitScenarios(labHosts(1), webScenarios, withHardenedLogins);
 
   beforeAll(() => installCurl(stage.host()));
 
