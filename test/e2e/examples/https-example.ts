@@ -24,12 +24,10 @@ export async function openHttpsExample(
   cpSync(join(repositoryRoot, "examples", name), directory, { recursive: true });
   const project = createLabProject(directory, lab, variables);
 
-  /** Replaces text in a file of the example, and returns a function that undoes the edit. */
-  function edit(from: string | RegExp, to: string, file = "main.circuit.hcl"): () => void {
-    const text = project.read(file);
+  function edit(from: string | RegExp, to: string): void {
+    const text = project.read("main.circuit.hcl");
     expect(text).toMatch(from);
-    project.write(file, text.replace(from, to));
-    return () => project.write(file, text);
+    project.write("main.circuit.hcl", text.replace(from, to));
   }
   edit("10.0.1.5", web.address);
   edit('"conn3x//acme"', `$&\nserver = "${pebble.directoryUrl}"`);

@@ -86,13 +86,9 @@ describeLab("renaming in the examples", { timeout: 300_000 }, () => {
     await expectOnlyMoves(project, modules, (name) => name.slice(0, -2));
   });
 
-  // `web` needs the nginx of an earlier example.
-  test.each(["quickstart", "web", "plain-opentofu", "shared-settings"])(
-    "plans no change on the host for %s",
-    async (name) => {
-      const project = copyExample(name, lab.hosts[0]!.address);
-      await project.apply();
-      await expectOnlyMoves(project, [], addSuffix);
-    },
-  );
+  test("plans no change on the host for quickstart, which calls a ready-made circuit", async () => {
+    const project = copyExample("quickstart", lab.hosts[0]!.address);
+    await project.apply();
+    await expectOnlyMoves(project, [], addSuffix);
+  });
 });

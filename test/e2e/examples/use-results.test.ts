@@ -62,6 +62,9 @@ chmod 755 /usr/bin/shop-cluster`);
       expect(await onAll("cat /etc/shop.password")).toEqual([generated, generated]);
     });
 
+    // examples.test.ts and system/facts-after-waits.test.ts run the mechanisms of the other recipes under OpenTofu.
+    if (option !== "") return;
+
     test("authorizes the keys of all hosts on each host", async () => {
       await onAll("id replica || useradd -m replica; rm -rf /etc/replica_key* ~replica/.ssh");
       await open(keys)(lab.hosts);
