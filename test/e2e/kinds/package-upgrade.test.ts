@@ -80,35 +80,31 @@ ${outputs}`,
     ).trim();
   const countHandlerRuns = async () => Number(await must("wc -l </tmp/count"));
 
-  for (const engine of [undefined, tofu])
-    test(`installs the planned versions although newer ones appear (${engine?.name ?? "embedded"})`, async () => {
-      const options = engine ? [`-engine=${engine.program}`] : [];
-      write(upgrade());
-      await must("touch /tmp/mark; sleep 0.1");
-      const planned = await plan(2, "-out=first", ...options);
-      for (const line of [
-        "upgrade x-app 1 -> 2",
-        "install x-extra 1",
-        "upgrade x-lib 1 -> 3",
-        "upgrade x-tool 1 -> 2",
-      ])
-        expect(planned).toContain(line);
-      const written =
-        "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l; ls /var/tmp | grep conn3x || :";
-      expect(await must(written)).toBe("");
-      await publish("c3x_pk x-tool 3; c3x_pk x-extra 2");
-      await run(0, "apply", ...options, "first");
-      expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=3 x-tool=2");
-      expect(await must("apt-mark showauto 'x-*' | xargs")).toBe("x-extra x-lib\n");
+  test("installs the planned versions although newer ones appear", async () => {
+    write(upgrade());
+    await must("touch /tmp/mark; sleep 0.1");
+    const planned = await plan(2, "-out=first");
+    for (const line of [
+      "upgrade x-app 1 -> 2",
+      "install x-extra 1",
+      "upgrade x-lib 1 -> 3",
+      "upgrade x-tool 1 -> 2",
+    ])
+      expect(planned).toContain(line);
+    const written =
+      "find /var/lib/apt /var/lib/dpkg /var/cache/apt /var/log/apt /etc -newer /tmp/mark ! -type l; ls /var/tmp | grep conn3x || :";
+    expect(await must(written)).toBe("");
+    await publish("c3x_pk x-tool 3; c3x_pk x-extra 2");
+    await run(0, "apply", "first");
+    expect(await installed()).toBe("x-app=2 x-extra=1 x-lib=3 x-tool=2");
+    expect(await must("apt-mark showauto 'x-*' | xargs")).toBe("x-extra x-lib\n");
 
-      expect(await plan(2, "-out=second", ...options)).toMatch(
-        /upgrades are available.*upgrade x-tool 2 -> 3/,
-      );
-      await publish("c3x_pk x-tool 4");
-      await run(0, "apply", ...options, "second");
-      expect(await installed()).toBe("x-app=2 x-extra=2 x-lib=3 x-tool=3");
-      expect(await countHandlerRuns()).toBe(2);
-    });
+    expect(await plan(2, "-out=second")).toMatch(/upgrades are available.*upgrade x-tool 2 -> 3/);
+    await publish("c3x_pk x-tool 4");
+    await run(0, "apply", "second");
+    expect(await installed()).toBe("x-app=2 x-extra=2 x-lib=3 x-tool=3");
+    expect(await countHandlerRuns()).toBe(2);
+  });
 
   test.runIf(tofu)("installs the planned versions under plain OpenTofu", async () => {
     write(step("first", "package", 'name = "x-tool"; state = "latest"') + upgrade());
