@@ -53,7 +53,6 @@ const configurationCommands: readonly CommandDefinition[] = [
         description: "Set a backend setting, or load backend settings from a file. Can be repeated",
       },
       flag("migrate-state", "Copy the existing state to the newly configured backend"),
-      flag("force-copy", "Same as -migrate-state. A different state in the new backend is never overwritten"),
       flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
       flag(
         "upgrade",
@@ -104,13 +103,6 @@ const configurationCommands: readonly CommandDefinition[] = [
       {
         ...engine(""),
         description: "Engine that reads the plan file for -plan (default: CONN3X_ENGINE, or tofu)",
-      },
-      {
-        kind: "value",
-        name: "format",
-        value: "text|json|sarif",
-        check: oneOf("text", "json", "sarif"),
-        description: "Output format of the findings: text (default), JSON, or SARIF for code scanning tools",
       },
       json,
       flag("strict", "Exit with code 1 if there are any warnings"),
@@ -369,16 +361,7 @@ export const commandSet: CommandRegistry = {
   groups,
   sections: {
     "Main commands": ["init", "validate", "plan", "apply", "destroy", "drift", "status", "procedure", "run"],
-    "State commands": [
-      "show",
-      "output",
-      "history",
-      "state",
-      "import",
-      "refresh",
-      "workspace",
-      "force-unlock",
-    ],
+    "State commands": ["show", "output", "history", "state", "import", "workspace", "force-unlock"],
     "Fleet commands": ["runs", "schedules", "shards", "worker", "dev-fleet"],
   },
   globals: globalOptions,

@@ -108,14 +108,6 @@ export const hostCommands: readonly CommandDefinition[] = [
     load: async () => (await import("./commands/drift.ts")).runDrift,
   }),
   command({
-    name: "refresh",
-    summary: "Update the state to match the hosts",
-    description:
-      "This command is equivalent to apply -refresh-only -auto-approve. It does not change any host.",
-    options: sessionOptions,
-    load: async () => (await import("./commands/apply.ts")).runRefresh,
-  }),
-  command({
     name: "procedure",
     summary: "Run a procedure, such as patching, or list the procedures",
     description:

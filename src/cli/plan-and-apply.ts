@@ -1,4 +1,4 @@
-/** @module The workflow that apply, destroy and refresh share: show a plan, prompt for approval, and apply the plan. */
+/** @module The workflow that apply, destroy and procedure share: show a plan, prompt for approval, and apply the plan. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { RunSummary } from "../engine/history/index.ts";
@@ -14,7 +14,7 @@ import { type PlannedRun, withPlan } from "./run-session.ts";
 import { type ApprovalPrompt, approvalRequiredError, promptForApproval } from "./terminal/approval.ts";
 
 /** The wording of the prompt that requests approval for a plan. */
-export type PlanApprovalPrompt = Omit<ApprovalPrompt, "skipOption">;
+type PlanApprovalPrompt = Omit<ApprovalPrompt, "skipOption">;
 
 /** Applies the saved plan at `path`. No approval is requested, because the plan was reviewed when it was created. */
 export async function applySavedPlan(

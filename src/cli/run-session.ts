@@ -1,5 +1,5 @@
 /**
- * @module Contains the setup that plan, apply, destroy and refresh share. It loads the configuration, prepares terminal
+ * @module Contains the setup that plan, apply and destroy share. It loads the configuration, prepares terminal
  * output and SSH connections, creates the plan, and cleans up afterwards.
  */
 

@@ -77,14 +77,15 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
   });
 
   test("runs custom rules with masked secrets, and applies -strict to their warnings", async () => {
-    const { conn3x } = await createPlan(engine, "0600", {
+    const { conn3x, directory } = await createPlan(engine, "0600", {
       "policy.mjs": `export default { rules: [{ id: "echo", description: "Echo", severity: "warning", needsPlan: true,
         *analyzeResource({ change }) { yield { message: change.actions + " " + JSON.stringify(change.after.content) }; } }] };`,
     });
     const options = ["lint", "-plan=plan.json", "-analyzer=./policy.mjs", "-allow-analyzer-overrides"];
-    const { status, stdout } = await conn3x(...options, "-format=sarif");
-    expect([status, stdout]).toEqual([0, expect.stringContaining('create \\"shared\\"')]);
-    expect(stdout).not.toContain("s3cr3t");
+    const { status, stdout } = await conn3x(...options, "-findings=found.sarif");
+    const sarif = readFileSync(join(directory, "found.sarif"), "utf8");
+    expect([status, sarif]).toEqual([0, expect.stringContaining('create \\"shared\\"')]);
+    expect(stdout + sarif).not.toContain("s3cr3t");
     expect((await conn3x(...options, "-strict")).status).toBe(1);
   });
 

@@ -64,7 +64,6 @@ describe("options for compatibility with OpenTofu", () => {
     ["plan", "-compact-warnings"],
     ["apply", "-lock=true", "-input=false"],
     ["destroy", "-compact-warnings"],
-    ["refresh", "-input=false"],
     ["import", "-input=false", "-lock=true", 'conn3x_file.web__config["web1"]', "id"],
     ["init", "-input=false"],
     ["state", "rm", "-lock=true", "conn3x_file.web__config"],
@@ -79,6 +78,15 @@ describe("options for compatibility with OpenTofu", () => {
       problem: { summary: "Invalid value for option -lock" },
     });
     expect(parsed.kind === "problem" && parsed.problem.detail).toContain("conn3x drift");
+  });
+
+  it.each([
+    ["refresh", "conn3x apply -refresh-only"],
+    ["init -force-copy", "Use -migrate-state"],
+  ])("names the replacement for %s", (line, advice) => {
+    expect(parseBuiltIn(...line.split(" "))).toMatchObject({
+      problem: { detail: expect.stringContaining(advice) },
+    });
   });
 
   it("groups the commands in the help, starting with the main ones", () => {

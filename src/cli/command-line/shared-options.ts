@@ -169,10 +169,6 @@ export const driftDisplayOptions: readonly (typeof planFormat | typeof htmlOutOp
 /** The options that control how a plan is displayed. `conn3x show` also accepts them. */
 export const planDisplayOptions = [
   planFormat,
-  flag(
-    "verbose",
-    "Show resource addresses, hashes and other internal attributes (same as -format=resources)",
-  ),
   htmlOutOption,
   expand,
   flag("show-replace-steps", "Show the create, update and delete operations of each replacement in order"),
@@ -189,7 +185,7 @@ export const fleetOptions = [
   },
 ] as const satisfies readonly OptionSpec[];
 
-/** The options that `plan`, `apply`, `destroy` and `refresh` share. */
+/** The options that `plan`, `apply`, `destroy` and `procedure` share. */
 export const sessionOptions = [
   askBecomePass,
   ...hostLogOptions,

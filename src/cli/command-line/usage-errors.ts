@@ -112,10 +112,13 @@ function unknownCommandError(name: string, normalized: readonly string[], set: C
     ? set.commands.flatMap((one) => (one.name.startsWith(`${group} `) ? [one.name.split(" ")[1]!] : []))
     : listTopLevelNames(set);
   const words = known.map((word) => ({ name: word }));
+  // OpenTofu still has this command, but deprecates it.
+  const advice =
+    name === "refresh" ? 'Use "conn3x apply -refresh-only" instead. ' : suggestClosest(name, words);
   return errorDiagnostic(
     "unknown-command",
     `Unknown command "${inGroup ? `${group} ` : ""}${name}"`,
-    `${suggestClosest(name, words)}Run "conn3x help${inGroup ? ` ${group}` : ""}" to list the available commands.`,
+    `${advice}Run "conn3x help${inGroup ? ` ${group}` : ""}" to list the available commands.`,
   );
 }
 
@@ -156,13 +159,14 @@ function suggestClosest(name: string, known: readonly { readonly name: string }[
 }
 
 /**
- * Advice for each OpenTofu option that Conn3x does not support. Source: `tofu plan -help`, `tofu apply -help` and
- * `tofu show -help` in OpenTofu 1.12.
+ * Advice for each OpenTofu option that Conn3x does not support. Source: the help of `init`, `plan`, `apply` and
+ * `show` in OpenTofu 1.12.
  */
 const unsupportedOptionAdvice: Readonly<Record<string, string>> = {
   "state-out": "Conn3x always reads and writes the same state file. Use -state=PATH to choose the file.",
   backup: "The previous state is always kept next to the state file, with the extension .backup.",
   "generate-config-out": "Write the configuration of the imported resource manually.",
+  "force-copy": "Use -migrate-state, which does not prompt for confirmation.",
   concise: "The output is concise by default. Use -expand for more detail.",
   "show-sensitive": "To print a sensitive output, run conn3x output -raw NAME.",
 };

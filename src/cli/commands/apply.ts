@@ -1,14 +1,8 @@
-/** @module Implements `conn3x apply` and its variants, `conn3x destroy` and `conn3x refresh`. */
+/** @module Implements `conn3x apply` and its variant `conn3x destroy`. */
 
 import type { CommandContext, ExitCode } from "../command.ts";
-import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
-import type {
-  autoApprove,
-  PlanModeOption,
-  RunOption,
-  RunSessionOption,
-} from "../command-line/shared-options.ts";
-import { applySavedPlan, type PlanApprovalPrompt, planAndApply } from "../plan-and-apply.ts";
+import type { autoApprove, PlanModeOption, RunOption } from "../command-line/shared-options.ts";
+import { applySavedPlan, planAndApply } from "../plan-and-apply.ts";
 import { conflictingModesError, getPlanMode } from "./plan.ts";
 
 export async function runApply(
@@ -23,7 +17,11 @@ export async function runApply(
     case "destroy":
       return runDestroy(context);
     case "refresh-only":
-      return planAndApply(context, "refresh-only", refreshPrompt);
+      return planAndApply(context, "refresh-only", {
+        command: "Refresh",
+        question: "Would you like to update the state to reflect the detected changes?",
+        explanation: "Conn3x will write these changes to the state without modifying any host.",
+      });
     case "normal":
       return planAndApply(context, "normal", {
         command: "Apply",
@@ -41,18 +39,3 @@ export const runDestroy = (context: CommandContext<RunOption | typeof autoApprov
     explanation:
       "Conn3x will remove the objects that it created on the hosts, as shown above. There is no undo.",
   });
-
-const refreshPrompt: PlanApprovalPrompt = {
-  command: "Refresh",
-  question: "Would you like to update the state to reflect the detected changes?",
-  explanation: "Conn3x will write these changes to the state without modifying any host.",
-};
-
-/** Runs `conn3x refresh`, which is equivalent to `apply -refresh-only -auto-approve`, as in OpenTofu. */
-export function runRefresh(context: CommandContext<RunSessionOption>): Promise<ExitCode> {
-  const options: ParsedOptions<RunSessionOption | BooleanOptionSpec<"auto-approve" | "refresh">> = {
-    ...context.options,
-    flag: (name) => name === "auto-approve" || name === "refresh" || context.options.flag(name),
-  };
-  return planAndApply({ ...context, options }, "refresh-only", refreshPrompt);
-}

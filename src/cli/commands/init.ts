@@ -23,7 +23,7 @@ type InitOption =
   | EngineOption
   | RepeatableOptionSpec<"backend-config">
   | SingleValueOptionSpec<"lockfile">
-  | BooleanOptionSpec<"example" | "module" | "migrate-state" | "force-copy" | "reconfigure" | "upgrade">;
+  | BooleanOptionSpec<"example" | "module" | "migrate-state" | "reconfigure" | "upgrade">;
 
 const exampleFileName = "main.circuit.hcl";
 
@@ -61,7 +61,7 @@ export async function runInit(context: CommandContext<InitOption>): Promise<Exit
     ...createEncryptionVariables(options),
     connect: createConnector(terminal),
     backendConfig: options.list("backend-config"),
-    migrateState: options.flag("migrate-state") || options.flag("force-copy"),
+    migrateState: options.flag("migrate-state"),
     reconfigure: options.flag("reconfigure"),
     upgrade,
     isLockFileReadOnly: isReadOnly,

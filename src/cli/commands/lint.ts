@@ -12,10 +12,7 @@ import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/o
 import { readConfigurationWithOptionalSecrets } from "../configuration/configuration.ts";
 import { formatCount } from "../render/format-count.ts";
 
-type LintOption =
-  | AnalyzerOption
-  | SingleValueOptionSpec<"format" | "plan">
-  | BooleanOptionSpec<"json" | "strict">;
+type LintOption = AnalyzerOption | SingleValueOptionSpec<"plan"> | BooleanOptionSpec<"json" | "strict">;
 
 export async function runLint(context: CommandContext<LintOption>): Promise<ExitCode> {
   const { terminal, options } = context;
@@ -25,9 +22,7 @@ export async function runLint(context: CommandContext<LintOption>): Promise<Exit
     ? lint(source, selection)
     : lintPlan(plan, source, selection, context));
   const diagnostics = analysisDiagnostics(analysis);
-  const format = options.value("format") ?? (options.flag("json") ? "json" : "text");
-  if (format === "json" || format === "sarif")
-    terminal.json(formatFindings(analysis, format, source.configuration));
+  if (options.flag("json")) terminal.json(formatFindings(analysis, "json", source.configuration));
   else {
     terminal.report(diagnostics);
     if (!hasErrors(analysis.problems))

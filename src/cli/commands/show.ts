@@ -72,8 +72,7 @@ async function renderSavedPlan(
   const { terminal, options, engine } = context;
   const displayOptions: ParsedOptions<RunSessionOption | BooleanOptionSpec<"refresh">> = {
     flag: (name) =>
-      name === "refresh" ||
-      (name === "expand" || name === "verbose" || name === "show-replace-steps" ? options.flag(name) : false),
+      name === "refresh" || (name === "expand" || name === "show-replace-steps" ? options.flag(name) : false),
     value: (name) =>
       name === "state" || name === "format" || name === "out" ? options.value(name) : undefined,
     list: () => [],

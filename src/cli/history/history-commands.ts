@@ -92,8 +92,8 @@ export const historyCommands: readonly CommandDefinition[] = [
       {
         kind: "value",
         name: "format",
-        value: "text|json|html",
-        check: oneOf("text", "json", "html"),
+        value: "text|html",
+        check: oneOf("text", "html"),
         description: "Output format (default text)",
       },
       json,

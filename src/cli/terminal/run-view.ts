@@ -124,9 +124,7 @@ function openTextView(
  * lists it by resource, because it shows how each resource is replaced.
  */
 const getPlanFormat = (options: ParsedOptions<RunViewOption>): "circuits" | "resources" =>
-  options.value("format") === "resources" || options.flag("verbose") || options.flag("show-replace-steps")
-    ? "resources"
-    : "circuits";
+  options.value("format") === "resources" || options.flag("show-replace-steps") ? "resources" : "circuits";
 
 function openJsonView({ terminal, engine }: RunViewContext): RunOutputView {
   const lines = createUiLines(createUrnResolver(engine.workspace()));

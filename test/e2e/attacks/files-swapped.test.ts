@@ -79,11 +79,14 @@ describeLab("a user who swaps paths during an apply", () => {
       try {
         for (const round of [1, 2]) {
           write(round);
-          for (const command of [["apply", "-auto-approve"], ["refresh"]]) {
+          for (const command of [
+            ["apply", "-auto-approve"],
+            ["apply", "-refresh-only", "-auto-approve"],
+          ]) {
             const { output } = await conn3x(directory, ...command);
             expect(output).not.toContain(secret);
             expect(output).not.toContain("a bug in Conn3x");
-            expect(await snapshotVictims(), `${round} ${command[0]}`).toBe(before);
+            expect(await snapshotVictims(), `${round} ${command.join(" ")}`).toBe(before);
           }
         }
       } finally {

@@ -168,7 +168,7 @@ describeLab("an unprivileged user", () => {
     await host().must("find /etc/victims -name '*.old' -delete");
     const commands = [
       "drift",
-      "refresh",
+      "apply -refresh-only -auto-approve",
       "apply -auto-approve",
       "apply -auto-approve",
       "destroy -auto-approve",

@@ -78,7 +78,7 @@ describeLab("conn3x -engine, commands", () => {
       await hosts()[0].must("echo by hand >/srv/note; rm /srv/page-a; chmod 600 /srv/page-b");
       expect(await compare(2)).toContain("Drift: 2 instances on 1 of 2 hosts.");
       await compare(2, "-json");
-      expect((await withEngine("refresh")).status).toBe(0);
+      expect((await withEngine("apply", "-refresh-only", "-auto-approve")).status).toBe(0);
       // After a refresh, the edited file still counts as drift, and the deleted file is no longer in the state.
       expect(await compare(2)).toMatch(
         /page-a +web1 +not in the state.*Drift: 2 instances on 1 of 2 hosts\./s,

@@ -140,7 +140,7 @@ describeLab("system errors on the controller", () => {
       write("two");
       mount(at("site"), how);
       const before = readFileSync(at("site/terraform.tfstate"));
-      for (const args of [apply, ["refresh"]]) {
+      for (const args of [apply, ["apply", "-refresh-only", "-auto-approve"]]) {
         const { status, output } = await run(args);
         expect([status, output]).toEqual([1, expect.stringContaining(expectedMessages[how])]);
         expect(output).toContain(".terraform.tfstate.lock.info could not be created");

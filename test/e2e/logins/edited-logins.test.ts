@@ -78,7 +78,7 @@ describeLab.each(engines)("edited logins, %s", (_, engine) => {
     const [host] = lab.hosts;
     await shutOut(host!);
     write(host!, root, "kept", "goes", "later");
-    await done("refresh");
+    await done("apply", "-refresh-only", "-auto-approve");
     expect(await done("plan")).toContain(" 3 to update in the state only.");
     await done("destroy", "-auto-approve");
     expect(await host!.must("ls /srv")).toBe("");

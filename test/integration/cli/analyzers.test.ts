@@ -120,11 +120,11 @@ test(
       program.run(["-chdir=my infra", "lint", ...args], { cwd: site.directory });
     expect((await lint()).stderr).toContain("CONN3X_PLUGINS=allow");
     expect((await lint("-no-exec", "-analyzer=naming.ts")).stderr).toContain("-no-exec");
-    const { status, stdout } = await lint("-format=sarif", "-analyzer=naming.ts");
+    const { status } = await lint("-findings=found.sarif", "-analyzer=naming.ts");
     const at = (startLine: number) => [
       { physicalLocation: { artifactLocation: { uri: "my%20infra/a.circuit.hcl" }, region: { startLine } } },
     ];
-    expect([status, JSON.parse(stdout).runs[0].results]).toMatchObject([
+    expect([status, JSON.parse(read("my infra/found.sarif")).runs[0].results]).toMatchObject([
       1,
       [
         { ruleId: "naming/no-tmp", locations: at(5) },

@@ -59,8 +59,10 @@ describe.each(["otherkey", "nobody", "changed"])("a host that cannot be read: %s
 });
 
 test("refresh exits with 1 if a host was not read", { timeout: 60_000 }, async () => {
-  expect(await conn3x("refresh", "-var=trouble=true")).toMatchObject({ status: 1 });
-  expect(await conn3x("refresh")).toMatchObject({ status: 0 });
+  expect(await conn3x("apply", "-refresh-only", "-auto-approve", "-var=trouble=true")).toMatchObject({
+    status: 1,
+  });
+  expect(await conn3x("apply", "-refresh-only", "-auto-approve")).toMatchObject({ status: 0 });
 });
 
 test("the documentation lists the exit codes of every tested command", () => {
@@ -97,7 +99,7 @@ describe("when all hosts are unreachable", () => {
     [["plan", "-detailed-exitcode"], 3],
     [["plan", "-detailed-exitcode", "-var=text=after"], 2],
     [["drift"], 3],
-    [["refresh"], 1],
+    [["apply", "-refresh-only", "-auto-approve"], 1],
     [["apply", "-auto-approve"], 1],
     [["run", "--", "true"], 1],
     [["destroy", "-auto-approve"], 1],

@@ -70,7 +70,7 @@ describe("failing hosts", () => {
     expect(drift.status).toBe(2);
     expectWarned(drift.stdout + drift.stderr);
     expect(drift.stdout).toMatch(/ z1 +changed outside Conn3x/);
-    expect(await conn3x("refresh", ...troubled)).toMatchObject({ status: 1 });
+    expect(await conn3x("apply", "-refresh-only", "-auto-approve", ...troubled)).toMatchObject({ status: 1 });
     for (const [name, instance] of Object.entries(stored))
       expect(readStoredInstance(name), name).toEqual(instance);
 

@@ -105,7 +105,7 @@ test("X11: every command that connects to hosts logs its requests and responses 
     ],
     [["apply", "-auto-approve", "-replace", 'conn3x_command.web__guarded["web1"]'], ["only_if"]],
     [["drift", "-json"], ["read conn3x_file"]],
-    [["refresh"], ["read conn3x_line"]],
+    [["apply", "-refresh-only", "-auto-approve"], ["read conn3x_line"]],
     [["run", "--", `cat ${site.host.root}/srv/content; echo ran`], ["ran"]],
     [["destroy", "-auto-approve"], ["status 0"]],
   ] as const) {

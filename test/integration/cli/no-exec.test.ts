@@ -162,7 +162,7 @@ describe("with -no-exec", () => {
   test.each([
     ["apply", "-auto-approve"],
     ["drift"],
-    ["refresh"],
+    ["apply", "-refresh-only", "-auto-approve"],
     ["destroy", "-auto-approve"],
     ["run", "--", "true"],
     ["import", 'conn3x_file.web__file["local"]', "web/local:/etc/hostname"],

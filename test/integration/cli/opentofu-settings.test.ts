@@ -114,7 +114,7 @@ describe("state encryption without a method", () => {
     "apply saved",
     "show saved",
     "destroy -auto-approve",
-    "refresh",
+    "apply -refresh-only -auto-approve",
     "drift",
     "import conn3x_file.a /a",
     "state mv conn3x_file.a conn3x_file.b",

@@ -105,7 +105,7 @@ test("the output for drift and updates contains no secrets", { timeout: 180_000 
   await runWithoutLeaks(0, "plan", "-json", "-replace", 'conn3x_file.web__content["web1"]');
   await runWithoutLeaks(0, "plan", "-refresh-only");
   await runWithoutLeaks(0, "plan", "-destroy", "-json");
-  await runWithoutLeaks(0, "refresh");
+  await runWithoutLeaks(0, "apply", "-refresh-only", "-auto-approve");
   await runWithoutLeaks(0, "apply", "-auto-approve", "-format=html");
 });
 

@@ -269,7 +269,7 @@ describe("drift", () => {
     const planned = await conn3x("plan", "-refresh-only", "-detailed-exitcode");
     expect(planned.status).toBe(2);
     expect(planned.stdout).toContain('mode: expected "0640", found "0600"');
-    expect(await conn3x("refresh")).toMatchObject({ status: 0, stderr: "" });
+    expect(await conn3x("apply", "-refresh-only", "-auto-approve")).toMatchObject({ status: 0, stderr: "" });
     expect(
       state().resources.find(({ name }: { name: string }) => name === "web__page").instances[0].attributes
         .mode,

@@ -245,9 +245,9 @@ describe("on a host", () => {
     writeFileSync(onHost("shadow"), `root:${secret}\n`, { mode: 0o644 });
     add(files());
     expect((await run(["plan", "-no-exec"])).output).toContain(secret);
-    expect((await run(["plan", "-untrusted", "-verbose", "-plan-json=/dev/null"])).output).not.toContain(
-      secret,
-    );
+    expect(
+      (await run(["plan", "-untrusted", "-format=resources", "-plan-json=/dev/null"])).output,
+    ).not.toContain(secret);
   });
 });
 

@@ -109,7 +109,7 @@ test("init encrypts a state that it migrates, and the backup that it leaves", { 
   rmSync(path("terraform.tfstate.history"), { recursive: true });
   put("backend.tf", `terraform {\nbackend "http" { address = "${server.address}" }\n}\n`);
   put("key.tf", block(aesMethod("a") + unencrypted + target("aes_gcm.a", "unencrypted.clear")));
-  expect(await run("init -force-copy")).toContain("Copied the state");
+  expect(await run("init -migrate-state")).toContain("Copied the state");
   put("key.tf", block(aesMethod("a") + aesMethod("b") + target("aes_gcm.b", "aes_gcm.a")));
   await run("apply -auto-approve");
   put("key.tf", block(aesMethod("b") + target("aes_gcm.b")));

@@ -116,8 +116,13 @@ describeLab("attacks by an unprivileged user", () => {
     const made = await conn3x(directory, "apply", "-auto-approve", "-format=resources");
     expect(made.output).toContain(`Apply complete! ${cells.length + 1} created`);
     const won: Record<string, readonly string[]> = {};
-    for (const command of [["drift"], ["refresh"], ["apply", "-auto-approve"], ["destroy", "-auto-approve"]])
-      won[command[0]!] = await runUnderAttack(directory, command[0]!, ...command);
+    for (const [name, ...command] of [
+      ["drift", "drift"],
+      ["refresh", "apply", "-refresh-only", "-auto-approve"],
+      ["apply", "apply", "-auto-approve"],
+      ["destroy", "destroy", "-auto-approve"],
+    ] as const)
+      won[name] = await runUnderAttack(directory, name, ...command);
     expect(won).toEqual({ drift: [], refresh: [], apply: [], destroy: [] });
   });
 
