@@ -107,7 +107,10 @@ export interface CommandGroup {
 export interface CommandRegistry {
   readonly commands: readonly CommandDefinition[];
   readonly groups: readonly CommandGroup[];
-  /** The names of the commands and groups under each heading of the help. The rest follow as "Other commands". */
+  /**
+   * The names of the commands and groups under each heading of `help -all`, where the rest follow as "Other commands".
+   * Without `-all`, the help shows only the first heading.
+   */
   readonly sections?: Readonly<Record<string, readonly string[]>>;
   readonly globals: readonly OptionSpec[];
 }

@@ -37,7 +37,7 @@ import { workspaceCommands } from "./state/workspace-commands.ts";
 const configurationCommands: readonly CommandDefinition[] = [
   command({
     name: "init",
-    summary: "Prepare the working directory, or create an example configuration or module",
+    summary: "Prepare the working directory, or create an example",
     description:
       "This command is required if the configuration uses modules from Git repositories or HTTPS archives, or a backend other than local. It downloads the modules to .conn3x/modules and pins them in conn3x.lock.json. It checks that the state is readable and saves the backend settings in .conn3x for the other commands. After you change the backend block, run the command again with -migrate-state or -reconfigure. If conn3x.json lists plug-in executables, the command records them in conn3x.lock.json.",
     args: [
@@ -75,7 +75,7 @@ const configurationCommands: readonly CommandDefinition[] = [
   }),
   command({
     name: "validate",
-    summary: "Check that the configuration is valid, without connecting to hosts",
+    summary: "Check the configuration without connecting to hosts",
     options: [
       ...variableOptions,
       engine(
@@ -265,7 +265,7 @@ const stateAccessCommands: readonly CommandDefinition[] = [
 const otherCommands: readonly CommandDefinition[] = [
   command({
     name: "kinds",
-    summary: "List the step and handler kinds, or show the reference for one kind",
+    summary: "List the kinds of steps and handlers, or describe one of them",
     args: [
       {
         name: "KIND",
@@ -360,8 +360,11 @@ export const commandSet: CommandRegistry = {
   ],
   groups,
   sections: {
-    "Main commands": ["init", "validate", "plan", "apply", "destroy", "drift", "status", "procedure", "run"],
-    "State commands": ["show", "output", "history", "state", "import", "workspace", "force-unlock"],
+    "Main commands":
+      "init validate plan apply destroy drift status history hosts run procedure kinds circuits explain fmt".split(
+        " ",
+      ),
+    "State commands": ["show", "output", "state", "import", "workspace", "force-unlock"],
     "Fleet commands": ["runs", "schedules", "shards", "worker", "dev-fleet"],
   },
   globals: globalOptions,

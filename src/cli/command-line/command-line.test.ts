@@ -89,14 +89,32 @@ describe("options for compatibility with OpenTofu", () => {
     });
   });
 
-  it("groups the commands in the help, starting with the main ones", () => {
+  it("lists only the main commands in the help, and says how to list the rest", () => {
     const help = parseBuiltIn("help");
+    const text = help.kind === "help" ? help.text : "";
+    expect(text.match(/(?<=^ {2})\S+/gm)).toEqual(commandSet.sections!["Main commands"]);
+    expect(text).toContain('"conn3x help -all"');
+  });
+
+  it("shows every option of apply once, with the usual ones first", () => {
+    const help = parseBuiltIn("apply", "-help");
+    const shown = (help.kind === "help" ? help.text : "").match(/(?<=^ {2}-)[a-z-]+/gm) ?? [];
+    const { options } = commandSet.commands.find(({ name }) => name === "apply")!;
+    const declared = [...options, ...commandSet.globals]
+      .filter(({ hidden }) => !hidden)
+      .map(({ name }) => name);
+    expect(shown.slice(0, 4)).toEqual(["auto-approve", "var", "var-file", "limit"]);
+    expect([...shown].sort()).toEqual([...declared, "help"].sort());
+  });
+
+  it("groups all commands in help -all, starting with the main ones", () => {
+    const help = parseBuiltIn("help", "-all");
     const blocks = (help.kind === "help" ? help.text : "")
       .split("\n\n")
       .filter((one) => /^.*ommands:/.test(one));
     expect(blocks.map((block) => [block.split(":")[0], block.match(/(?<=^ {2})\S+/gm)])).toEqual([
       ...Object.entries(commandSet.sections!),
-      ["Other commands", expect.arrayContaining(["fmt", "plugin", "help"])],
+      ["Other commands", expect.arrayContaining(["lint", "plugin", "help"])],
     ]);
   });
 
@@ -192,7 +210,7 @@ describe("parseCommandLine", () => {
 
   it("suggests the closest name for a misspelled command or option", () => {
     expect(parseError("paln")).toBe(
-      'Unknown command "paln". Did you mean "plan"? Run "conn3x help" to list the available commands.',
+      'Unknown command "paln". Did you mean "plan"? Run "conn3x help -all" to list the available commands.',
     );
     expect(parseError("plan", "-detailed-exitcod")).toBe(
       'Unknown option -detailed-exitcod. Did you mean "-detailed-exitcode"? Run "conn3x help plan" for usage.',

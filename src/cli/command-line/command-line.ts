@@ -6,6 +6,7 @@ import { CommanderError, InvalidArgumentError, Option, Command as Parser } from 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { type ArgumentSpec, type CommandDefinition, type CommandRegistry, formatUsage } from "../command.ts";
 import { type DeclaredOptionNames, normalizeArguments } from "./arguments.ts";
+import { groupOptions } from "./group-options.ts";
 import type { OptionSpec, ParsedOptions, RepeatableOptionValues } from "./option.ts";
 import { checkConsumedCommand, checkHelpTopic, translateParserError } from "./usage-errors.ts";
 
@@ -118,6 +119,11 @@ interface CommandLineParserHooks {
   ) => void;
 }
 
+const helpFooter = `
+Run "conn3x help COMMAND" for the options of a command.
+Run "conn3x help -all" to list all commands and the global options.
+`;
+
 function createParser(
   { commands, groups, sections = {}, globals }: CommandRegistry,
   words: readonly string[],
@@ -159,6 +165,17 @@ function createParser(
   }
   for (const [heading, names] of Object.entries(sections))
     for (const sub of program.commands) if (names.includes(sub.name())) sub.helpGroup(`${heading}:`);
+  // Subcommands copy the settings of the help when they are created, so this affects only the first level.
+  if (!words.includes("--all=true")) {
+    const [main = []] = Object.values(sections);
+    program
+      .configureHelp({
+        subcommandTerm: (sub) => sub.name(),
+        visibleCommands: ({ commands: all }) => all.filter((sub) => main.includes(sub.name())),
+        visibleOptions: () => [],
+      })
+      .on("afterHelp", () => hooks.write(helpFooter));
+  }
   return program;
 }
 
@@ -185,7 +202,8 @@ function addCommand(
     sub.argument(required ? `<${word}>` : `[${word}]`, text);
   }
   sub.action(() => call(command, sub.optsWithGlobals(), readArguments(args, sub.args)));
-  addOptions(sub, command.options, lists);
+  for (const [heading, specs] of groupOptions(command.options))
+    addOptions(sub.optionsGroup(`${heading}:`), specs, lists);
 }
 
 function addOptions(parser: Parser, specs: readonly OptionSpec[], lists: RepeatedOptionValue[]): void {

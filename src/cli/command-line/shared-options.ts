@@ -134,13 +134,10 @@ export const hostLogOptions = [
 const planFormat: SingleValueOptionSpec<"format"> = {
   kind: "value",
   name: "format",
-  value: "circuits|resources|markdown|html",
-  check: (value) =>
-    (planFormats as readonly string[]).includes(value)
-      ? undefined
-      : `must be ${planFormats.slice(0, -1).join(", ")} or ${planFormats.at(-1)}`,
+  value: "NAME",
+  check: oneOf(...planFormats),
   description:
-    "Output format of the plan: circuit steps (default), compiled resources, Markdown for a pull request comment, or an HTML page",
+    "Format of the plan: circuits (default), resources (as in OpenTofu), markdown (for a pull request) or html",
 };
 
 /** The `-out` option for HTML reports. `conn3x plan` declares its own `-out`, which can also save the plan. */

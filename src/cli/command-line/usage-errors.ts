@@ -118,7 +118,7 @@ function unknownCommandError(name: string, normalized: readonly string[], set: C
   return errorDiagnostic(
     "unknown-command",
     `Unknown command "${inGroup ? `${group} ` : ""}${name}"`,
-    `${advice}Run "conn3x help${inGroup ? ` ${group}` : ""}" to list the available commands.`,
+    `${advice}Run "conn3x help${inGroup ? ` ${group}` : " -all"}" to list the available commands.`,
   );
 }
 

@@ -183,7 +183,7 @@ function conclude({ stage }: DemoContext): void {
   stage.out(`
 ${bold("That is the core workflow.")} To get started, create a directory with a file such as web.circuit.hcl and add your
 hosts. Then run "conn3x plan" and "conn3x apply". To use the same circuit with OpenTofu or Terraform, run
-"conn3x compile". Run "conn3x help" to list all commands.
+"conn3x compile". Run "conn3x help" to list the main commands.
 `);
 }
 

@@ -1,6 +1,7 @@
 /** @module Renders the reference page of a command. */
 import { type CommandDefinition, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
+import { groupOptions } from "../command-line/group-options.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
 
@@ -18,7 +19,9 @@ export function renderCommandPage(command: CommandDefinition, globals: readonly 
       ["Argument", "Description"],
       args.map((arg) => [code(arg.name), `${arg.description}.${arg.required ? "" : " Optional."}`]),
     ),
-    optionTable("Option", options),
+    ...groupOptions(options).map(([heading, specs]) =>
+      optionTable(heading.replace("ptions", "ption"), specs),
+    ),
     optionTable("Global option", globals),
   );
 }

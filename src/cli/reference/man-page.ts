@@ -1,6 +1,7 @@
 /** @module Generates the conn3x(1) manual page with the macros from groff_man(7). */
 import { type CommandDefinition, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
+import { groupOptions } from "../command-line/group-options.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
 import { commandSet } from "../commands.ts";
 
@@ -40,7 +41,10 @@ const commandSection = (command: CommandDefinition): readonly string[] => [
   `.SS ${toRoff(`conn3x ${command.name} ${formatUsage(command)}`)}`,
   toRoff(`${command.summary}. ${command.description ?? ""}`),
   ...(command.args ?? []).map(({ name, description }) => item(name, description)),
-  ...optionItems(command.options),
+  ...groupOptions(command.options).flatMap(([heading, specs], i) => [
+    ...(i === 0 ? [] : [`.PP\n${heading}:`]),
+    ...optionItems(specs),
+  ]),
 ];
 
 const optionItems = (options: readonly OptionSpec[]): readonly string[] =>
