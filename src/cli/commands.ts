@@ -2,7 +2,13 @@
  * @module Lists all CLI commands. Their implementations are loaded on demand.
  */
 import { circuitsCommands } from "./circuits-commands.ts";
-import { type CommandDefinition, type CommandGroup, type CommandRegistry, command } from "./command.ts";
+import {
+  type CommandDefinition,
+  type CommandGroup,
+  type CommandRegistry,
+  command,
+  markPreview,
+} from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import { oneOf } from "./command-line/option.ts";
 import {
@@ -337,10 +343,10 @@ const groups: readonly CommandGroup[] = [
   { name: "workspace", summary: "Manage separate states of one configuration" },
   { name: "shards", summary: "Divide the state of a fleet into shards, or combine them" },
   { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
-  { name: "runs", summary: "Follow and control the runs that workers execute" },
-  { name: "schedules", summary: "Let workers check a fleet for drift at regular times" },
+  { name: "runs", summary: "Follow and control the runs that workers execute (preview)" },
+  { name: "schedules", summary: "Let workers check a fleet for drift at regular times (preview)" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },
-  { name: "migrate", summary: "Translate the configuration of another tool" },
+  { name: "migrate", summary: "Translate the configuration of another tool (preview)" },
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
 
@@ -351,10 +357,7 @@ export const commandSet: CommandRegistry = {
     ...hostCommands,
     ...stateAccessCommands,
     ...historyCommands,
-    ...workerCommands,
-    ...scheduleCommands,
-    ...migrateCommands,
-    scanCommand,
+    ...[...workerCommands, ...scheduleCommands, ...migrateCommands, scanCommand].map(markPreview),
     ...pluginCommands,
     ...otherCommands,
   ],

@@ -29,7 +29,7 @@ export const pluginCommands: readonly CommandDefinition[] = [
   }),
   command({
     name: "plugin test",
-    summary: "Run the conformance tests against a plug-in executable",
+    summary: "Run the conformance tests against a plug-in executable (preview)",
     description:
       "The tests check the step lifecycle and the handling of faults. The plug-in's operations run on the local machine with your privileges, unless the test case file specifies a host.",
     args: [
