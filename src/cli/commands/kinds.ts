@@ -14,7 +14,7 @@ export async function runKinds({ terminal, args }: CommandContext): Promise<Exit
   const [requested] = args;
   if (requested === undefined) {
     terminal.out(formatKindList(all, terminal.width));
-    terminal.out('\nRun "conn3x kinds KIND" to see the settings of a kind and an example.\n');
+    terminal.out('\nRun "conn3x kinds KIND" to see an example and the settings of a kind.\n');
     return 0;
   }
   const found = all.filter((kind) => listKindNames(kind).includes(requested));

@@ -23,6 +23,12 @@ describe("the kind reference for terminals", () => {
     },
   );
 
+  it("starts with the example and the settings that it uses", () => {
+    const [start = ""] = formatKind(kinds.get("conn3x_file")!, 80).split("\nDescription\n");
+    expect(start).toMatch(/^file\n\n.*\n\nExample\n/);
+    expect(start.match(/(?<=^ {2})\w+(?= \()/gm)).toEqual(["path", "content", "mode", "owner"]);
+  });
+
   it("marks settings that are required, sensitive or checked for drift", () => {
     const text = formatKind(kinds.get("conn3x_file")!, 80);
     expect(text).not.toMatch(/^ {2}(when|later_edits) \(/m);

@@ -39,26 +39,35 @@ export function formatSummaryList(rows: readonly (readonly [string, string])[], 
 }
 
 /**
- * Formats the help for one step or handler type: its description, example, settings and read-only attributes. `width`
- * is in columns.
+ * Formats the help for one step or handler type. It starts with the example and the usual settings, which are those that
+ * are required or appear in the example. `width` is in columns.
  */
 export function formatKind(kind: KindReference, width: number): string {
-  const { schema, type, example } = kind;
-  const settings = Object.entries(splitSettings(kind).block.attributes).filter(([, attribute]) =>
-    isConfigurable(attribute),
-  );
-  const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
+  const { schema, type, example = "" } = kind;
+  // An example may also contain blocks of other kinds.
+  const blocks =
+    example.match(new RegExp(`^( *)${getHandlerBlockName(kind.name)} \\{$.*?^\\1\\}`, "gms")) ?? [];
+  const used = new Set(blocks.flatMap((block) => block.match(/\w+(?= +=)/g) ?? []));
+  const settings = (isUsual: boolean) =>
+    Object.entries(splitSettings(kind).block.attributes)
+      .filter(([name, a]) => isConfigurable(a) && Boolean(a.required || used.has(name)) === isUsual)
+      .map(([name, a]) => formatSetting(schema, name, a, width));
+  const attributes = Object.entries(schema.attributes)
+    .filter(([, a]) => !isConfigurable(a))
+    .map(([name, a]) => formatEntry(name, formatSettingType(a), a.description, width));
+  const section = (title: string, parts: readonly string[]) =>
+    parts.length === 0 ? [] : [`${title}\n\n${parts.join("")}`];
+  const summary = firstSentence(schema.description);
   return [
-    `${getKindDisplayName(kind)}\n\n${paragraph(schema.description, width)}`,
-    ...(example === undefined ? [] : [`Example\n\n${indentLines(example)}`]),
-    ...(settings.length === 0
-      ? []
-      : [`Settings\n\n${settings.map(([name, a]) => formatSetting(schema, name, a, width)).join("")}`]),
-    ...(found.length === 0
-      ? []
-      : [
-          `Read-only attributes\n\n${found.map(([name, a]) => formatEntry(name, formatSettingType(a), a.description, width)).join("")}`,
-        ]),
+    ...section(getKindDisplayName(kind), [wrapMarkdown(summary, 0, width)]),
+    ...section("Example", example === "" ? [] : [indentLines(example)]),
+    ...section("Usual settings", settings(true)),
+    ...section(
+      "Description",
+      summary === schema.description ? [] : [wrapMarkdown(schema.description, 2, width)],
+    ),
+    ...section("Other settings", settings(false)),
+    ...section("Read-only attributes", attributes),
     kind.compiledAs
       ? `This kind compiles to a ${type} resource ${kind.compiledAs}.\n`
       : `The ${type} resource has the same settings.\n`,
@@ -85,8 +94,6 @@ function formatSetting(
 
 export const formatEntry = (name: string, notes: string, description: string, width: number): string =>
   `  ${name} (${notes})\n${wrapMarkdown(description, 6, width)}`;
-
-const paragraph = (text: string, width: number): string => wrapMarkdown(text, 0, width);
 
 const wrapMarkdown = (text: string, indent: number, width: number): string =>
   wrap(stripLinks(text), Math.max(20, Math.min(width, maxWidth) - indent))
