@@ -95,14 +95,6 @@ export const command = <const Spec extends OptionSpec>(
   },
 ): CommandDefinition => declared;
 
-/** Marks a command as a preview in its summary and description. */
-export const markPreview = (defined: CommandDefinition): CommandDefinition => ({
-  ...defined,
-  summary: `${defined.summary} (preview)`,
-  description:
-    `${defined.description ?? ""} As a preview, its options and output may change in any release.`.trimStart(),
-});
-
 /** A group of subcommands that share their first word, such as `state`. */
 export interface CommandGroup {
   readonly name: string;

@@ -2,13 +2,7 @@
  * @module Lists all CLI commands. Their implementations are loaded on demand.
  */
 import { circuitsCommands } from "./circuits-commands.ts";
-import {
-  type CommandDefinition,
-  type CommandGroup,
-  type CommandRegistry,
-  command,
-  markPreview,
-} from "./command.ts";
+import { type CommandDefinition, type CommandGroup, type CommandRegistry, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import { oneOf } from "./command-line/option.ts";
 import {
@@ -349,6 +343,14 @@ const groups: readonly CommandGroup[] = [
   { name: "migrate", summary: "Translate the configuration of another tool (preview)" },
   { name: "plugin", summary: "Create and test a custom step kind" },
 ];
+
+/** Marks a command as a preview in its summary and description. */
+const markPreview = (defined: CommandDefinition): CommandDefinition => ({
+  ...defined,
+  summary: `${defined.summary} (preview)`,
+  description:
+    `${defined.description ?? ""} As a preview, its options and output may change in any release.`.trimStart(),
+});
 
 /** The complete set of `conn3x` commands and global options. */
 export const commandSet: CommandRegistry = {

@@ -166,7 +166,7 @@ function createParser(
   for (const [heading, names] of Object.entries(sections))
     for (const sub of program.commands) if (names.includes(sub.name())) sub.helpGroup(`${heading}:`);
   // Subcommands copy the settings of the help when they are created, so this affects only the first level.
-  if (!words.includes("--all=true")) {
+  if (!words.some((word) => /^--all(=true)?$/.test(word))) {
     const [main = []] = Object.values(sections);
     program
       .configureHelp({
