@@ -46,7 +46,7 @@ describe.each(["otherkey", "nobody", "changed"])("a host that cannot be read: %s
       const rest = at === -1 ? [] : command.slice(at);
       const limits = [`-limit=a1,${name}`, `-limit=${name}`, `-limit=a1,${name},!${name}`];
       // The runs are concurrent, so commands that lock the state must wait for the lock.
-      const lockOptions = /^(?:apply|refresh|plan)$/.test(command[0]!) ? ["-lock-timeout=30s"] : [];
+      const lockOptions = /^(?:apply|plan)$/.test(command[0]!) ? ["-lock-timeout=30s"] : [];
       const done = await Promise.all(
         limits.map((limit) => conn3x(...options, ...lockOptions, "-var=trouble=true", limit, ...rest)),
       );
