@@ -65,7 +65,7 @@ const layers = parseTable({
     revision resources compiler core engine engine/json analyzers`,
   scan: "values diagnostics lang/regexp lang/hcl secrets resources compiler analyzers survey",
   "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
-  "sdk/kind": "values values/schema diagnostics host/shell revision resources",
+  "sdk/kind": "resources",
   "sdk/api":
     "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers fleet",
   "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
@@ -336,7 +336,7 @@ describe("src/resources", () => {
     expect(forbidden).toEqual([]);
   });
 
-  test("a kind imports only its own family and the API that conn3x/kind exports", () => {
+  test("a kind imports only its own family and the framework's index.ts", () => {
     const api = "src/resources/framework/index.ts";
     const forbidden = findImports(({ file, target }) => {
       const family = findFamily(file);
@@ -344,7 +344,6 @@ describe("src/resources", () => {
       return isKind && target !== api && findFamily(target) !== family;
     });
     expect(forbidden).toEqual([]);
-    expect(read("src/sdk/kind/index.ts")).toContain('export * from "../../resources/framework/index.ts";');
   });
 
   test("no kind uses the untyped objects or hooks of the core", () => {

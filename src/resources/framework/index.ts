@@ -1,5 +1,5 @@
 /**
- * @module The API for writing kinds (resource types), which the package exports as `conn3x/kind`. Built-in kinds must
+ * @module The API for writing kinds (resource types), of which `conn3x/kind` exports a part. Built-in kinds must
  * import all shared code through this module. The essential API is exported here, and the optional helpers come from
  * `toolkit.ts`.
  */

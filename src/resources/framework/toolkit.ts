@@ -1,6 +1,6 @@
 /**
- * @module Helpers that are shared by the built-in resource types and are also available to plug-ins. They are exported
- * through `index.ts`. `src/resources/README.md` lists them by task.
+ * @module Helpers that are shared by the built-in resource types. They are exported through `index.ts`.
+ * `src/resources/README.md` lists them by task.
  */
 
 // Helpers for paths and directories, including checks against tampering by other users.
