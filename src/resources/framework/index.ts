@@ -30,18 +30,16 @@ export { defineAction } from "./define-action.ts";
 export { defineStep } from "./define-step.ts";
 export { reportReadFailure } from "./step-lifecycle.ts";
 export { defineHostCheck, type HostCheck } from "./host-check.ts";
-export type { LocalFile, LocalFiles } from "./local-file.ts";
-export type { ServiceRestart, ServiceStart } from "./service-restart.ts";
+export type { LocalFiles } from "./local-file.ts";
+export type { ServiceStart } from "./service-restart.ts";
 export type { ActionKind, Kind, KindReference, StepKind } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
 export { type PlanDetail, isPrivateFile, maxDiffBytes } from "./plan-display.ts";
-export type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
+export type { IsSetAccessor } from "./object-request.ts";
 export type {
   ClaimsRequest,
   IdHooks,
-  IdRequest,
-  OccupancyHooks,
 } from "./occupancy-hooks.ts";
 export type {
   ApplyRequest,
@@ -49,37 +47,24 @@ export type {
   BatchHooks,
   BatchPredictRequest,
   CheckRequest,
-  CommonDefinition,
-  DataLossHooks,
   DecideRequest,
   DeleteRequest,
-  DisplayHooks,
-  ExecutionHooks,
-  Existence,
   ExistsRequest,
-  FactsRequest,
   FollowUpHooks,
-  HostSecret,
-  ImportHooks,
   ModifyRequest,
-  IsIgnoredAccessor,
-  PlanHooks,
   PlanRequest,
   PreconditionRequest,
   PrefetchRequest,
   Problems,
   ReadFailureRequest,
-  ReadHooks,
   ReadRequest,
-  RemovalHooks,
   ResultRequest,
-  ReturnedValues,
   SettingsDiff,
   StepDefinition,
   ValidateRequest,
 } from "./step-definition.ts";
 export type { ChangeContext } from "../../revision/decide-instance-action.ts";
-export type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
+export type { ContentChange } from "../../revision/plan-decision.ts";
 
 // Declaring, reading and comparing settings.
 export {
@@ -119,10 +104,9 @@ export {
   type Settings,
   type PartialValues,
   type Stored,
-  type WithValidReferences,
 } from "./typed-settings.ts";
 export type { SettingChange } from "../../revision/setting-change.ts";
-export { at, type Path, pathEquals } from "../../values/path.ts";
+export { at, pathEquals } from "../../values/path.ts";
 export {
   isPlainObject,
   type MaybeUnknown,
@@ -135,18 +119,13 @@ export { compareText } from "../../values/set-order.ts";
 export {
   type Attribute,
   type AttributeOptions,
-  type AttributeSchema,
-  type BlockSchema,
   bool,
   type DeclaredAttribute,
   dynamic,
-  hideValues,
   number,
   numberList,
   ofType,
   oneOf,
-  type References,
-  type ResourceSchema,
   type Show,
   string,
   stringList,
@@ -156,7 +135,7 @@ export { boolType, listOf, mapOf, numberType, objectOf, stringType } from "../..
 export { numberValue, Unknown } from "../../values/value.ts";
 
 // Queries, operations and shell scripts.
-export { type Interpolated, lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
+export { lines, quote, raw, script, Script, tidy } from "../../host/shell/script.ts";
 export { registerFragment } from "../../host/shell/shared-script-fragments.ts";
 export { reportSlowRead } from "../../host/shell/slow-command-signal.ts";
 export {
@@ -175,7 +154,6 @@ export {
   type TreeUploadPart,
   slowScript,
   type UnconfirmedChangeOperation,
-  type WaitOperation,
 } from "./operation.ts";
 export {
   unreadable,
@@ -200,7 +178,6 @@ export {
 // Errors and warnings.
 export {
   type Diagnostic,
-  type DiagnosticLocation,
   errorDiagnostic,
   warningDiagnostic,
 } from "../../diagnostics/diagnostic.ts";

@@ -315,7 +315,7 @@ export { groupBy } from "../../values/group-by.ts";
 export { isWithin, removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
-export { isJsonArray, isJsonObject, type Json, type JsonObject } from "../../values/json/json-tree.ts";
+export { isJsonArray, isJsonObject, type Json } from "../../values/json/json-tree.ts";
 export { editedSuffix, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
 export { describeKeptFiles, describeLostEdits } from "./modified-content.ts";
 export { listOldValues } from "./old-values.ts";
