@@ -59,7 +59,7 @@ async function prepareExample(fileName: string, example: string, hostName: strin
     writeFileSync(key, host.privateKey, { mode: 0o600 });
     const login = `user = "${host.user}", private_key_file = "${key}", host_key = "${host.hostKey}", agent = false`;
     text = text.replace(
-      new RegExp(`${name} = .*`),
+      new RegExp(`${name} = (?:"[^"]*"|{.*})`),
       `${name} = { address = "${host.address}", port = ${host.port}, ${login} }`,
     );
   }
@@ -72,6 +72,14 @@ async function prepareExample(fileName: string, example: string, hostName: strin
 }
 
 describe("README", () => {
+  test("the plan is the real output for the circuit", async () => {
+    const { cwd, files } = await prepareExample("web.circuit.hcl", circuit, "host.name");
+    const { status, stdout, stderr } = await program.run(["plan"], { cwd });
+    expect([status, stderr], stdout).toEqual([0, ""]);
+    const [, shown] = /^```text\n(.*?)^```/ms.exec(readme) ?? [];
+    expect(shown).toBe(stdout.trimStart().replace(new RegExp(`${files}/web\\d`, "g"), nginxDirectory));
+  }, 60_000);
+
   test("the plain resources revert a manual edit and reload nginx only on the edited host", async () => {
     const { cwd, editWeb2 } = await prepareExample("main.tf", resources, "each.key");
     const apply = await program.run(["apply", "-auto-approve"], { cwd });
