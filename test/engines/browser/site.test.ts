@@ -61,12 +61,12 @@ describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { tim
     ]);
     const firstPages = await page.locator(".part-title + li > span > a[href]").all();
     expect(await Promise.all(firstPages.map((link) => link.getAttribute("href")))).toEqual([
-      "docs/tutorials/getting-started.html",
-      "docs/tutorials/plain-resources.html",
       "docs/guides/install.html",
-      "docs/concepts/plans.html",
-      "docs/reference/index.html",
-      "CHANGELOG.html",
+      "docs/tutorials/plain-resources.html",
+      "docs/guides/editors.html",
+      "docs/concepts/how-it-works.html",
+      "docs/reference/language.html",
+      "docs/compatibility.html",
     ]);
   });
 
