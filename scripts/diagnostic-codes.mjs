@@ -203,17 +203,15 @@ export function diagnosticsPage(uses, links) {
 
 # Diagnostic codes
 
-Every error and warning has a code, which \`-json\` output contains as the member \`code\`. Match on the code in scripts: codes are
-stable, but the wording of a summary or detail can change in any release.
+Every error and warning has a code, which \`-json\` output contains as the member \`code\`. The linked codes have
+[a longer explanation](errors.md), which \`conn3x explain CODE\` also prints. Only those codes are [stable](../compatibility.md).
 
 \`\`\`sh
-conn3x validate -json | jq '.diagnostics[] | select(.code == "unused-handler")'
+conn3x validate -json | jq '.diagnostics[] | select(.code == "dependency-cycle")'
 \`\`\`
 
 The diagnostics of the Conn3x provider keep their codes with \`-engine\`. When you run \`tofu\` or \`terraform\` directly, the output has no
 codes, because the provider protocol has no field for them.
-
-Linked codes have [a longer explanation](errors.md), which \`conn3x explain CODE\` also prints.
 
 ## Diagnostics from other sources
 

@@ -13,8 +13,8 @@ export type Severity = "error" | "warning";
 export interface Diagnostic {
   readonly severity: Severity;
   /**
-   * The identifier of the problem in lower-case kebab case, such as `unknown-kernel-parameter`. Unlike the message, the
-   * code is stable, so programs can match on it. docs/reference/diagnostics.md lists all codes.
+   * The identifier of the problem in lower-case kebab case, such as `unknown-kernel-parameter`. It is stable only if
+   * `conn3x explain` has an explanation for it. docs/reference/diagnostics.md lists all codes.
    */
   readonly code: string;
   /** A one-line title for the problem, without a final period. */

@@ -19,7 +19,7 @@ export interface ValidateJson {
 
 export interface DiagnosticJson {
   readonly severity: Severity;
-  /** The stable {@link Diagnostic.code}. This field is an addition to OpenTofu's format. */
+  /** The {@link Diagnostic.code}. This field is an addition to OpenTofu's format. */
   readonly code: string;
   readonly summary: string;
   readonly detail: string;

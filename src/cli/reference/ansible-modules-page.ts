@@ -9,6 +9,7 @@ export function ansibleModulesPage(): string {
   );
   return page(
     "# Ansible modules",
+    "> `conn3x migrate` is a [preview](../compatibility.md#previews), and may change in any release.",
     "[`conn3x migrate ansible`](../guides/migrate-from-ansible.md) translates the following modules, with or without the name of their collection. A task is manual if it uses another module, or a parameter that the translation does not support.",
     table(
       ["Module", "Translation"],

@@ -1,6 +1,6 @@
 /**
- * @module `conn3x`: the programmatic API for compiling, planning and applying a configuration. Its exports follow
- * semantic versioning.
+ * @module `conn3x`: the programmatic API for compiling, planning and applying a configuration. Its exports are
+ * covered by docs/compatibility.md.
  *
  * @example
  * import { openPlan, planHasChanges } from "conn3x";

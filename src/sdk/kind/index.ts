@@ -1,6 +1,6 @@
 /**
- * @module `conn3x/kind`: the API for writing custom step and handler types, which are called kinds. Each export is a
- * promise (docs/compatibility.md), and must be listed in docs/reference/kind-api.md.
+ * @module `conn3x/kind`: the API for writing custom step and handler types, which are called kinds. Its exports are
+ * covered by docs/compatibility.md, and must be listed in docs/reference/kind-api.md.
  *
  * A kind does not perform I/O itself. It declares settings, provides a POSIX `sh` script that inspects the host, parses
  * the script's output, and returns a list of operations. Conn3x connects to the host, computes the plan and runs the
