@@ -7,19 +7,19 @@ import {
   constants,
   existsSync,
   fstatSync,
-  fsyncSync,
   lstatSync,
   readdirSync,
   type Stats,
   statSync,
 } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
+import { crc32 } from "node:zlib";
 import { mkdirSync, openSync, renameSync, rmSync, writeFileSync } from "../files/write.ts";
 import { formatEntries, type IndexedEntries, openEntries } from "./indexed-entries.ts";
 
 /** A file that stores a V8 code cache. Its methods never throw. */
 export interface CodeCacheFile {
-  /** Returns the entries of a valid cache. The file stays open, so another run can replace it at any time. */
+  /** Returns the intact entries of a valid cache. The file stays open, so another run can replace it at any time. */
   open(): IndexedEntries | undefined;
   /** Writes the cache. The `entries` callback is not called if the location is not writable. */
   write(entries: () => ReadonlyMap<string, Buffer>): void;
@@ -65,7 +65,7 @@ function removeOldest(directory: string): void {
     .filter((name) => /\.cache(?:\.\d+)?$/.test(name))
     .map((name) => join(directory, name))
     .sort((one, other) => lstatSync(other).mtimeMs - lstatSync(one).mtimeMs);
-  for (const path of newestFirst.slice(maxCaches - 1)) rmSync(path, { force: true });
+  for (const path of newestFirst.slice(maxCaches - 1)) rmSync(path, { force: true, recursive: true });
 }
 
 /**
@@ -78,7 +78,7 @@ function cacheFile(path: string, identity: string, prepare: () => boolean): Code
     open: () => openValidCache(path, stamp),
     write(entries) {
       try {
-        if (prepare()) writeAtomically(path, () => formatEntries(new Map(entries()).set("stamp", stamp)));
+        if (prepare()) writeAtomically(path, () => formatWithChecksums([...entries(), ["stamp", stamp]]));
       } catch {
         // The cache is optional, so errors such as a read-only directory or a full disk are ignored.
       }
@@ -90,8 +90,10 @@ function openValidCache(path: string, stamp: Buffer): IndexedEntries | undefined
   let descriptor: number | undefined;
   try {
     descriptor = openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-    const entries = isPrivate(fstatSync(descriptor)) ? openEntries(descriptor) : undefined;
-    if (entries?.get("stamp")?.equals(stamp)) return withoutReadErrors(entries);
+    const entries = isPrivate(fstatSync(descriptor))
+      ? withoutDamagedEntries(openEntries(descriptor))
+      : undefined;
+    if (entries?.get("stamp")?.equals(stamp)) return entries;
   } catch {
     // The file is missing, or its index is damaged.
   }
@@ -99,12 +101,33 @@ function openValidCache(path: string, stamp: Buffer): IndexedEntries | undefined
   return undefined;
 }
 
-/** Treats an entry that cannot be read as missing. NFS reports ESTALE after another machine has replaced the file. */
-const withoutReadErrors = (entries: IndexedEntries): IndexedEntries => ({
+const checksumSize = 4;
+
+/** Includes the name, because a damaged index can assign intact bytecode to another module. */
+const computeChecksum = (name: string, content: Buffer): number => crc32(content, crc32(name));
+
+function formatWithChecksums(entries: readonly (readonly [string, Buffer])[]): Buffer {
+  const checked = new Map<string, Buffer>();
+  for (const [name, content] of entries) {
+    const entry = Buffer.concat([content], content.length + checksumSize);
+    entry.writeUInt32LE(computeChecksum(name, content), content.length);
+    checked.set(name, entry);
+  }
+  return formatEntries(checked);
+}
+
+/**
+ * Treats a damaged or unreadable entry as missing. Release builds of V8 do not verify bytecode, and crash if it is damaged.
+ * NFS reports ESTALE after another machine has replaced the file.
+ */
+const withoutDamagedEntries = (entries: IndexedEntries): IndexedEntries => ({
   ...entries,
   get(name) {
     try {
-      return entries.get(name);
+      const entry = entries.get(name);
+      if (entry === undefined) return undefined;
+      const content = entry.subarray(0, -checksumSize);
+      return entry.readUInt32LE(content.length) === computeChecksum(name, content) ? content : undefined;
     } catch {
       return undefined;
     }
@@ -112,15 +135,16 @@ const withoutReadErrors = (entries: IndexedEntries): IndexedEntries => ({
 });
 
 /**
- * Writes a cache file atomically. It calls `fsync` because V8 does not detect corrupt bytecode, and uses synchronous
- * I/O because the process may be exiting.
+ * Writes a cache file atomically, with synchronous I/O because the process may be exiting. It needs no `fsync`, because
+ * the checksums detect a file that a power failure has left incomplete.
  */
 function writeAtomically(path: string, content: () => Buffer): void {
   const temporary = `${path}.${process.pid}`;
   const descriptor = openSync(temporary, "wx", 0o600);
   try {
     writeFileSync(descriptor, content());
-    fsyncSync(descriptor);
+    // A rename replaces every other type of file.
+    if (lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) rmSync(path, { recursive: true });
     renameSync(temporary, path);
   } finally {
     closeSync(descriptor);

@@ -61,7 +61,7 @@ test.each([
   ).toEqual([]);
 });
 
-test("an installation that only plans gets a code cache, which remains valid in a copy", async () => {
+test("an installation that only plans gets a code cache, which remains valid in a copy and recovers from damage", async () => {
   // Other tests use the same program, and its cache.
   const copy = join(cwd, "installation");
   cpSync(dirname(program.file), copy, { recursive: true, filter: (path) => !path.includes(".cache") });
@@ -72,6 +72,13 @@ test("an installation that only plans gets a code cache, which remains valid in 
   expect(await countUncached()).toBe(0);
   cpSync(copy, `${copy}-restored`, { recursive: true });
   expect(await countUncached(`${copy}-restored`)).toBe(0);
+  const file = join(copy, "conn3x-modules.pack.cache");
+  const bytes = readFileSync(file);
+  // The index and the end of the file stay intact, so that the cache is still opened.
+  for (let at = bytes.indexOf("\n") + 500; at < bytes.length - 500; at += 5000) bytes[at]! ^= 0xff;
+  writeFileSync(file, bytes);
+  expect(await countUncached()).toBeGreaterThan(100);
+  expect(await countUncached()).toBe(0);
 });
 
 test("loads the character tables from their separate bundle", async () => {

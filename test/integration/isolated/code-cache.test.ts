@@ -1,16 +1,7 @@
 /** Tests the module loader and its code cache. */
 import { execFileSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdtempSync, renameSync, rmSync, statSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { buildSync } from "esbuild";
@@ -98,14 +89,6 @@ test("does not follow a symbolic link in place of the cache", () => {
   // A run that had read the complete cache would not write a new one.
   run(file);
   expect(statSync(`${file}.cache`).ino).not.toBe(statSync(`${file}.other`).ino);
-});
-
-test("leaves no temporary file if the cache cannot be written", () => {
-  const file = createCachedPack();
-  rmSync(`${file}.cache`);
-  mkdirSync(`${file}.cache`);
-  run(file);
-  expect(readdirSync(dirname(file))).toEqual(["a.pack", "a.pack.cache"]);
 });
 
 test("reads an index of any size", () => {
