@@ -17,6 +17,7 @@ import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startFaultProxy } from "../../../src/host/ssh/testing/fault-proxy.ts";
+import { type HostileServer, startHostileServer } from "../hostile-servers/hostile-server.ts";
 
 let host: DemoHost;
 let directory: string;
@@ -369,20 +370,31 @@ describe("unresponsive hosts", () => {
 });
 
 describe("a private key that cannot sign", () => {
-  let privateKey: string;
-  beforeAll(() => {
+  let server: HostileServer;
+  let settings: Parameters<typeof attempt>[0];
+  afterAll(() => server.close());
+  beforeAll(async () => {
+    // The client signs only if the server accepts the key.
+    server = await startHostileServer({
+      does: "accepts every key and password",
+      authenticating: (_victim, offer) =>
+        ["publickey", "password"].includes(offer.method)
+          ? offer.accept()
+          : offer.reject(["publickey", "password"]),
+    });
     const jwk = generateKeyPairSync("rsa", { modulusLength: 3072 }).privateKey.export({ format: "jwk" });
     // OpenSSL loads a key with an even modulus, but fails to sign with it.
     const modulus = Buffer.from(jwk.n!, "base64url").fill(0, 383);
     const damaged = createPrivateKey({ key: { ...jwk, n: modulus.toString("base64url") }, format: "jwk" });
-    privateKey = damaged.export({ format: "pem", type: "pkcs1" }).toString();
+    const privateKey = damaged.export({ format: "pem", type: "pkcs1" }).toString();
+    settings = { port: server.login.port, hostKey: server.login.hostKey, privateKey };
   });
 
   it("does not prevent a login with the next credential", async () => {
-    expect(await attempt({ privateKey, password: "open sesame" })).toBe("in\n");
+    expect(await attempt({ ...settings, password: "open sesame" })).toBe("in\n");
   });
 
   it("fails the login if there is no other credential", async () => {
-    expect((await failure({ privateKey, password: undefined })).code).toBe("login_refused");
+    expect((await failure({ ...settings, password: undefined })).code).toBe("login_refused");
   });
 });

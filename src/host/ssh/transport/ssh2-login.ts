@@ -14,7 +14,6 @@ import { HostError, printableExcerpt } from "../host-error.ts";
 import { probeHostCertificate } from "./certificate-probe.ts";
 import { type NegotiatedAlgorithms, offeredAlgorithms, weakAlgorithmWarnings } from "./offered-algorithms.ts";
 import { captureGreeting, captureServerMessages, ignoreAnnouncedKeys } from "./server-messages.ts";
-import { signWithoutQuery } from "./sign-without-query.ts";
 import { type MonitoredSocket, type Ssh2Connection, wrapClient } from "./ssh2-connection.ts";
 import type { Ssh2Error } from "./ssh2-errors.ts";
 import {
@@ -142,7 +141,6 @@ export async function logIn(
       authHandler: createAuthHandler(authentication, policy, progress, attempt.report, outcome.reject),
     });
     ignoreAnnouncedKeys(client);
-    signWithoutQuery(client);
     progress.traffic = watchTraffic(opened.stream, (why) => onExcess(why));
     collectServerMessages(client, opened, progress, () =>
       outcome.reject(passwordExpiredError(login, `${progress.banner}\n${progress.reported}`)),
