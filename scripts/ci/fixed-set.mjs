@@ -50,6 +50,10 @@ export const fixedSet = findTestFiles([
   "test/integration/ssh/login",
   "test/e2e/attacks",
 
+  // Updates of dependencies
+  "test/integration/cli/loaded-code",
+  "test/integration/ssh/ssh2-patches",
+
   // OpenTofu, Terraform and Temporal
   "test/e2e/engines/handlers",
   "test/e2e/engines/data-sources",
