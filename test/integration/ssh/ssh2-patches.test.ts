@@ -1,7 +1,12 @@
-/** Tests each use of a private part of `ssh2`'s client, so that an update cannot break one unnoticed. */
+/** Tests each use of a private part of `ssh2`, so that an update cannot break one unnoticed. */
 import { generateKeyPairSync } from "node:crypto";
+import { once } from "node:events";
 import { connect } from "node:net";
-import { expect, onTestFinished, test } from "vitest";
+import { buffer } from "node:stream/consumers";
+import { promisify } from "node:util";
+import ssh2 from "ssh2";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { createSender } from "../../../src/cli/demo/host/channel-output-writer.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
@@ -67,11 +72,17 @@ test("reports a key that the host accepts only together with another credential"
   expect(outcome).toContain("but requires further authentication");
 });
 
-test("ignores the host keys that a server announces", async () => {
-  // `ssh2` would end the connection, because it cannot parse this key.
-  const key = text(text("unknown-type"));
-  const sent = packet(message.globalRequest, text("hostkeys-00@openssh.com"), Buffer.of(0), key);
-  expect(await query({ requested: (victim) => void victim.send(sent) })).toBe("in\n");
+test("declines the host keys that a server announces", async () => {
+  const declined = vi.fn();
+  await query({
+    requested({ client, send }) {
+      const { _protocol } = client as unknown as { _protocol: { _handlers: Record<string, unknown> } };
+      _protocol._handlers.REQUEST_FAILURE = declined;
+      const wantsReply = Buffer.of(1);
+      send(packet(message.globalRequest, text("hostkeys-00@openssh.com"), wantsReply));
+    },
+  });
+  expect(declined).toHaveBeenCalled();
 });
 
 test("offers an RSA key with each SHA-2 algorithm", async () => {
@@ -112,4 +123,22 @@ test("fails a connection that sends data after the end of a channel that is not 
 
 test("fails a connection that requests tiny packets", async () => {
   expect(await query(oneBytePacketSize)).toContain("packet size that is too small");
+});
+
+test("the demo host sends each chunk once if both streams exceed the client's window", async () => {
+  const size = 3 * 2 ** 20;
+  const { port } = await startServer({
+    command(_victim, { stream }) {
+      const sender = createSender(stream);
+      for (const name of ["stdout", "stderr"] as const) sender.send(name, Buffer.alloc(size), () => {});
+      sender.end();
+    },
+  });
+  const client = new ssh2.Client().connect({ host: "127.0.0.1", port, username: "anybody" });
+  await once(client, "ready");
+  const channel = await promisify<string, ssh2.ClientChannel>(client.exec.bind(client))("print");
+  const received = await Promise.all([buffer(channel), buffer(channel.stderr)]);
+  // The server is closed first, which resets the connection.
+  client.on("error", () => {}).end();
+  expect(received.map(({ length }) => length)).toEqual([size, size]);
 });
