@@ -73,7 +73,7 @@ const projects = [
     name: "vm",
     include: testsIn(...tiers.vm),
     // An emulated machine occupies a whole core.
-    maxWorkers: 1,
+    maxWorkers: 2,
     sequence: { groupOrder: 2 },
     testTimeout: 1_200_000,
     // The first hook builds and boots the machine.

@@ -56,7 +56,7 @@ const effects = {
 describeVm("a real boot", () => {
   const vm = reserveVm();
 
-  test("keeps every declared value, and succeeds after the steps are removed", async () => {
+  test("keeps every declared value", async () => {
     const [host] = vm.hosts;
     const output = async (script: string) => (await host.exec(script)).stdout.trim();
     async function expectEffects(): Promise<void> {
@@ -82,13 +82,10 @@ describeVm("a real boot", () => {
     await run("plan -detailed-exitcode");
 
     await run("destroy -auto-approve");
-    await host.reboot();
-    expect(await output("systemctl is-system-running; cat /etc/fstab; swapon; lvs; podman ps -aq")).toBe(
-      "running\nLABEL=root / ext4 errors=remount-ro 0 1",
-    );
   });
 
-  test("succeeds after line steps have tried to break fstab and sshd", async () => {
+  // A reboot is slow under emulation, so this one also checks the destroy of the previous test.
+  test("succeeds after a destroy, and after line steps have tried to break fstab and sshd", async () => {
     const [host] = vm.hosts;
     for (const [path, line] of [
       ["/etc/fstab", "/dev/missing /srv/data ext4 defaults 0 2"],
@@ -101,6 +98,9 @@ describeVm("a real boot", () => {
       expect(await run("apply -auto-approve", 1)).toContain("The change was rolled back.");
     }
     await host.reboot();
-    expect(await host.must("systemctl is-system-running; systemctl is-active ssh")).toBe("running\nactive\n");
+    const { stdout } = await host.exec(
+      "systemctl is-system-running; systemctl is-active ssh; cat /etc/fstab; swapon; lvs; podman ps -aq",
+    );
+    expect(stdout.trim()).toBe("running\nactive\nLABEL=root / ext4 errors=remount-ro 0 1");
   });
 });

@@ -44,7 +44,7 @@ describeVm("SELinux", () => {
   labContractSuite(lab, import.meta.filename);
 
   // This test is last, because it leaves SELinux disabled.
-  test("disabling takes effect after a reboot, and re-enabling requires permissive mode first", async () => {
+  test("disabling takes effect after a real boot, and re-enabling requires permissive mode first", async () => {
     expect(await planText("selinux", { mode: "disabled" })).toContain(
       "permissive until the host is rebooted",
     );

@@ -25,7 +25,7 @@ export interface VmRecord {
 }
 
 /** A nested virtual machine can have `/dev/kvm` although its CPU cannot run guests, so the CPU flags decide. */
-function supportsKvm(): boolean {
+export function supportsKvm(): boolean {
   return /^flags\b.*\b(?:vmx|svm)\b/m.test(readFileSync("/proc/cpuinfo", "utf8"));
 }
 
