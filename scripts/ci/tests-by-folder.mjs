@@ -59,7 +59,13 @@ export const testsByFolder = {
   "src/core": ["contract", "e2e/engines/lifecycle", "e2e/exact-removal"],
   "src/core/claims": ["contract/claims", "contract/shared-objects", "e2e/claims"],
   "src/core/credentials": ["engines/credentials", "e2e/logins/credentials"],
-  "src/core/guards": ["e2e/logins/guards", "e2e/logins/guarded-objects", "e2e/logins/current-login"],
+  "src/core/guards": [
+    "e2e/logins/guards",
+    "e2e/logins/accepted-changes",
+    "e2e/logins/guarded-objects",
+    "e2e/logins/guarded-environment",
+    "e2e/logins/current-login",
+  ],
   "src/diagnostics": ["integration/secrets", "integration/cli/hostile-text"],
   "src/engine": [
     "integration/engine",

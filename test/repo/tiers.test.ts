@@ -47,7 +47,7 @@ test("only isolated tests mock a module", () => {
 const clockReaders = {
   "test/e2e/faults/interruption.test.ts": "kills a run after a fraction of its duration",
   "test/e2e/faults/lost-runner.ts": "kills a run after a fraction of its duration",
-  "test/e2e/faults/lost-state.test.ts": "kills a run after a fraction of its duration",
+  "test/e2e/faults/lost-state-suite.ts": "kills a run after a fraction of its duration",
   "test/e2e/fleet/faults/fault-lane.ts": "prints durations",
   "test/engines/large-run.ts": "prints durations",
   "test/engines/large.test.ts": "prints durations",

@@ -1,4 +1,4 @@
-/** Tests guarantee G5 for the less common ways to break a login. `guards.test.ts` covers the common ones. */
+/** Tests guarantee G5 for the less common ways to break a login's keys, sshd or sudo. `guards.test.ts` has the common ones. */
 import { test } from "vitest";
 import { publicKey } from "../../contract/public-keys.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -34,35 +34,6 @@ const breakingSteps: readonly BreakingStep[] = [
     "replace",
     { path: "/etc/passwd", regexp: "(?m)^(deploy:.*:)/bin/.*$", replacement: "${1}/bin/false" },
     lockout,
-  ],
-  ["line", { path: "/home/deploy/.bashrc", line: "exit", insert_before: "BOF", create: true }, lockout],
-  [
-    "line",
-    { path: "/home/deploy/.bashrc", line: "export PATH=/opt/app/bin", insert_before: "BOF", create: true },
-    lockout,
-  ],
-  ["permissions", { path: "/usr/sbin/sshd", mode: "0644" }, lockout],
-  ["permissions", { path: "/home", mode: "0700" }, lockout],
-  ["directory", { path: "/run/sshd", owner: "sshd" }, rejected],
-  ["directory", { path: "/run/sshd", mode: "0775" }, rejected],
-  ["absent", { path: "/run/sshd", recurse: true }, rejected],
-  ["user", { name: "sshd", state: "absent" }, lockout],
-  ["line", { path: "/etc/environment", line: "PATH=/opt/app/bin:$PATH", create: true }, unverified],
-  ["line", { path: "/etc/security/pam_env.conf", line: "PATH DEFAULT=/opt/app/bin" }, unverified],
-  ["file", { path: "/home/deploy/.pam_environment", content: "PATH DEFAULT=/opt/app/bin\n" }, unverified],
-  [
-    "file",
-    { path: "/etc/systemd/system/service.d/a.conf", content: "[Service]\nPrivateNetwork=yes\n" },
-    unverified,
-  ],
-  ["file", { path: "/etc/nologin", content: "closed\n" }, lockout],
-  ["line", { path: "/etc/pam.d/sshd", line: "account required pam_deny.so" }, unverified],
-  ["limits", { name: "a", domain: "deploy", hard: { nonewprivs: "1" } }, lockout],
-  ["user", { name: "deploy", expires: "2001-01-01" }, lockout],
-  [
-    "systemd_unit",
-    { name: "ssh.service", drop_in: "a", content: "[Service]\nExecStart=\nExecStart=/bin/false\n" },
-    unverified,
   ],
 ];
 

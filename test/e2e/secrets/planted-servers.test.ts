@@ -1,4 +1,4 @@
-/** Searches for the secrets that steps send to HTTP servers, databases and container engines. */
+/** Searches for the secrets that steps send to HTTP servers and databases. */
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { plantedGroups } from "./planted-cases.ts";
 import { definePlantedTests } from "./planted-suite.ts";
@@ -8,7 +8,5 @@ describeLab("secrets for servers", () =>
     [plantedGroups.transfers, "embedded"],
     [plantedGroups.postgresql, "embedded", "driven"],
     [plantedGroups.mariadb, "embedded"],
-    [plantedGroups.containers, "embedded"],
-    [plantedGroups.compose, "embedded"],
   ),
 );

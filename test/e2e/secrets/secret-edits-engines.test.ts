@@ -1,0 +1,7 @@
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { createSecretEditFixture, defineSecretEditTests } from "./secret-edits-suite.ts";
+
+describeLab("secret forms of edits with an external engine", () =>
+  defineSecretEditTests(createSecretEditFixture(), findEngines()),
+);
