@@ -1,0 +1,5 @@
+/** Runs the attacks that replace an object with a link against every kind that has a path. */
+import { describeLab } from "../../../support/lab/for-tests.ts";
+import { defineAttackTable } from "./table-suite.ts";
+
+describeLab("attacks that replace an object with a link", () => defineAttackTable("links"));
