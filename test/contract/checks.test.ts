@@ -132,14 +132,16 @@ const listInvalidVerifications = ({ blocks }: BlockSchema, block: string) =>
   });
 
 describe.each([...kinds.keys()])("%s", (type) => {
-  const rows = [
+  const ownRows = [
     ...contracts.get(type)!.invalid,
     ...["check", "verify"].flatMap((block) => listInvalidVerifications(kinds.get(type)!.schema, block)),
-    ...invalidSshBlocks.map(([ssh, path]): [PlainObject, string] => [
-      { ssh: { address: "h", ...ssh } },
-      path,
-    ]),
   ];
+  const sshRows = invalidSshBlocks.map(([ssh, path]): [PlainObject, string] => [
+    { ssh: { address: "h", ...ssh } },
+    path,
+  ]);
+  // All kinds share the ssh block, so one kind runs all of its rows.
+  const rows = [...ownRows, ...(type === "conn3x_file" ? sshRows : sshRows.slice(0, 1))];
 
   test("accepts valid settings", () => {
     expect(findInvalidPaths(type, {})).toEqual([]);
@@ -166,7 +168,7 @@ describe.each([...kinds.keys()])("%s", (type) => {
   });
 
   test("has an invalid test value for every validated setting", () => {
-    const named = new Set(rows.map(([, path]) => path.replace(/\[\d+\]/g, "")));
+    const named = new Set([...ownRows, ...sshRows].map(([, path]) => path.replace(/\[\d+\]/g, "")));
     expect(listValidatedSettings(kinds.get(type)!.schema).filter((path) => !named.has(path))).toEqual([]);
   });
 

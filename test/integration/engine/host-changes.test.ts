@@ -104,8 +104,22 @@ const cells = (Object.keys(forms) as HostsForm[]).flatMap((form) =>
     .map((secret) => [form, secret] as const),
 );
 
+/** Returns the edits of a cell: the removal of a host, which can lose its login, and two of the others in rotation. */
+function selectChanges(form: HostsForm, secret: SecretLocation): readonly Change[] {
+  const others = (Object.keys(changes) as Change[]).filter((change) => change !== "a host is removed");
+  const first = 2 * (Object.keys(forms).indexOf(form) + Object.keys(secrets).indexOf(secret));
+  return ["a host is removed", ...[first, first + 1].map((i) => others[i % others.length]!)];
+}
+
+test("every edit meets every location of the secret", () => {
+  const pairs = cells.flatMap(([form, secret]) =>
+    selectChanges(form, secret).map((change) => secret + change),
+  );
+  expect(new Set(pairs).size).toBe(Object.keys(secrets).length * Object.keys(changes).length);
+});
+
 describe.each(cells)("hosts written as %s, secret location %s", (form, secret) => {
-  test.each(Object.keys(changes) as Change[])("%s", async (change) => {
+  test.each(selectChanges(form, secret))("%s", async (change) => {
     fleet = memoryHosts(["a1", "a2", "a3", "own"]);
     if (secret !== "none")
       for (const address of ["a1", "a2", "a3"]) fleet.hosts.get(address)!.password = stage.password;

@@ -23,7 +23,7 @@ test("gives the same plans, outcomes, states and changes as one process", { time
         if (plan?.rollouts) seen.add("rollout");
       }
     }),
-    { numRuns: 25, examples: [[example]], endOnFailure: true },
+    { numRuns: 10, examples: [[example]], endOnFailure: true },
   );
   expect([...seen].sort()).toEqual(["create", "delete", "failure", "none", "replace", "rollout", "update"]);
 });

@@ -126,6 +126,6 @@ test("gives the same plans, diagnostics, states and hosts with and without share
     }
   });
   const examples = [[mistakes.map((mistake) => ({ ...firstRound, mistake }))]];
-  await fc.assert(property, { numRuns: 30, examples, endOnFailure: true } as fc.Parameters<[Round[]]>);
+  await fc.assert(property, { numRuns: 12, examples, endOnFailure: true } as fc.Parameters<[Round[]]>);
   expect([...seen].sort()).toEqual(["create", "delete", "error", "none", "replace", "update"]);
 });

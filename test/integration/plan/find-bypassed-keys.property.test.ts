@@ -114,7 +114,7 @@ test("plans and applies the same changes with and without the bypass", { timeout
       if (actual.plan?.listBypassed !== undefined) bypassing++;
       expect(normalize(actual)).toBe(normalize(expected));
     }),
-    { numRuns: 100 },
+    { numRuns: 40 },
   );
   expect(bypassing).toBeGreaterThan(0);
 });

@@ -79,10 +79,16 @@ function replaceLibraries(text: string): string {
   }, text);
 }
 
+const checked = new Set<string>();
+
+/** Checks whether a script is new. Scripts that differ only in random names and in quoted paths or words count as one. */
+function isNewScript(text: string): boolean {
+  const key = text.replace(/(?<=[ =])'[\w./-]+'(?=[\s;])/g, "''").replace(/[0-9a-f]{8,}|case-\w{6}/g, "");
+  return checked.size < checked.add(key).size;
+}
+
 function findProblems(texts: Iterable<string>): readonly string[] {
-  // Scripts that differ only in their random names are checked once.
-  const distinct = new Map([...texts].map((text) => [text.replace(/[0-9a-f]{8,}/g, ""), text]));
-  const scripts = [...distinct.values()].map((text) => ({ text: replaceLibraries(text) }));
+  const scripts = [...texts].filter(isNewScript).map((text) => ({ text: replaceLibraries(text) }));
   const findings = checkScripts(scripts, inapplicable).map(
     ({ script, line, code, message }) => `SC${code} ${message} In: ${script.text.split("\n")[line - 1]}`,
   );
