@@ -2,8 +2,9 @@
 const { once } = require("node:events");
 const { clearSecretRegistry, runCli } = require(process.argv[2]);
 
-// One pipe keeps the order of the two streams, and of the marker that follows them.
-process.stderr.write = process.stdout.write.bind(process.stdout);
+const writers = [process.stdout, process.stderr].map((stream) => stream.write.bind(stream));
+// One pipe keeps the order of the two streams.
+if (process.argv[3] === "true") process.stderr.write = process.stdout.write.bind(process.stdout);
 
 process.on("message", async ({ directory, args }) => {
   // A secret that an earlier command registered would be masked even if this command leaks it.
@@ -15,5 +16,5 @@ process.on("message", async ({ directory, args }) => {
   await once(process, "beforeExit");
   process.channel?.ref();
   process.chdir("/");
-  process.stdout.write(`\0exit ${status}\0`);
+  for (const write of writers) write(`\0exit ${status}\0`);
 });

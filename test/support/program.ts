@@ -2,9 +2,10 @@
 import { spawn } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { buildCli } from "../../scripts/bundle.mjs";
 import { sharedBundle } from "./bundles.ts";
+import { canReuseProcess, runOnServer } from "./reused-cli.ts";
 
 export interface Outcome {
   /** The exit code, or undefined if the program was terminated by a signal. */
@@ -42,6 +43,26 @@ export async function bundleProgram(): Promise<Program> {
   );
 }
 
+/**
+ * Like {@link bundleProgram}, but plans and applies share processes, which is several times faster. Do not use it to test
+ * the process itself, or with `CONN3X_ENGINE`.
+ */
+export async function bundleReusedProgram(): Promise<Program> {
+  const program = await bundleProgram();
+  const bundle = join(dirname(program.file), "conn3x-commands.cjs");
+  return {
+    ...program,
+    run(args, options = {}) {
+      const { cwd, env, ...others } = options;
+      return cwd !== undefined && Object.keys(others).length === 0 && canReuseProcess(cwd, args)
+        ? runOnServer({ bundle, env: buildEnvironment(env), mergesStreams: false }, cwd, args)
+        : program.run(args, options);
+    },
+  };
+}
+
+const buildEnvironment = (env: RunOptions["env"]) => ({ PATH: process.env.PATH, HOME: tmpdir(), ...env });
+
 /** The CLI in `dist`, for the test tiers that run after `npm run build`. */
 export const builtProgram: Program = openProgram(join(import.meta.dirname, "../../dist/conn3x.cjs"));
 
@@ -59,7 +80,7 @@ function run(command: string, args: readonly string[], options: RunOptions): Pro
   return new Promise((resolve, reject) => {
     const child = spawn(command, args, {
       cwd,
-      env: { PATH: process.env.PATH, HOME: tmpdir(), ...env },
+      env: buildEnvironment(env),
       stdio: [input === undefined && inputOn === undefined ? "ignore" : "pipe", target ?? "pipe", "pipe"],
     });
     let [stdout, stderr] = ["", ""];

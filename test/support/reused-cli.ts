@@ -8,7 +8,7 @@ import { join } from "node:path";
 
 const commandsBundle = join(import.meta.dirname, "../../dist/conn3x-commands.cjs");
 
-/** The idle processes, each with its environment as JSON. Commands that overlap get separate processes. */
+/** The idle processes, each with its settings as JSON. Commands that overlap get separate processes. */
 const idle = new Map<ChildProcess, string>();
 
 /**
@@ -24,26 +24,49 @@ export function canReuseProcess(directory: string, [command = "", ...options]: r
 }
 
 /** Runs a command that {@link canReuseProcess} accepts, and returns its exit status and both of its output streams. */
-export function runInReusedProcess(
+export async function runInReusedProcess(
   directory: string,
   args: readonly string[],
 ): Promise<{ readonly status: number; readonly output: string }> {
-  const environment = JSON.stringify(process.env);
-  const child = [...idle.keys()].find((one) => idle.get(one) === environment) ?? startProcess();
+  const server = { bundle: commandsBundle, env: process.env, mergesStreams: true };
+  const { status, stdout, stderr } = await runOnServer(server, directory, args);
+  return { status, output: stdout + stderr };
+}
+
+/** The settings of a reused process. Only commands with equal settings share one. */
+interface ServerSettings {
+  /** The path of `conn3x-commands.cjs`. */
+  readonly bundle: string;
+  readonly env: NodeJS.ProcessEnv;
+  /** Whether standard error is written to standard output, which keeps their order. */
+  readonly mergesStreams: boolean;
+}
+
+/** Like {@link runInReusedProcess}, for any bundle and environment. */
+export function runOnServer(
+  settings: ServerSettings,
+  directory: string,
+  args: readonly string[],
+): Promise<{ readonly status: number; readonly stdout: string; readonly stderr: string }> {
+  const key = JSON.stringify(settings);
+  const child = [...idle.keys()].find((one) => idle.get(one) === key) ?? startProcess(settings);
   idle.delete(child);
-  const streams = [child.stdout!, child.stderr!];
+  const names = ["stdout", "stderr"] as const;
   return new Promise((resolve) => {
-    let output = "";
-    const onClose = (status: number | null) => resolve({ status: status ?? 128, output });
-    const onData = (text: string): void => {
-      output += text;
-      const marker = text.endsWith("\0") && /\0exit (\d+)\0$/.exec(output);
-      if (!marker) return;
-      for (const stream of streams) stream.off("data", onData);
-      idle.set(child.off("close", onClose), environment);
-      resolve({ status: Number(marker[1]), output: output.slice(0, marker.index) });
-    };
-    for (const stream of streams) stream.setEncoding("utf8").on("data", onData);
+    const output = { stdout: "", stderr: "" };
+    const ended = new Set<string>();
+    const onClose = (status: number | null) => resolve({ status: status ?? 128, ...output });
+    for (const name of names)
+      child[name]!.setEncoding("utf8").on("data", (text: string) => {
+        output[name] += text;
+        const marker = text.endsWith("\0") && /\0exit (\d+)\0$/.exec(output[name]);
+        if (!marker) return;
+        output[name] = output[name].slice(0, marker.index);
+        if (ended.add(name).size < names.length) return;
+        for (const one of names) child[one]!.removeAllListeners("data");
+        idle.set(child.off("close", onClose), key);
+        resolve({ status: Number(marker[1]), ...output });
+      });
     child.on("close", onClose).send({ directory, args });
   });
 }
@@ -54,8 +77,9 @@ export function stopReusedProcesses(): void {
   idle.clear();
 }
 
-function startProcess(): ChildProcess {
-  return fork(join(import.meta.dirname, "cli-server.cjs"), [commandsBundle], {
+function startProcess({ bundle, env, mergesStreams }: ServerSettings): ChildProcess {
+  return fork(join(import.meta.dirname, "cli-server.cjs"), [bundle, String(mergesStreams)], {
+    env,
     execArgv: [],
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });

@@ -5,13 +5,13 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { bundleReusedProgram, type Program } from "../../support/program.ts";
 import { type FailingHostsSite, openFailingHostsSite } from "./failing-hosts.ts";
 
 let program: Program;
 let site: FailingHostsSite;
 beforeAll(async () => {
-  [program, site] = await Promise.all([bundleProgram(), openFailingHostsSite()]);
+  [program, site] = await Promise.all([bundleReusedProgram(), openFailingHostsSite()]);
   expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0 });
 });
 afterAll(async () => {

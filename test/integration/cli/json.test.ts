@@ -5,14 +5,14 @@
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { bundleReusedProgram, type Program } from "../../support/program.ts";
 import { openSite, type Site } from "./site.ts";
 
 let program: Program;
 let site: Site;
 
 beforeAll(async () => {
-  program = await bundleProgram();
+  program = await bundleReusedProgram();
   site = await openSite();
 });
 

@@ -2,14 +2,14 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { bundleReusedProgram, type Program } from "../../support/program.ts";
 import { step } from "../plan/step-text.ts";
 import { openSite, type Site } from "./site.ts";
 
 let program: Program;
 let site: Site;
 beforeAll(async () => {
-  program = await bundleProgram();
+  program = await bundleReusedProgram();
 }, 120_000);
 beforeEach(async () => {
   site = await openSite();

@@ -5,14 +5,14 @@ import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { listFilesBelow } from "../../support/list-files.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { bundleReusedProgram, type Program } from "../../support/program.ts";
 import { openSite, type Site } from "./site.ts";
 
 let program: Program;
 let site: Site;
 
 beforeAll(async () => {
-  program = await bundleProgram();
+  program = await bundleReusedProgram();
   site = await openSite();
   const { status, stderr } = await conn3x("apply", "-auto-approve");
   expect([status, stderr]).toEqual([0, ""]);
