@@ -95,7 +95,7 @@ test("never repeats a change silently, loses no handler and converges after a ki
   const things = new Map([...fleet.hosts].map(([name, host]) => [name, [...host.things]]));
   const results = new Set<string>();
   // Trying every write takes many minutes, so the seed selects a sample.
-  const stride = 11;
+  const stride = 7;
   for (let n = testSeed % stride; ; n += stride) {
     const data = structuredClone(initial);
     for (const [name, host] of fleet.hosts)
