@@ -1,3 +1,4 @@
+/** Tests rule C17 with the `s3` backend. */
 import { beforeAll, describe } from "vitest";
 import { findTestProgram } from "../../engines/programs.ts";
 import { type S3Server, s3Keys, startS3Server } from "../../engines/s3-server.ts";

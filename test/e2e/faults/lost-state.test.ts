@@ -1,3 +1,4 @@
+/** Tests rule C19 with the CLI, which runs the embedded engine or an external one. */
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { defineLostStateTests } from "./lost-state-suite.ts";
 

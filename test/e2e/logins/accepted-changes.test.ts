@@ -1,3 +1,4 @@
+/** Tests that the guards of guarantee G5 accept the changes that leave the host reachable. */
 import { expect, test } from "vitest";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { publicKey } from "../../contract/public-keys.ts";

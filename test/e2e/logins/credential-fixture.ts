@@ -1,3 +1,4 @@
+/** @module A fixture for steps that log in to a server with an ephemeral token. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect } from "vitest";

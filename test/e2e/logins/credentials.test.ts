@@ -1,3 +1,4 @@
+/** Tests write-only credentials against real PostgreSQL and MariaDB servers. */
 import { beforeAll, expect, test } from "vitest";
 import { mysql, psql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";

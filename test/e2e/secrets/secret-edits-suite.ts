@@ -1,3 +1,4 @@
+/** @module The tests of the write-only forms of edits that run with each engine. */
 import { createHash } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
