@@ -107,7 +107,8 @@ const cells = (Object.keys(forms) as HostsForm[]).flatMap((form) =>
 /** Returns the edits of a cell: the removal of a host, which can lose its login, and two of the others in rotation. */
 function selectChanges(form: HostsForm, secret: SecretLocation): readonly Change[] {
   const others = (Object.keys(changes) as Change[]).filter((change) => change !== "a host is removed");
-  const first = 2 * (Object.keys(forms).indexOf(form) + Object.keys(secrets).indexOf(secret));
+  const position = cells.filter((cell) => cell[1] === secret).findIndex((cell) => cell[0] === form);
+  const first = 2 * (position + Object.keys(secrets).indexOf(secret));
   return ["a host is removed", ...[first, first + 1].map((i) => others[i % others.length]!)];
 }
 
