@@ -17,7 +17,7 @@ const idle = new Map<ChildProcess, string>();
  */
 export function canReuseProcess(directory: string, [command = "", ...options]: readonly string[]): boolean {
   return (
-    ["plan", "apply", "destroy", "drift", "import"].includes(command) &&
+    ["plan", "apply", "destroy", "drift", "import", "run"].includes(command) &&
     !options.some((option) => /^--?(?:engine(?!=embedded)|no-exec|untrusted|chdir)/.test(option)) &&
     !existsSync(join(directory, "conn3x.json"))
   );
