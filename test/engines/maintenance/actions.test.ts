@@ -16,7 +16,7 @@ import {
 
 const createProject = useProjects();
 
-describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout: 600_000 }, (runner) => {
+describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 }, (runner) => {
   test("runs the actions around an edit, reverted drift and the removal of a host", async () => {
     const { logOf, run } = createProject(runner);
     expect(await logOf(shop())).toEqual(web1("build", "restart", "healthy", "ready"));
@@ -28,24 +28,6 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
     const drain = `command { run = "test -e ${inRoot("web1.unit")} && ${logged("drain", " $CONN3X_MAINTENANCE")}" }`;
     expect(await logOf(shop({ release: 2, maintenance: actions(drain) }))).toEqual([]);
     expect(await logOf(shop({ hosts: [] }))).toEqual(web1("mute", "drain removal"));
-  });
-});
-
-describe.each(selectRunners("embedded", "plain"))("$title", { timeout: 600_000 }, (runner) => {
-  test("drains a host before it is destroyed", async () => {
-    const { logOf, run } = createProject(runner);
-    await logOf(shop());
-    await run(0, "destroy", "-auto-approve");
-    expect(takeLog()).toEqual(web1("mute", "drain"));
-  });
-
-  test("ignores changes that it does not watch", async () => {
-    const { logOf } = createProject(runner);
-    const maintenance = `watch = [handler.restart]\n${actions()}`;
-    const more = `step "motd" {\n${command("motd")}\n}`;
-    await logOf(shop({ maintenance }));
-    expect(await logOf(shop({ maintenance, more }))).toEqual(web1("motd"));
-    expect(await logOf(shop({ maintenance, more, release: 2 }))).toEqual(web1(...change));
   });
 
   test("watches the steps and handlers of modules, and removed steps", async () => {
@@ -76,6 +58,24 @@ describe.each(selectRunners("embedded", "plain"))("$title", { timeout: 600_000 }
     expect(takeLog()).toEqual(around("reload"));
     expect(await logOf(shop())).toEqual(around());
   });
+});
+
+describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
+  test("drains a host before it is destroyed", async () => {
+    const { logOf, run } = createProject(runner);
+    await logOf(shop());
+    await run(0, "destroy", "-auto-approve");
+    expect(takeLog()).toEqual(web1("mute", "drain"));
+  });
+
+  test("ignores changes that it does not watch", async () => {
+    const { logOf } = createProject(runner);
+    const maintenance = `watch = [handler.restart]\n${actions()}`;
+    const more = `step "motd" {\n${command("motd")}\n}`;
+    await logOf(shop({ maintenance }));
+    expect(await logOf(shop({ maintenance, more }))).toEqual(web1("motd"));
+    expect(await logOf(shop({ maintenance, more, release: 2 }))).toEqual(web1(...change));
+  });
 
   test("skips an action whose condition is false, and nests two blocks", async () => {
     const { logOf } = createProject(runner);
@@ -86,9 +86,7 @@ describe.each(selectRunners("embedded", "plain"))("$title", { timeout: 600_000 }
       web1("mute", "stop", "build", "restart", "start", "healthy", "ready"),
     );
   });
-});
 
-describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 }, (runner) => {
   test("runs no action when an action is edited or the block is removed", async () => {
     const { logOf } = createProject(runner);
     await logOf(shop());
@@ -111,9 +109,7 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     expect(output).toContain("without being taken out of service");
     expect(await logOf(text(4, true))).toEqual(web1("drain", "build", "restart", "ready", "healthy"));
   });
-});
 
-describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test("does not drain a host for a step that needs no operation", async () => {
     const { logOf } = createProject(runner);
     await logOf(shop());

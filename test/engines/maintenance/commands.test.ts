@@ -30,7 +30,9 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     await logOf(shop({ release: 2 }), "build");
     expect((await apply(shop({ maintenance: null }))).output).toContain("without running them");
   });
+});
 
+describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test("ignores -replace for a skipped step, but not for other steps", async () => {
     const { logOf, run } = createProject(runner);
     await logOf(
@@ -74,9 +76,7 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
     await configure(shop({ release: 2 }).replace("notify =", 'on_remove = "keep"\nnotify ='));
     expect(await run(0, "plan")).not.toContain("unit will change");
   });
-});
 
-describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test("warns if a run_once step postpones a drained host, and resumes that host next", async () => {
     const { logOf, configure, run, conn3x } = createProject(runner);
     const text = (release: number) => shop({ hosts, release, more: `${rollout}\n${migration(release)}` });

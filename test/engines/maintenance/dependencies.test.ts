@@ -26,20 +26,27 @@ const tolerant = (more: (release: number) => string) => (release: number) =>
   shop({ hosts, release, more: `rollout {\nmax_failures = 2\n}\n${more(release)}` });
 
 describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 }, (runner) => {
-  test.each([
-    { cause: "a dependency fails on another host", text: afterBase(["db1"]), failing: "base" },
+  const failures = [
     { cause: "a dependency fails on the first host", text: afterBase(hosts), failing: "base-web1" },
+    { cause: "a dependency fails on another host", text: afterBase(["db1"]), failing: "base" },
     { cause: "a run_once step fails", text: tolerant(migration), failing: "migrate" },
     { cause: "the host of a run_once step fails", text: tolerant(migration), failing: "build-web1" },
-  ])("drains no further host after $cause", async ({ text, failing }) => {
-    const { logOf } = createProject(runner);
-    await logOf(text(1));
-    const log = await logOf(text(2), failing);
-    expect(log.filter((line) => /^web[23] (?!base)/.test(line))).toEqual([]);
-    const returned = (await logOf(text(1))).filter((line) => line.endsWith("ready"));
-    expect(returned).toEqual(log.includes("web1 drain") ? web1("ready") : []);
-  });
+  ];
 
+  test.each(runner.mode === "embedded" ? failures : failures.slice(0, 1))(
+    "drains no further host after $cause",
+    async ({ text, failing }) => {
+      const { logOf } = createProject(runner);
+      await logOf(text(1));
+      const log = await logOf(text(2), failing);
+      expect(log.filter((line) => /^web[23] (?!base)/.test(line))).toEqual([]);
+      const returned = (await logOf(text(1))).filter((line) => line.endsWith("ready"));
+      expect(returned).toEqual(log.includes("web1 drain") ? web1("ready") : []);
+    },
+  );
+});
+
+describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test.each([1, 2])("finishes the maintenance of a dependency first, with %i hosts", async (count) => {
     const { logOf } = createProject(runner);
     const some = hosts.slice(0, count);

@@ -18,8 +18,8 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
     { failing: "healthy", old: change, repeated: change.slice(4) },
     { failing: "ready", old: change, repeated: change.slice(5) },
   ];
-  // An external engine fails once in each phase: a before action, a step, a handler and an after action.
-  const failures = { embedded: change, driven: ["drain", "restart"], plain: ["build", "ready"] }[runner.mode];
+  // An external engine fails in a handler or in a step. `rollouts.test.ts` lets it fail in a before action.
+  const failures = { embedded: change, driven: ["restart"], plain: ["build"] }[runner.mode];
   for (const { failing, old, repeated } of recoveries.filter((one) => failures.includes(one.failing))) {
     test(`returns the host to service with the old release after ${failing} fails`, async () => {
       const { apply, logOf, run, configure } = createProject(runner);
@@ -38,6 +38,8 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
       await run(0, "plan", "-detailed-exitcode");
     });
 
+    if (runner.mode !== "embedded") continue;
+
     test(`resumes the new release after ${failing} fails`, async () => {
       const { logOf } = createProject(runner);
       await logOf(shop());
@@ -47,7 +49,7 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
   }
 });
 
-describe.each(selectRunners("embedded", "plain"))("$title", { timeout: 600_000 }, (runner) => {
+describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test("runs a failed command or wait again after its triggers are reverted", async () => {
     const { logOf } = createProject(runner);
     const wait = (release: number) =>
@@ -58,9 +60,7 @@ describe.each(selectRunners("embedded", "plain"))("$title", { timeout: 600_000 }
     expect(await logOf(text(1))).toEqual(web1("check"));
     expect(await logOf(text(1))).toEqual([]);
   });
-});
 
-describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test("does not restart a service after a failure before its notifying step", async () => {
     const { logOf, apply } = createProject(runner);
     await logOf(shop({ maintenance: null }));

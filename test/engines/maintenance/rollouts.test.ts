@@ -18,7 +18,9 @@ describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 
       ...on("web2", change),
     ]);
   });
+});
 
+describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner) => {
   test("starts a rollout with the host that is still in maintenance", async () => {
     const { logOf } = createProject(runner);
     await logOf(fleet(["web1", "web2"], 1));

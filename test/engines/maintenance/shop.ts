@@ -5,13 +5,13 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect } from "vitest";
+import { afterEach, beforeEach, expect } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startKillable } from "../../support/killable-run.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
 import type { Runner } from "../apply-with.ts";
 import { type Engine, findEngines, withTitles } from "../engine.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
+import { reusedProgram as program } from "../reused-program.ts";
 
 let server: DemoHost;
 
@@ -120,10 +120,6 @@ export const selectRunners = (...modes: readonly Runner[]) =>
 
 /** Starts a host for each test of the file, and returns a function that creates a project inside a test. */
 export function useProjects() {
-  let program: Program;
-  beforeAll(async () => {
-    program = await bundleProgram();
-  }, 120_000);
   beforeEach(async () => {
     server = await startDemoHost({ password: "secret" });
   });
