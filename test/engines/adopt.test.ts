@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { conn3x } from "../e2e/conn3x.ts";
 import { findEngines } from "./engine.ts";
+import { reusedProgram } from "./reused-program.ts";
 
 const block = (type: string, name: string, kind: string, settings: string, more = ""): string =>
   `${type} "${name}" {\n${kind} {\n${settings}\n}\n${more}\n}\n`;
@@ -44,9 +44,11 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
       writeFileSync(join(directory, name), text);
     };
     const run = async (commandLine: string, status = 0): Promise<string> => {
-      const result = await conn3x(directory, ...commandLine.split(" "), `-engine=${program}`);
-      expect(result.status, result.output).toBe(status);
-      return result.output.replace(/\s+/g, " ");
+      const args = [...commandLine.split(" "), `-engine=${program}`];
+      const result = await reusedProgram.run(args, { cwd: directory });
+      const output = result.stdout + result.stderr;
+      expect(result.status, output).toBe(status);
+      return output.replace(/\s+/g, " ");
     };
     /** Returns the sorted names of the commands and handlers that the apply has run. */
     const apply = async (args = "-auto-approve -adopt", status = 0): Promise<string> => {
@@ -106,6 +108,22 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("restart-a");
   });
 
+  test("runs a recorded handler if its step changes the host after all", async () => {
+    const edit = 'run = "printf y >${path.cwd}/a/config"\nunless = "grep y ${path.cwd}/a/config"';
+    const { run, apply } = setUp(
+      circuit("a", block("step", "edit", "command", edit) + file("config", notify()) + handler()),
+      "a/config",
+    );
+    expect(await run("plan")).toContain("To record them without running them, add -adopt.");
+    expect(await run("plan -adopt")).toMatch(
+      /restart .{0,80} without running, unless config turns out to change/,
+    );
+    expect(await apply()).toBe("restart-a");
+  });
+
+  // All engines share the rules that the remaining tests check.
+  if (name !== "embedded") return;
+
   test("lets the output of a command decide only the steps that depend on it", async () => {
     const check = `run = "echo check-\${host.name} >>\${path.cwd}/log; test ! -e \${path.cwd}/\${host.name}/fault"`;
     const failed = "when = step.check.exit_code != 0";
@@ -149,19 +167,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply("-auto-approve -adopt", 1)).toBe("");
     write("a/open", "");
     expect(await apply()).toBe("init-a restart-a");
-  });
-
-  test("runs a recorded handler if its step changes the host after all", async () => {
-    const edit = 'run = "printf y >${path.cwd}/a/config"\nunless = "grep y ${path.cwd}/a/config"';
-    const { run, apply } = setUp(
-      circuit("a", block("step", "edit", "command", edit) + file("config", notify()) + handler()),
-      "a/config",
-    );
-    expect(await run("plan")).toContain("To record them without running them, add -adopt.");
-    expect(await run("plan -adopt")).toMatch(
-      /restart .{0,80} without running, unless config turns out to change/,
-    );
-    expect(await apply()).toBe("restart-a");
   });
 
   test("lets the apply decide if a step depends on a read", async () => {
@@ -214,39 +219,31 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  // OpenTofu and Terraform leave every new read to the apply.
-  if (name === "embedded") {
-    const count = block(
-      "step",
-      "count",
-      "query",
-      `run = "cat \${path.cwd}/log | grep -c \${host.name} || :"`,
+  const count = block("step", "count", "query", `run = "cat \${path.cwd}/log | grep -c \${host.name} || :"`);
+  const report = file("report", "", "trimspace(step.count.stdout)");
+
+  test("plans a read after handlers and commands that are recorded", async () => {
+    const check = block("step", "check", "assert", 'condition = true\nmessage = "no"');
+    const { directory, write, run, apply } = setUp(
+      circuit("bare done", check + file("config", notify()) + command("init") + handler(), "one") +
+        circuit("bare done", `depends_on = [circuit.one]\n${count}${report}`, "two"),
+      "done/config",
     );
-    const report = file("report", "", "trimspace(step.count.stdout)");
+    write("done/report", "0");
+    expect(await run("plan -adopt -limit=done")).not.toMatch(/and updated|not known/);
+    expect(await apply()).toBe("init-bare restart-bare");
+    expect(readFileSync(join(directory, "bare/report"), "utf8")).toBe("2");
+  });
 
-    test("plans a read after handlers and commands that are recorded", async () => {
-      const check = block("step", "check", "assert", 'condition = true\nmessage = "no"');
-      const { directory, write, run, apply } = setUp(
-        circuit("bare done", check + file("config", notify()) + command("init") + handler(), "one") +
-          circuit("bare done", `depends_on = [circuit.one]\n${count}${report}`, "two"),
-        "done/config",
-      );
-      write("done/report", "0");
-      expect(await run("plan -adopt -limit=done")).not.toMatch(/and updated|not known/);
-      expect(await apply()).toBe("init-bare restart-bare");
-      expect(readFileSync(join(directory, "bare/report"), "utf8")).toBe("2");
-    });
-
-    test("fails instead of using a read that a command has outdated", async () => {
-      const { directory, run } = setUp(
-        circuit("bare", file("config") + command("init") + count + report),
-        "bare/config",
-      );
-      expect(await run("apply -adopt -auto-approve", 1)).toContain("the result has changed");
-      await run("apply -auto-approve");
-      expect(readFileSync(join(directory, "bare/report"), "utf8")).toBe("1");
-    });
-  }
+  test("fails instead of using a read that a command has outdated", async () => {
+    const { directory, run } = setUp(
+      circuit("bare", file("config") + command("init") + count + report),
+      "bare/config",
+    );
+    expect(await run("apply -adopt -auto-approve", 1)).toContain("the result has changed");
+    await run("apply -auto-approve");
+    expect(readFileSync(join(directory, "bare/report"), "utf8")).toBe("1");
+  });
 
   const shared = (more: string) =>
     circuit("lb", "", "balancer") +
@@ -313,9 +310,6 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     await run("plan -detailed-exitcode");
   });
 
-  // All engines share the rules that the remaining tests check.
-  if (name !== "embedded") return;
-
   test("needs a step that a bare host would lack, and runs a command whose output is used", async () => {
     const { run, apply } = setUp(
       circuit("a", block("step", "home", "directory", `path = ${path("")}`) + command("trivial"), "one") +
@@ -361,23 +355,20 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply("-auto-approve")).toBe("init-a restart-a");
   });
 
-  test.runIf(name === "embedded")(
-    "reports a command that runs although the plan has skipped it",
-    async () => {
-      const render = (flag: string) =>
-        circuit(
-          "a",
-          command("init", `unless = "test -e \${path.cwd}/${flag}"`, notify()) + handler(),
-        ).replace("echo init", `touch \${path.cwd}/${flag}; echo init`);
-      const { directory, write, run, apply } = setUp(render("old"), "old new");
-      await apply("-auto-approve");
-      write("main.circuit.hcl", render("new"));
-      expect(await run("plan -out=saved")).toContain("1 to update in the state only");
-      rmSync(join(directory, "new"));
-      expect(await run("apply saved")).toContain("1 of 1 host changed. 1 command");
-      expect(readFileSync(join(directory, "log"), "utf8")).toMatch(/init-a\nrestart-a\n$/);
-    },
-  );
+  test("reports a command that runs although the plan has skipped it", async () => {
+    const render = (flag: string) =>
+      circuit("a", command("init", `unless = "test -e \${path.cwd}/${flag}"`, notify()) + handler()).replace(
+        "echo init",
+        `touch \${path.cwd}/${flag}; echo init`,
+      );
+    const { directory, write, run, apply } = setUp(render("old"), "old new");
+    await apply("-auto-approve");
+    write("main.circuit.hcl", render("new"));
+    expect(await run("plan -out=saved")).toContain("1 to update in the state only");
+    rmSync(join(directory, "new"));
+    expect(await run("apply saved")).toContain("1 of 1 host changed. 1 command");
+    expect(readFileSync(join(directory, "log"), "utf8")).toMatch(/init-a\nrestart-a\n$/);
+  });
 
   test("marks the creations that a plan without it cannot confirm", async () => {
     const { run } = setUp(

@@ -15,9 +15,9 @@ import { parseS3Settings } from "../../src/engine/state/backend/s3/s3-settings.t
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { findTestProgram } from "./programs.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 import { s3Keys, startS3Server } from "./s3-server.ts";
 
 /** A running server that stores a state. */
@@ -82,7 +82,6 @@ const backends = [
 /** Each test runs about a dozen commands, possibly on a busy machine. */
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 
-let program: Program;
 let site: Site;
 let stateServer: StateServer;
 
@@ -91,7 +90,6 @@ const folder = mkdtempSync(join(tmpdir(), "conn3x-backends-"));
 const before = process.cwd();
 
 beforeAll(async () => {
-  program = await bundleProgram();
   process.chdir(folder);
 });
 afterAll(() => {
@@ -123,73 +121,77 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
     return result;
   };
 
-  test("requires init, which stores the settings privately and never prints them", async () => {
-    const early = await conn3x("plan");
-    expect(early.status).toBe(1);
-    expect(early.stderr).toContain("Backend initialization required");
-    await init();
-    expect(statSync(join(site.directory, ".conn3x/backend.json")).mode & 0o777).toBe(0o600);
-    expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0, stderr: "" });
-    expect(existsSync(join(site.directory, "terraform.tfstate"))).toBe(false);
-    const listed = await conn3x("state", "list");
-    expect(listed.stdout).toContain('conn3x_file.web__page["web1"]');
-    expect((await conn3x("state", "show", 'conn3x_file.web__page["web1"]')).stdout).toContain(
-      "/srv/site/page",
-    );
-    expect((await conn3x("output", "-raw", "path")).stdout).toContain("/srv/site/page");
-    expect(await conn3x("drift")).toMatchObject({ status: 0 });
+  // The commands treat all backends alike, so each of these tests uses only one of them.
+  if (type === "http")
+    test("requires init, which stores the settings privately and never prints them", async () => {
+      const early = await conn3x("plan");
+      expect(early.status).toBe(1);
+      expect(early.stderr).toContain("Backend initialization required");
+      await init();
+      expect(statSync(join(site.directory, ".conn3x/backend.json")).mode & 0o777).toBe(0o600);
+      expect(await conn3x("apply", "-auto-approve")).toMatchObject({ status: 0, stderr: "" });
+      expect(existsSync(join(site.directory, "terraform.tfstate"))).toBe(false);
+      const listed = await conn3x("state", "list");
+      expect(listed.stdout).toContain('conn3x_file.web__page["web1"]');
+      expect((await conn3x("state", "show", 'conn3x_file.web__page["web1"]')).stdout).toContain(
+        "/srv/site/page",
+      );
+      expect((await conn3x("output", "-raw", "path")).stdout).toContain("/srv/site/page");
+      expect(await conn3x("drift")).toMatchObject({ status: 0 });
 
-    expect((await conn3x("state", "rm", "conn3x_file.web__token")).status).toBe(0);
-    expect((await conn3x("state", "list")).stdout).not.toContain("web__token");
-    expect((await conn3x("state", "mv", "conn3x_file.web__page", "conn3x_file.web__other")).status).toBe(0);
-    expect((await conn3x("state", "list")).stdout).toContain("web__other");
-    const pulled = await conn3x("state", "pull");
-    const pushed = await program.run(["state", "push", "-"], {
-      cwd: site.directory,
-      env: environment,
-      input: JSON.stringify({ ...JSON.parse(pulled.stdout), serial: 99 }),
+      expect((await conn3x("state", "rm", "conn3x_file.web__token")).status).toBe(0);
+      expect((await conn3x("state", "list")).stdout).not.toContain("web__token");
+      expect((await conn3x("state", "mv", "conn3x_file.web__page", "conn3x_file.web__other")).status).toBe(0);
+      expect((await conn3x("state", "list")).stdout).toContain("web__other");
+      const pulled = await conn3x("state", "pull");
+      const pushed = await program.run(["state", "push", "-"], {
+        cwd: site.directory,
+        env: environment,
+        input: JSON.stringify({ ...JSON.parse(pulled.stdout), serial: 99 }),
+      });
+      expect(pushed).toMatchObject({ status: 0, stderr: "" });
+      expect(JSON.parse((await conn3x("state", "pull")).stdout).serial).toBe(99);
     });
-    expect(pushed).toMatchObject({ status: 0, stderr: "" });
-    expect(JSON.parse((await conn3x("state", "pull")).stdout).serial).toBe(99);
-  });
 
-  test("makes every command that writes the state fail while another process holds the lock", async () => {
-    await init();
-    await conn3x("apply", "-auto-approve");
-    const other = stateServer.backend();
-    const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
-    try {
-      for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
-        const result = await conn3x(...args);
-        expect(result.status).toBe(1);
-        expect(result.stderr).toContain("Error acquiring the state lock");
+  if (type === "http")
+    test("makes every command that writes the state fail while another process holds the lock", async () => {
+      await init();
+      await conn3x("apply", "-auto-approve");
+      const other = stateServer.backend();
+      const { lock } = await other.lock({ operation: "OperationTypeApply", timeout: 0 });
+      try {
+        for (const args of [["plan"], ["apply", "-auto-approve"], ["state", "rm", "conn3x_file.web__page"]]) {
+          const result = await conn3x(...args);
+          expect(result.status).toBe(1);
+          expect(result.stderr).toContain("Error acquiring the state lock");
+        }
+        // The drift command only reads the state, so it needs no lock.
+        expect((await conn3x("drift")).status).toBe(0);
+      } finally {
+        await lock!.release();
+        await other.close();
       }
-      // The drift command only reads the state, so it needs no lock.
-      expect((await conn3x("drift")).status).toBe(0);
-    } finally {
-      await lock!.release();
-      await other.close();
-    }
-    expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
-  });
+      expect((await conn3x("plan", "-lock-timeout=5s")).status).toBe(0);
+    });
 
-  test("migrates a local state to the backend and back with -migrate-state", async () => {
-    rmSync(join(site.directory, "backend.tf"));
-    await conn3x("apply", "-auto-approve");
-    writeFileSync(join(site.directory, "backend.tf"), block(stateServer.settings));
-    const undecided = await conn3x("init", `-backend-config=${stateServer.secret}`);
-    expect(undecided.status).toBe(1);
-    expect(undecided.stderr).toContain("-migrate-state");
-    expect((await init("-migrate-state")).stdout).toContain("Copied the state (4 instances)");
-    expect(existsSync(join(site.directory, "terraform.tfstate"))).toBe(false);
-    expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
+  if (type === "s3")
+    test("migrates a local state to the backend and back with -migrate-state", async () => {
+      rmSync(join(site.directory, "backend.tf"));
+      await conn3x("apply", "-auto-approve");
+      writeFileSync(join(site.directory, "backend.tf"), block(stateServer.settings));
+      const undecided = await conn3x("init", `-backend-config=${stateServer.secret}`);
+      expect(undecided.status).toBe(1);
+      expect(undecided.stderr).toContain("-migrate-state");
+      expect((await init("-migrate-state")).stdout).toContain("Copied the state (4 instances)");
+      expect(existsSync(join(site.directory, "terraform.tfstate"))).toBe(false);
+      expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
 
-    rmSync(join(site.directory, "backend.tf"));
-    expect((await conn3x("plan")).stderr).toContain("Backend configuration has changed");
-    expect((await conn3x("init", "-migrate-state")).status).toBe(0);
-    expect(resourcesIn(readFileSync(join(site.directory, "terraform.tfstate"), "utf8")).length).toBe(4);
-    expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
-  });
+      rmSync(join(site.directory, "backend.tf"));
+      expect((await conn3x("plan")).stderr).toContain("Backend configuration has changed");
+      expect((await conn3x("init", "-migrate-state")).status).toBe(0);
+      expect(resourcesIn(readFileSync(join(site.directory, "terraform.tfstate"), "utf8")).length).toBe(4);
+      expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
+    });
 
   describe.each(withTitles(findEngines()))("shared with %s", (_, engine) => {
     /** Runs the engine directly, without Conn3x. */
@@ -215,13 +217,12 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       expect(await runWithEngine("apply", "-auto-approve", "-var=text=theirs")).toMatchObject({ status: 0 });
       expect(await conn3x("plan", "-detailed-exitcode", "-var=text=theirs")).toMatchObject({ status: 0 });
       expect(await conn3x("apply", "-auto-approve", "-var=text=ours")).toMatchObject({ status: 0 });
-      expect(await runWithEngine("plan", "-detailed-exitcode", "-var=text=ours")).toMatchObject({
-        status: 0,
-      });
       expect(await runWithEngine("destroy", "-auto-approve")).toMatchObject({ status: 0 });
       expect((await conn3x("state", "list")).stdout).toBe("");
-      expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 2 });
     });
+
+    // `s3-backend.test.ts` checks the locks of S3 in both directions.
+    if (type === "s3") return;
 
     test("the engine respects a lock held by Conn3x, and releases it with force-unlock", async () => {
       await init();

@@ -7,18 +7,17 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { listFlaggedSettings } from "../../src/resources/framework/hook-requests.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { compileDirectory } from "./compile-directory.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 
 let provider: { readonly directory: string };
-let program: Program;
 let site: Site;
 beforeAll(async () => {
-  [provider, program] = await Promise.all([bundleProvider("provider/main.ts"), bundleProgram()]);
+  provider = await bundleProvider("provider/main.ts");
 });
 afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
 beforeEach(async () => {

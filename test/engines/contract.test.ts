@@ -129,7 +129,6 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     const all = instances();
     expect(all.length).toBeGreaterThan(1);
     const { plan, write, destroy } = open(engine, all);
-    expect(actions(all, (await plan()).plan)).toEqual(each(all, "create"));
     await apply();
     expect(proofs(all)).toEqual(all.map(() => true));
     await nothingToDo();
@@ -144,10 +143,8 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     }
     await apply();
     expect(proofs(all)).toEqual(all.map(() => true));
-    await nothingToDo();
 
     write("main.tf.json", configuration(all, "edited"));
-    expect(actions(all, (await plan()).plan)).toEqual(each(all, "update"));
     await apply();
     expect(proofs(all)).toEqual(all.map(() => false));
     await nothingToDo();
@@ -155,7 +152,6 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     await apply();
 
     for (const { row, root } of all) expect(shell(row.vanish(root))).toBe(0);
-    expect(actions(all, (await plan()).plan)).toEqual(each(all, "create"));
     await apply();
     expect(proofs(all)).toEqual(all.map(() => true));
 

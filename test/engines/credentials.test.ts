@@ -1,18 +1,14 @@
-/** Tests write-only credentials under every engine. A local directory acts as the host. */
+/** Tests write-only credentials. A local directory acts as the host. */
 
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { createEncryptionTools, hasEncryptionTools } from "./decryption/encryption-tools.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 const tools = createEncryptionTools();
 
@@ -104,8 +100,9 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     };
   }
 
-  describe.each(["embedded", "driven", "plain"] as const)("%s", (runner) => {
-    test("runs commands again for a new secret, and masks it in their stored output", async () => {
+  test.for(["embedded", "plain"] as const)(
+    "%s: runs commands again for a new secret, and masks it in their stored output",
+    async (runner) => {
       const { apply, state } = setUp(runner);
       expect((await apply(circuit(commands))).log).toEqual(commandLog(first));
       expect(state()).toMatch(/"stdout": ?"\(secret\)\\n"/);
@@ -113,9 +110,12 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(repeated.log).toEqual([]);
       expect(repeated.output).not.toMatch(/Warning: (?!Provider development)/);
       expect((await apply(circuit(commands), second)).log).toEqual(commandLog(second));
-    });
+    },
+  );
 
-    test("refreshes with a rotated credential, and deletes a removed step with it", async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: refreshes with a rotated credential, and deletes a removed step with it",
+    async (runner) => {
       const { apply, workspace, exists } = setUp(runner);
       const both = circuit(customStep("a") + customStep("b"));
       expect((await apply(both)).log).toEqual(["write a", "write b"]);
@@ -132,12 +132,12 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       const provider = `provider "conn3x" {\n credentials = { "web/a" = { secret_environment = { TOKEN = var.token } } }\n}`;
       await apply(circuit("", provider), second);
       expect(exists("object-a")).toBe(false);
-    });
+    },
+  );
 
-    // The remaining tests concern the compiled files and the provider, which the plain engine covers.
-    if (runner === "driven") return;
-
-    test("supplies values that differ by key and by host to the steps of a module", async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: supplies values that differ by key and by host to the steps of a module",
+    async (runner) => {
       const { apply, workspace, exists } = setUp(runner);
       const name = "${var.label}${each.key}";
       workspace.write(
@@ -169,9 +169,12 @@ circuit "child" {
       expect(rotated.output).not.toMatch(/Warning: (?!Provider development)/);
       await apply(text, second, 0, "-destroy");
       expect(["mx", "my", "nx", "ny"].filter((one) => exists(`object-${one}`))).toEqual([]);
-    });
+    },
+  );
 
-    test("detects drift during the plan if a value comes from another step", async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: detects drift during the plan if a value comes from another step",
+    async (runner) => {
       const { apply, workspace } = setUp(runner);
       workspace.write("accepted", "from-step");
       const source = `step "source" {\n command {\n run = "printf from-step"\n}\n}\n`;
@@ -192,13 +195,14 @@ circuit "child" {
       expect(drift.stdout + drift.stderr).toContain("Missing credentials for the refresh");
       const { output } = await apply(text, first, 1, "-destroy");
       expect(output).toContain("Missing credentials for the deletion");
-    });
+    },
+  );
 
-    test("takes the credentials of a plain resource from the entry that it names", async () => {
-      const { apply, workspace, exists } = setUp(runner);
-      const text = circuit(
-        "",
-        `provider "conn3x" {
+  test("takes the credentials of a plain resource from the entry that it names", async () => {
+    const { apply, workspace, exists } = setUp("embedded");
+    const text = circuit(
+      "",
+      `provider "conn3x" {
   credentials = { api = { secret_environment = { TOKEN = var.token } } }
 }
 resource "conn3x_custom" "a" {
@@ -209,29 +213,31 @@ resource "conn3x_custom" "a" {
     transport = "local"
   }
 }`,
-      );
-      await apply(text);
-      workspace.write("accepted", second);
-      workspace.write("object-a", "off");
-      expect((await apply(text, second)).log).toEqual(["write a"]);
-      await apply(text, second, 0, "-destroy");
-      expect(exists("object-a")).toBe(false);
-    });
-
-    test.each(["[stdin]", "all"])(
-      "does not run a command for a new secret with ignore_changes = %s",
-      async (ignored) => {
-        const { apply } = setUp(runner);
-        const text = (run: string) =>
-          circuit(`step "input" {\n command {\n cwd = path.cwd\n run = "echo ${run} $(cat) >>log"\n stdin = var.token\n}
-lifecycle {\n ignore_changes = ${ignored}\n}\n}`);
-        expect((await apply(text("one"))).log).toEqual([`one ${first}`]);
-        expect((await apply(text("one"), second)).output).toContain("No changes");
-        expect((await apply(text("two"), second)).log).toEqual(ignored === "all" ? [] : [`two ${second}`]);
-      },
     );
+    await apply(text);
+    workspace.write("accepted", second);
+    workspace.write("object-a", "off");
+    expect((await apply(text, second)).log).toEqual(["write a"]);
+    await apply(text, second, 0, "-destroy");
+    expect(exists("object-a")).toBe(false);
+  });
 
-    test.skipIf(!hasEncryptionTools)("deletes with credentials from a sops file", async () => {
+  test.each(["[stdin]", "all"])(
+    "does not run a command for a new secret with ignore_changes = %s",
+    async (ignored) => {
+      const { apply } = setUp("embedded");
+      const text = (run: string) =>
+        circuit(`step "input" {\n command {\n cwd = path.cwd\n run = "echo ${run} $(cat) >>log"\n stdin = var.token\n}
+lifecycle {\n ignore_changes = ${ignored}\n}\n}`);
+      expect((await apply(text("one"))).log).toEqual([`one ${first}`]);
+      expect((await apply(text("one"), second)).output).toContain("No changes");
+      expect((await apply(text("two"), second)).log).toEqual(ignored === "all" ? [] : [`two ${second}`]);
+    },
+  );
+
+  test.skipIf(!hasEncryptionTools).for(["embedded", "driven"] as const)(
+    "%s: deletes with credentials from a sops file",
+    async (runner) => {
       const { identity, recipient } = tools.createKey();
       vi.stubEnv("SOPS_AGE_KEY", identity);
       onTestFinished(() => void vi.unstubAllEnvs());
@@ -254,18 +260,18 @@ lifecycle {\n ignore_changes = ${ignored}\n}\n}`);
         workspace.write(name, tools.sops("secrets.yaml", `token: ${second}\n`, "--age", recipient));
       await apply(text, first, 0, "-destroy");
       expect(["a", "b", "c"].filter((name) => exists(`object-${name}`))).toEqual([]);
-    });
+    },
+  );
 
-    test("runs a before action with the current secret", async () => {
-      const { apply } = setUp(runner);
-      const action = (phase: string) =>
-        `${phase} "${phase}" {\n command {\n cwd = path.cwd\n run = "echo ${phase} $TOKEN >>log"\n secret_environment = { TOKEN = var.token }\n}\n}\n`;
-      const text = (content: string) =>
-        circuit(`step "config" {\n file {\n path = "\${path.cwd}/config"\n content = "${content}"\n}\n}
+  test("runs a before action with the current secret", async () => {
+    const { apply } = setUp("embedded");
+    const action = (phase: string) =>
+      `${phase} "${phase}" {\n command {\n cwd = path.cwd\n run = "echo ${phase} $TOKEN >>log"\n secret_environment = { TOKEN = var.token }\n}\n}\n`;
+    const text = (content: string) =>
+      circuit(`step "config" {\n file {\n path = "\${path.cwd}/config"\n content = "${content}"\n}\n}
 maintenance "drain" {\n${action("before")}${action("after")}}`);
-      await apply(text("1"));
-      expect((await apply(text("1"), second)).log).toEqual([]);
-      expect((await apply(text("2"), second)).log).toEqual([`before ${second}`, `after ${second}`]);
-    });
+    await apply(text("1"));
+    expect((await apply(text("1"), second)).log).toEqual([]);
+    expect((await apply(text("2"), second)).log).toEqual([`before ${second}`, `after ${second}`]);
   });
 });

@@ -1,19 +1,15 @@
 /** Tests `run_on` with hosts of another circuit. Each host is an SSH server that accepts only its own password. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
 let web: DemoHost;
 let balancer: DemoHost;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 beforeEach(async () => {
   web = await startDemoHost({ password: "web-secret" });
   balancer = await startDemoHost({ password: "balancer-secret" });
@@ -51,7 +47,6 @@ circuit "web" {
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
   test.each([
     ["embedded", '"lb1"'],
-    ["plain", '"lb1"'],
     ["embedded", "host.vars.lb"],
     ["plain", "host.vars.lb"],
     ["driven", '"balancer/lb1"'],

@@ -1,16 +1,12 @@
-/** Tests the order and the handlers of steps whose `when` becomes false (rule L5), under every engine. The host is local. */
+/** Tests the order and the handlers of steps whose `when` becomes false (rule L5). The host is local. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
-import { applyWith } from "./apply-with.ts";
+import { describe, expect, test } from "vitest";
+import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const file = (name: string, meta = "", content = "x") => `step "${name}" {
@@ -46,22 +42,22 @@ const mixed = (isEnabled: boolean) =>
   );
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
-  const runners = engine.name === "tofu" ? (["embedded", "driven", "plain"] as const) : (["plain"] as const);
-  describe.each(runners)("%s", (runner) => {
-    function start() {
-      const inner = `circuit "inner" {\n${file("first")}\n${file("second", "notify = [handler.inner]")}\n${handler("inner")}\n}`;
-      const workspace = open(engine, { "inner/main.circuit.hcl": inner, log: "" });
-      const locate = (name: string) => join(workspace.directory, name);
-      function takeLog(): readonly string[] {
-        const lines = readFileSync(locate("log"), "utf8").split("\n").slice(0, -1);
-        workspace.write("log", "");
-        return lines;
-      }
-      return { workspace, locate, takeLog, apply: applyWith(program, engine, workspace, runner) };
+  function start(runner: Runner) {
+    const inner = `circuit "inner" {\n${file("first")}\n${file("second", "notify = [handler.inner]")}\n${handler("inner")}\n}`;
+    const workspace = open(engine, { "inner/main.circuit.hcl": inner, log: "" });
+    const locate = (name: string) => join(workspace.directory, name);
+    function takeLog(): readonly string[] {
+      const lines = readFileSync(locate("log"), "utf8").split("\n").slice(0, -1);
+      workspace.write("log", "");
+      return lines;
     }
+    return { workspace, locate, takeLog, apply: applyWith(program, engine, workspace, runner) };
+  }
 
-    test("removes disabled and deleted steps in reverse order, and keeps their handlers across a failure", async () => {
-      const { workspace, locate, takeLog, apply } = start();
+  test.for(["embedded", "driven"] as const)(
+    "%s: removes disabled and deleted steps in reverse order, and keeps their handlers across a failure",
+    async (runner) => {
+      const { workspace, locate, takeLog, apply } = start(runner);
       await apply(mixed(true));
       takeLog();
       workspace.write("fail-gate", "");
@@ -73,10 +69,13 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await apply(mixed(false));
       expect(takeLog().toSorted()).toEqual(["outer", "own"]);
       expect(await apply(mixed(false))).toMatch(/nothing to do|No changes/);
-    });
+    },
+  );
 
-    test("runs a pending handler after its only step has been disabled, also with a lifecycle block", async () => {
-      const { workspace, locate, takeLog, apply } = start();
+  test.for(["embedded", "plain"] as const)(
+    "%s: runs a pending handler after its only step has been disabled, also with a lifecycle block",
+    async (runner) => {
+      const { workspace, locate, takeLog, apply } = start(runner);
       const steps = (isEnabled: boolean) =>
         circuit(
           file("early", `when = ${isEnabled}\nlifecycle { create_before_destroy = true }`),
@@ -90,6 +89,6 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       rmSync(locate("fail-own"));
       await apply(steps(false));
       expect(takeLog()).toEqual(["own"]);
-    });
-  });
+    },
+  );
 });

@@ -1,15 +1,10 @@
 /** Checks the data source `conn3x_inventory` with every engine. The command prints a file that the test edits. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { openSite } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
-
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-});
+import { reusedProgram as program } from "./reused-program.ts";
 
 async function openProject(engine: string, settings = 'command = ["cat", "reply.json"]') {
   const site = await openSite();

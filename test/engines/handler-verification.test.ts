@@ -1,16 +1,12 @@
-/** Tests `verify` in handlers under every engine. A local directory acts as the host. */
+/** Tests `verify` in handlers. A local directory acts as the host. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, test } from "vitest";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const circuit = (handler: string, content = "1") => `circuit "web" {
@@ -62,21 +58,19 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     return { workspace, takeLog, apply: applyWith(program, engine, workspace, runner) };
   }
 
-  describe.each(["embedded", "plain"] as const)("%s", (runner) => {
-    test("repeats the action until every check succeeds, but not when only a check changes", async () => {
-      const { workspace, takeLog, apply } = setUp(runner);
-      const text = circuit(verification(["config-1", "second"]));
-      const output = await apply(text, 1);
-      expect(output.replace(/[\s│]+/g, " ")).toContain("The handler stays pending");
-      expect(output).not.toContain("hush-hush");
-      workspace.write("healthy", "");
-      expect(await apply(text, 1)).toContain("Timed out");
-      workspace.write("second", "");
-      await apply(text);
-      expect(takeLog()).toEqual(["reload", "check", "reload", "check", "reload", "check"]);
-      await apply(circuit(verification(["missing"])));
-      await apply(circuit(""));
-      expect(takeLog()).toEqual([]);
-    });
+  test("repeats the action until every check succeeds, but not when only a check changes", async () => {
+    const { workspace, takeLog, apply } = setUp("embedded");
+    const text = circuit(verification(["config-1", "second"]));
+    const output = await apply(text, 1);
+    expect(output.replace(/[\s│]+/g, " ")).toContain("The handler stays pending");
+    expect(output).not.toContain("hush-hush");
+    workspace.write("healthy", "");
+    expect(await apply(text, 1)).toContain("Timed out");
+    workspace.write("second", "");
+    await apply(text);
+    expect(takeLog()).toEqual(["reload", "check", "reload", "check", "reload", "check"]);
+    await apply(circuit(verification(["missing"])));
+    await apply(circuit(""));
+    expect(takeLog()).toEqual([]);
   });
 });

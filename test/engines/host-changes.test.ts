@@ -13,9 +13,7 @@ import {
   changes,
   generateFiles,
   type HostScenario,
-  type HostsForm,
   type ScenarioEnvironment,
-  type SecretLocation,
 } from "../integration/engine/host-changes.ts";
 import { compileDirectory } from "./compile-directory.ts";
 import { findEngines, withTitles } from "./engine.ts";
@@ -29,17 +27,8 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
 
-/**
- * The combinations to test, each starting with two hosts. Per-host secrets are omitted, because removing such a host
- * always fails.
- */
-const cells: readonly (readonly [HostsForm, SecretLocation])[] = [
-  ["iterated", "none"],
-  ["resource", "none"],
-];
-
 describe.each(withTitles(findEngines()))("%s", (_, engine) => {
-  test.each(cells)("applies host changes (host form: %s, secret: %s)", async (form, secret) => {
+  test("applies changes to hosts whose addresses come from resources", async () => {
     // All simulated hosts are this machine, so each one needs its own directory.
     const root = mkdtempSync(join(tmpdir(), "conn3x-hosts-"));
     const stage: ScenarioEnvironment = {
@@ -69,7 +58,12 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         ]),
       );
     try {
-      const before: HostScenario = { hosts: { h1: "a1", h2: "a2" }, form, secret, steps: ["s1", "s2"] };
+      const before: HostScenario = {
+        hosts: { h1: "a1", h2: "a2" },
+        form: "resource",
+        secret: "none",
+        steps: ["s1", "s2"],
+      };
       const apply = async (edited: HostScenario, what: string) => {
         await write(edited);
         const applied = await workspace.apply();

@@ -4,10 +4,10 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { builtProgram } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { findTestProgram } from "./programs.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
 
@@ -87,7 +87,7 @@ test.each(engines)(
     const cwd = copyProject();
     const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
     const run = async (...args: string[]) => {
-      const { status, stdout, stderr } = await builtProgram.run(args, {
+      const { status, stdout, stderr } = await reusedProgram.run(args, {
         cwd,
         env: { CONN3X_ENGINE: engine },
       });
@@ -138,7 +138,7 @@ test.each(withTitles(findEngines()))(
       const { stdout, stderr } = await workspace.run(["plan", "-no-color"]);
       return (stdout + stderr).replace(/\s+/g, " ");
     };
-    expect(await builtProgram.run(["compile"], { cwd: workspace.directory })).toMatchObject({ status: 0 });
+    expect(await reusedProgram.run(["compile"], { cwd: workspace.directory })).toMatchObject({ status: 0 });
     expect(await plan()).toContain('content = "named=True"');
     workspace.write("a.j2", "{{ port | default(8080) }}");
     expect(await plan()).toMatch(/a\.j2:1: The host variable "port" was not passed.*conn3x compile/);
@@ -150,7 +150,7 @@ test("a computed path that ends in .j2 is not rendered as an HCL template", asyn
   writeFileSync(join(cwd, "a.j2"), "port={{ port }}\n");
   const plan = (source: string) => {
     writeFileSync(join(cwd, "main.circuit.hcl"), circuit(source));
-    return builtProgram.run(["plan"], { cwd });
+    return reusedProgram.run(["plan"], { cwd });
   };
   expect(await plan("host.vars.file")).toMatchObject({
     status: 1,

@@ -1,15 +1,11 @@
 /** Tests `on_remove` in a module that is called more than once, under every engine. The host is local. */
 import { readdirSync } from "node:fs";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, test } from "vitest";
 import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const modules = {

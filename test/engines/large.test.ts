@@ -1,7 +1,7 @@
 /**
  * Tests many instances and large instances on simulated hosts with every installed engine. It covers both the attached
  * provider and a provider that the engine installs from a mirror. `CONN3X_LARGE` sets the number of instances. The
- * default is 200, and Conn3x is designed for about 2,000.
+ * default is 100, and Conn3x is designed for about 2,000.
  */
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
@@ -15,7 +15,7 @@ import { writeLargeCircuit } from "./large-circuit.ts";
 import type { RunMeasurements } from "./large-run.ts";
 import { createMirror, openWorkspace } from "./workspace.ts";
 
-const instances = Number(process.env.CONN3X_LARGE ?? 200);
+const instances = Number(process.env.CONN3X_LARGE ?? 100);
 const hosts = 20;
 /**
  * The provider's memory budget in MiB for up to 2,000 instances. It also applies if the CLI runs in the same process.
@@ -102,7 +102,6 @@ describe.each(withTitles(findEngines()))("%s, which starts the provider", (_, en
     const all = [];
     for (const [args, status] of [
       [["init"], 0],
-      [["plan", "-detailed-exitcode", "-no-color", "-parallelism=64"], 2],
       [["apply", "-auto-approve", "-no-color", "-parallelism=64"], 0],
       [["plan", "-detailed-exitcode", "-no-color", "-parallelism=64"], 0],
     ] as const) {

@@ -1,16 +1,12 @@
 /** Compares the `lifecycle` settings of hand-written resources in the embedded engine with OpenTofu. The host is local. */
 import { chmodSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, test } from "vitest";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const file = (name: string, lifecycle: string, path = name, more = "") => `resource "conn3x_file" "${name}" {

@@ -7,18 +7,16 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-let program: Program;
 let provider: { readonly directory: string };
 let site: Site;
 
 beforeAll(async () => {
-  program = await bundleProgram();
   provider = await bundleProvider("provider/main.ts");
   site = await openSite();
 });

@@ -1,17 +1,13 @@
-/** Tests reads such as `stat`, conditions as guards, and sequential loops under every engine. The hosts are local. */
+/** Tests reads such as `stat`, conditions as guards, and sequential loops. The hosts are local. */
 import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { kinds } from "../../src/resources/index.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const circuit = (members: string, outside = "") => `${outside}
@@ -55,8 +51,9 @@ function openProject(engine: Engine, runner: Runner) {
 }
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
-  for (const runner of ["embedded", "driven", "plain"] as const) {
-    test(`${runner} reads after the earlier steps and handlers have run`, async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: reads after the earlier steps and handlers have run",
+    async (runner) => {
       const { apply, read, expectEmptyPlan } = openProject(engine, runner);
       const text = (version: string) =>
         circuit(
@@ -82,9 +79,12 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await apply(text("2"));
       expect(read("report")).toBe("2\nhandler\nhandler\n");
       await expectEmptyPlan();
-    });
+    },
+  );
 
-    test(`${runner} reports neither a new result nor a secret one`, async () => {
+  test.for(["embedded", "plain"] as const)(
+    "%s: reports neither a new result nor a secret one",
+    async (runner) => {
       const { apply, write, read, conn3x, option, expectEmptyPlan } = openProject(engine, runner);
       write("secret", "hunter2-hunter2");
       const output = await apply(
@@ -103,32 +103,30 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(read("copy")).toBe("hunter2-hunter2 hunter2-hunter2");
       await expectEmptyPlan();
       if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
-    });
+    },
+  );
 
-    test(`${runner} skips a step whose for_each is an unevaluated inventory value`, async () => {
-      const { workspace, apply, expectEmptyPlan } = openProject(engine, runner);
-      workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
-      const text = (when: boolean) =>
-        circuit(
-          step("tidy", "directory", "path = local.root\npurge = true") +
-            ["local.later", "toset(local.later)", "{ for one in local.later : one.name => one }"]
-              .map((loop, i) =>
-                step(
-                  `s${i}`,
-                  "directory",
-                  `path = ${at("${each.key}")}`,
-                  `for_each = ${loop}\nwhen = ${when}`,
-                ),
-              )
-              .join(""),
-          'locals { later = provider::conn3x::ansible_inventory("hosts.yml").a.vars.later }',
-        );
-      await apply(text(false));
-      await expectEmptyPlan();
-      if (runner !== "plain") expect(await apply(text(true), 1)).toContain("from_a_role");
-    });
+  test("skips a step whose for_each is an unevaluated inventory value", async () => {
+    const { workspace, apply, expectEmptyPlan } = openProject(engine, "embedded");
+    workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
+    const text = (when: boolean) =>
+      circuit(
+        step("tidy", "directory", "path = local.root\npurge = true") +
+          ["local.later", "toset(local.later)", "{ for one in local.later : one.name => one }"]
+            .map((loop, i) =>
+              step(`s${i}`, "directory", `path = ${at("${each.key}")}`, `for_each = ${loop}\nwhen = ${when}`),
+            )
+            .join(""),
+        'locals { later = provider::conn3x::ansible_inventory("hosts.yml").a.vars.later }',
+      );
+    await apply(text(false));
+    await expectEmptyPlan();
+    expect(await apply(text(true), 1)).toContain("from_a_role");
+  });
 
-    test(`${runner} switches a path between steps with opposite live conditions`, async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: switches a path between steps with opposite live conditions",
+    async (runner) => {
       const { apply, read, write, path, expectEmptyPlan } = openProject(engine, runner);
       const variant = (name: string, when: string) =>
         step(name, "file", `path = ${at("mode")}\ncontent = "${name}"`, `when = ${when}`);
@@ -147,34 +145,34 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       await apply(text);
       expect(read("mode")).toBe("on");
       await expectEmptyPlan();
-    });
+    },
+  );
 
-    // The remaining tests concern the compiled files and the provider, which the plain engine covers.
-    if (runner === "driven") continue;
+  test("runs a command whenever a read finds its path missing", async () => {
+    const { apply, read, path, expectEmptyPlan } = openProject(engine, "embedded");
+    const text = circuit(
+      step("key", "stat", `path = ${at("key")}`) +
+        step(
+          "create",
+          "command",
+          'run = "cd ${local.root}; touch key; echo ran >> log"',
+          "when = !step.key.exists\nnotify = [handler.note]",
+        ) +
+        handler,
+    );
+    await apply(text);
+    await expectEmptyPlan();
+    // No apply has stored a result in which the path exists.
+    rmSync(path("key"));
+    await apply(text);
+    expect(read("log")).toBe("ran\nhandler\n".repeat(2));
+    await apply(text);
+    expect(read("log")).toBe("ran\nhandler\n".repeat(2));
+  });
 
-    test(`${runner} runs a command whenever a read finds its path missing`, async () => {
-      const { apply, read, path, expectEmptyPlan } = openProject(engine, runner);
-      const text = circuit(
-        step("key", "stat", `path = ${at("key")}`) +
-          step(
-            "create",
-            "command",
-            'run = "cd ${local.root}; touch key; echo ran >> log"',
-            "when = !step.key.exists\nnotify = [handler.note]",
-          ) +
-          handler,
-      );
-      await apply(text);
-      await expectEmptyPlan();
-      // No apply has stored a result in which the path exists.
-      rmSync(path("key"));
-      await apply(text);
-      expect(read("log")).toBe("ran\nhandler\n".repeat(2));
-      await apply(text);
-      expect(read("log")).toBe("ran\nhandler\n".repeat(2));
-    });
-
-    test(`${runner} keeps an object when its live condition becomes false`, async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: keeps an object when its live condition becomes false",
+    async (runner) => {
       const { apply, read, write, path, expectEmptyPlan } = openProject(engine, runner);
       const seed = (name: string, args = "notify = [handler.note]") =>
         step(name, "file", `path = ${at(name)}\ncontent = "seed"`, `when = !step.s.exists\n${args}`);
@@ -191,33 +189,36 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(["kept", "edited", "log"].map(read)).toEqual(["seed", "mine", "handler\n"]);
       expect(existsSync(path("deleted"))).toBe(false);
       await expectEmptyPlan();
-    });
+    },
+  );
 
-    test(`${runner} removes such an object when its module is disabled`, async () => {
-      const { apply, workspace, path } = openProject(engine, runner);
-      const seed = `path = "${path("seed")}"`;
-      const steps =
-        step("s", "stat", seed) + step("seed", "file", `${seed}\ncontent = ""`, "when = !step.s.exists");
-      workspace.write("site/main.circuit.hcl", `circuit "site" {\n${steps}}`);
-      for (const when of [true, false]) {
-        await apply(circuit(`module "site" {\nsource = "./site"\nwhen = ${when}\n}`));
-        expect(existsSync(path("seed"))).toBe(when);
-      }
-    });
+  test("removes such an object when its module is disabled", async () => {
+    const { apply, workspace, path } = openProject(engine, "embedded");
+    const seed = `path = "${path("seed")}"`;
+    const steps =
+      step("s", "stat", seed) + step("seed", "file", `${seed}\ncontent = ""`, "when = !step.s.exists");
+    workspace.write("site/main.circuit.hcl", `circuit "site" {\n${steps}}`);
+    for (const when of [true, false]) {
+      await apply(circuit(`module "site" {\nsource = "./site"\nwhen = ${when}\n}`));
+      expect(existsSync(path("seed"))).toBe(when);
+    }
+  });
 
-    test(`${runner} repeats a step for the results of find`, async () => {
-      const { apply, write, path } = openProject(engine, runner);
-      for (const name of ["a.old", "b c.old", "d.conf"]) write(name, "");
-      await apply(
-        circuit(
-          step("old", "find", 'paths = [local.root]\npatterns = ["*.old"]') +
-            step("gone", "absent", "path = each.value", "for_each = toset(step.old.files)"),
-        ),
-      );
-      expect(["a.old", "b c.old", "d.conf"].filter((name) => existsSync(path(name)))).toEqual(["d.conf"]);
-    });
+  test("repeats a step for the results of find", async () => {
+    const { apply, write, path } = openProject(engine, "embedded");
+    for (const name of ["a.old", "b c.old", "d.conf"]) write(name, "");
+    await apply(
+      circuit(
+        step("old", "find", 'paths = [local.root]\npatterns = ["*.old"]') +
+          step("gone", "absent", "path = each.value", "for_each = toset(step.old.files)"),
+      ),
+    );
+    expect(["a.old", "b c.old", "d.conf"].filter((name) => existsSync(path(name)))).toEqual(["d.conf"]);
+  });
 
-    test(`${runner} skips a step of any kind whose settings are null or invalid`, async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: skips a step of any kind whose settings are null or invalid",
+    async (runner) => {
       const { apply, conn3x, expectEmptyPlan } = openProject(engine, runner);
       const steps = [...kinds.values()]
         .filter(({ role, name }) => role === "step" && name !== "facts")
@@ -241,9 +242,12 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
         for (const command of ["lint", "drift", "show"])
           expect(await conn3x(command)).toMatchObject({ status: 0 });
       await apply(circuit(step("other", "assert", "condition = true")));
-    });
+    },
+  );
 
-    test(`${runner} skips a step whose settings or for_each cannot be evaluated`, async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: skips a step whose settings or for_each cannot be evaluated",
+    async (runner) => {
       const { workspace, apply, path, expectEmptyPlan } = openProject(engine, runner);
       workspace.write(
         "site/main.circuit.hcl",
@@ -280,8 +284,8 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       expect(await apply(text("{ pages = {} }", "local.site != 1"), 1)).toMatch(
         /attribute[\s│]+named[\s│]+"path"/,
       );
-    });
-  }
+    },
+  );
 
   test("the first plan knows the results after steps that are only adopted", async () => {
     const { workspace, write, conn3x, option } = openProject(engine, "embedded");

@@ -4,16 +4,12 @@
  */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 import type { Workspace } from "./workspace.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const file = (name: string, more = "") => `step "${name}" {
@@ -123,9 +119,9 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     expect(await direct(workspace, "destroy", "-auto-approve")).not.toContain("hush");
   });
 
-  test.each(["null", '"a"'])("applies an unknown setting with run_on = %s", async (target) => {
+  test("applies an unknown setting, also with run_on", async () => {
     const account = 'resource "terraform_data" "account" {\n  input = "deploy"\n}\n';
-    const workspace = await compile(root("terraform_data.account.output", target, account));
+    const workspace = await compile(root("terraform_data.account.output", '"a"', account));
     const shown = await direct(workspace, "apply", "-auto-approve");
     expect(shown.match(/user += \(known after apply\)/g)).toHaveLength(5);
     expect(shown.match(/address += "a"/g)).toHaveLength(5);

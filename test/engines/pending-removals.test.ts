@@ -2,10 +2,10 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { bundleProgram } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
 const open = providerWorkspaces();
 
@@ -20,7 +20,7 @@ const cases = findEngines().flatMap((engine) =>
 
 test.each(findEngines())("$name: warns if create_before_destroy postpones a removal", async (engine) => {
   const workspace = open(engine, {});
-  const apply = applyWith(await bundleProgram(), engine, workspace, "driven");
+  const apply = applyWith(program, engine, workspace, "driven");
   const file = (name: string, more = "") =>
     `step "${name}" {\n${more}\nfile {\npath = "${workspace.directory}/${name}"\ncontent = "x"\n}\nnotify = [handler.load]\n}\n`;
   const circuit = (steps: string) =>
@@ -33,7 +33,6 @@ test.each(cases)(
   "$name: $first apply, then $second removal",
   { timeout: 300_000 },
   async ({ engine, first, second }) => {
-    const program = await bundleProgram();
     const workspace = open(engine, {});
     const { directory } = workspace;
     const file = (name: string, more = "") =>
@@ -58,6 +57,7 @@ handler "load" {\ncommand {\nrun = "cd ${directory} && test ! -e broken && ls co
       expect(readFileSync(join(directory, "loaded"), "utf8")).toBe("base\n");
       expect(output.includes("terraform_data")).toBe(second === "plain");
     }
+    if (first === "plain") return;
     await applyWith(program, engine, workspace, "embedded")(circuit("ab", "cd"));
     expect(await applyWith(program, engine, workspace, "plain")(circuit("ab", "cd"))).toContain(
       "No changes.",

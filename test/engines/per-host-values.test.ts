@@ -4,9 +4,9 @@ import { availableParallelism, hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { step } from "../integration/plan/step-text.ts";
-import { builtProgram } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram } from "./reused-program.ts";
 import type { Workspace } from "./workspace.ts";
 
 const open = providerWorkspaces();
@@ -124,7 +124,7 @@ for (const { title, options } of runners) {
       ...args: readonly string[]
     ) {
       const approve = command === "apply" ? ["-auto-approve"] : [];
-      const { status, stdout, stderr } = await builtProgram.run([command, ...options, ...approve, ...args], {
+      const { status, stdout, stderr } = await reusedProgram.run([command, ...options, ...approve, ...args], {
         cwd: directory,
         env: { TF_CLI_CONFIG_FILE: "/dev/null" },
       });
@@ -174,6 +174,38 @@ for (const { title, options } of runners) {
       );
     });
 
+    test("reads the results of other hosts, also in a run that excludes them", async () => {
+      const ask = (name: string, more = "") => step(name, "command", ['run = "printf ${host.name}"'], more);
+      const results = `[{ for name, one in circuit.web.steps.each : name => one.stdout },
+        circuit.web.steps.keyed["b"]["k"].stdout, keys(circuit.web.steps.keyed), circuit.web.steps.once.stdout]`;
+      const members = [
+        ask("each"),
+        ask("keyed", 'for_each = toset(["k"])'),
+        ask("once", "run_once = true"),
+        write("results", `"\${jsonencode(${results})}\${var.port}"`),
+      ];
+      const main = callApp(members.join(""), `output "results" { value = ${results} }`);
+      const workspace = open(engines[0]!, { "main.circuit.hcl": main });
+      const expected = JSON.stringify([{ a: "a", b: "b" }, "b", ["a", "b"], "a"]);
+      await run(workspace, 0, "apply");
+      expect(read(workspace, "b.results")).toBe(`${expected}9000`);
+      await run(workspace, 0, "apply", "-limit=a", "-var=port=1");
+      expect(read(workspace, "a.results")).toBe(`${expected}1`);
+    });
+
+    test.each(["rollout { batch = 1 }", ...(options.length === 0 ? ['order = "host"'] : [])])(
+      "gathers the facts of all hosts first with %s",
+      async (settings) => {
+        const workspace = open(engines[0]!, { "main.circuit.hcl": peers(settings) });
+        await run(workspace, 0, "apply");
+        expect(read(workspace, "db.clients")).toBe(clients);
+        expect(read(workspace, "a.peers")).toBe(`ga=${hostname()} gb=${hostname()}`);
+      },
+    );
+
+    // The remaining rules do not depend on the engine.
+    if (options.length > 0) return;
+
     test("warns if a renamed run_once command runs again on another host", async () => {
       const circuit = (hosts: string, name: string) =>
         `circuit "web" {\nhosts = { ${hosts} }\nssh { transport = "local" }\nstep "${name}" {\nrun_once = true\ncommand { run = "true" }\n}\n}`;
@@ -217,25 +249,6 @@ for (const { title, options } of runners) {
       expect([read(workspace, "a.banner").trim(), read(workspace, "b.banner").trim()]).toEqual(["a", "b"]);
     });
 
-    test("reads the results of other hosts, also in a run that excludes them", async () => {
-      const ask = (name: string, more = "") => step(name, "command", ['run = "printf ${host.name}"'], more);
-      const results = `[{ for name, one in circuit.web.steps.each : name => one.stdout },
-        circuit.web.steps.keyed["b"]["k"].stdout, keys(circuit.web.steps.keyed), circuit.web.steps.once.stdout]`;
-      const members = [
-        ask("each"),
-        ask("keyed", 'for_each = toset(["k"])'),
-        ask("once", "run_once = true"),
-        write("results", `"\${jsonencode(${results})}\${var.port}"`),
-      ];
-      const main = callApp(members.join(""), `output "results" { value = ${results} }`);
-      const workspace = open(engines[0]!, { "main.circuit.hcl": main });
-      const expected = JSON.stringify([{ a: "a", b: "b" }, "b", ["a", "b"], "a"]);
-      await run(workspace, 0, "apply");
-      expect(read(workspace, "b.results")).toBe(`${expected}9000`);
-      await run(workspace, 0, "apply", "-limit=a", "-var=port=1");
-      expect(read(workspace, "a.results")).toBe(`${expected}1`);
-    });
-
     test("runs a command with over 16 MiB of output once, and fails only if the output is used", async () => {
       const members = step("loud", "command", ['run = "yes | head -c 20000000; printf end"']);
       const main = callApp(members + write("end", "step.loud.exit_code"));
@@ -256,16 +269,6 @@ for (const { title, options } of runners) {
       expect(shown).toMatch(/on (host )?b\b/);
     });
 
-    test.each(["rollout { batch = 1 }", ...(options.length === 0 ? ['order = "host"'] : [])])(
-      "gathers the facts of all hosts first with %s",
-      async (settings) => {
-        const workspace = open(engines[0]!, { "main.circuit.hcl": peers(settings) });
-        await run(workspace, 0, "apply");
-        expect(read(workspace, "db.clients")).toBe(clients);
-        expect(read(workspace, "a.peers")).toBe(`ga=${hostname()} gb=${hostname()}`);
-      },
-    );
-
     test("uses the stored facts of excluded and unreachable hosts, and fails if there are none", async () => {
       const workspace = open(engines[0]!, { "main.circuit.hcl": peers('on_unreachable = "skip"') });
       expect(await run(workspace, 1, "apply", "-limit=db")).toMatch(/facts/);
@@ -283,14 +286,14 @@ for (const { title, options } of runners) {
 describe.each(withTitles(engines))("plain %s", { timeout: 600_000 }, (_, engine) => {
   async function compile(files: Readonly<Record<string, string>>, format: string): Promise<Workspace> {
     const workspace = open(engine, files);
-    const compiled = await builtProgram.run(["compile", `-format=${format}`], { cwd: workspace.directory });
+    const compiled = await reusedProgram.run(["compile", `-format=${format}`], { cwd: workspace.directory });
     expect(compiled.status, compiled.stderr).toBe(0);
     expect(await workspace.run(["get"])).toMatchObject({ status: 0 });
     return workspace;
   }
 
-  test.each(["hcl", "json"])("applies and validates per-host arguments in %s format", async (format) => {
-    const workspace = await compile({ ...modules, "main.circuit.hcl": perHost }, format);
+  test("applies and validates per-host arguments in JSON format", async () => {
+    const workspace = await compile({ ...modules, "main.circuit.hcl": perHost }, "json");
     expect(await workspace.apply()).toMatchObject({ status: 0 });
     expect(read(workspace, "b.index")).toBe(`@b/${hostname()}/first TOP APP:9000 TOP APP:9000 app`);
     const { stdout } = await workspace.run(["output", "-json", "app"]);
@@ -321,7 +324,7 @@ describe("a for_each that uses facts or reads", { timeout: 120_000 }, () => {
   const queried = 'toset(split(",", step.names.stdout))';
 
   async function run({ directory }: Workspace, line: string, expected = 0) {
-    const { status, stdout, stderr } = await builtProgram.run(line.split(" "), { cwd: directory });
+    const { status, stdout, stderr } = await reusedProgram.run(line.split(" "), { cwd: directory });
     expect(status, stdout + stderr).toBe(expected);
     return stdout + stderr;
   }

@@ -6,15 +6,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openSite, type Site } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
-let program: Program;
 let site: Site;
 beforeAll(async () => {
-  [program, site] = await Promise.all([bundleProgram(), openSite()]);
+  site = await openSite();
 });
 afterAll(async () => {
   await site?.remove();

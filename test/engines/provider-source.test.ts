@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { providerAddress } from "../../provider/handshake.ts";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { builtProgram } from "../support/program.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";
+import { reusedProgram } from "./reused-program.ts";
 import { createMirror, openWorkspace } from "./workspace.ts";
 
 const privateSource = "registry.example.com/acme/conn3x";
@@ -35,7 +35,7 @@ function openSite(engine: Engine, files: Readonly<Record<string, string>>) {
     },
   });
   onTestFinished(workspace.remove);
-  const conn3x = (...args: readonly string[]) => builtProgram.run(args, { cwd: workspace.directory });
+  const conn3x = (...args: readonly string[]) => reusedProgram.run(args, { cwd: workspace.directory });
   const listProviders = (): readonly string[] => {
     const state = JSON.parse(readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8"));
     return state.resources.flatMap(({ type, provider }: { type: string; provider: string }) =>

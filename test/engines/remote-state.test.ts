@@ -4,24 +4,20 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { Client } from "pg";
-import { afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
 const postgres = findPostgres();
 const environment = { TF_CLI_CONFIG_FILE: "/dev/null", CHECKPOINT_DISABLE: "1" };
 const localState = 'backend = "local"\nconfig = { path = "infra/terraform.tfstate" }';
-let program: Program;
 let site: Site;
 
-beforeAll(async () => {
-  program = await bundleProgram();
-});
 beforeEach(async () => {
   site = await openSite();
 });

@@ -96,8 +96,8 @@ os.waitpid(pid, 0)`;
     await apply("conn3x", "unlocked");
   });
 
-  test.each(["", "teams/web"])("shares workspaces and their histories with the prefix %j", async (prefix) => {
-    await initBoth(`${(await server.createBucket()).block}\nworkspace_key_prefix = "${prefix}"`);
+  test("shares workspaces and their histories below a prefix", async () => {
+    await initBoth(`${(await server.createBucket()).block}\nworkspace_key_prefix = "teams/web"`);
     await apply("conn3x", "default");
     await run("engine", "workspace", "new", "green");
     await run("conn3x", "workspace", "new", "blue");

@@ -6,12 +6,12 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { bundleProgram, type Outcome, type Program } from "../support/program.ts";
+import type { Outcome } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 60_000 });
 
-let program: Program;
 let directory: string;
 const write = (name: string, text: string): void => {
   mkdirSync(join(directory, name, ".."), { recursive: true });
@@ -20,7 +20,6 @@ const write = (name: string, text: string): void => {
 const file = (name: string): string => join(directory, "made", name);
 
 beforeAll(async () => {
-  program = await bundleProgram();
   directory = mkdtempSync(join(tmpdir(), "conn3x-engine-selection-"));
 });
 afterAll(() => {

@@ -6,20 +6,20 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vit
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openFleetStorage } from "../../src/fleet/storage/open-fleet-storage.ts";
 import { initializeBackend } from "../../src/fleet/testing/backend-project.ts";
-import { bundleProgram, type Outcome, type Program } from "../support/program.ts";
+import type { Outcome } from "../support/program.ts";
 import { type Engine, findEngines } from "./engine.ts";
 import { type FleetServer, fleetBackends } from "./fleet-backends.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 import { createMirror } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 120_000 });
 
 const engines = findEngines();
 
-let program: Program;
 let provider: Awaited<ReturnType<typeof bundleProvider>>;
 let directory: string;
 beforeAll(async () => {
-  [program, provider] = await Promise.all([bundleProgram(), bundleProvider("provider/main.ts")]);
+  provider = await bundleProvider("provider/main.ts");
 });
 afterAll(() => rmSync(provider.directory, { recursive: true, force: true }));
 
@@ -102,34 +102,38 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     return () => rmSync(directory, { recursive: true });
   });
 
-  it("splits a state that OpenTofu can then show but not plan, and merges it back", async () => {
-    await conn3x("compile");
-    await tofu("init");
-    const readResources = (text: string) => JSON.parse(text).resources;
-    const before = readResources(await tofu("state pull"));
-    addFleetBlock();
-    expect(await conn3x("shards split")).toBe(
-      "Moved 3 instances. The state has 3 hosts in 2 shards. No host was changed.",
-    );
-    const shown = JSON.parse(await tofu("show -json", { TF_WORKSPACE: "default@shard-dmz-1" }));
-    expect(shown.values.root_module.resources).toMatchObject([
-      { address: address("web3"), values: { content: "web3" } },
-    ]);
-    expect(readResources(await conn3x("state pull"))).toEqual(before);
-    await conn3x("compile");
-    await expectFailure(
-      runEngine(engines[0]!, "plan -no-color"),
-      "The state of this configuration is sharded",
-    );
-    removeFleetBlock();
-    await conn3x("compile");
-    await expectFailure(runEngine(engines[0]!, "plan -no-color"), "run_conn3x_shards_merge_first");
-    await expectFailure(attempt("plan"), "State is sharded");
-    await conn3x("shards merge");
-    expect(readResources(await tofu("state pull"))).toEqual(before);
-    expect(await tofu("workspace list")).toBe("* default");
-    await tofu("plan -detailed-exitcode");
-  });
+  // The commands use only the storage interface, which `fleet-storage.test.ts` checks in each backend.
+  if (type === "s3") {
+    it("splits a state that OpenTofu can then show but not plan, and merges it back", async () => {
+      await conn3x("compile");
+      await tofu("init");
+      const readResources = (text: string) => JSON.parse(text).resources;
+      const before = readResources(await tofu("state pull"));
+      addFleetBlock();
+      expect(await conn3x("shards split")).toBe(
+        "Moved 3 instances. The state has 3 hosts in 2 shards. No host was changed.",
+      );
+      const shown = JSON.parse(await tofu("show -json", { TF_WORKSPACE: "default@shard-dmz-1" }));
+      expect(shown.values.root_module.resources).toMatchObject([
+        { address: address("web3"), values: { content: "web3" } },
+      ]);
+      expect(readResources(await conn3x("state pull"))).toEqual(before);
+      await conn3x("compile");
+      await expectFailure(
+        runEngine(engines[0]!, "plan -no-color"),
+        "The state of this configuration is sharded",
+      );
+      removeFleetBlock();
+      await conn3x("compile");
+      await expectFailure(runEngine(engines[0]!, "plan -no-color"), "run_conn3x_shards_merge_first");
+      await expectFailure(attempt("plan"), "State is sharded");
+      await conn3x("shards merge");
+      expect(readResources(await tofu("state pull"))).toEqual(before);
+      expect(await tofu("workspace list")).toBe("* default");
+      await tofu("plan -detailed-exitcode");
+    });
+    return;
+  }
 
   it("releases all shards of a run with force-unlock", async () => {
     addFleetBlock();
@@ -147,9 +151,6 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     expect(await conn3x("force-unlock -force 3f9a1c2b7d10")).toContain("(2 shards)");
     await conn3x("shards merge");
   });
-
-  // The remaining commands use only the storage interface, which `fleet-storage.test.ts` checks in each backend.
-  if (type !== "pg") return;
 
   it("moves a host to another zone, and edits the state across shards", async () => {
     await conn3x("compile");

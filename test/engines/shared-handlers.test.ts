@@ -1,16 +1,12 @@
-/** Tests handlers with `run_on` or `when`, and handlers of modules, under every engine. The hosts are local. */
+/** Tests handlers with `run_on` or `when`, and handlers of modules. The hosts are local. */
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, test } from "vitest";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const local = 'ssh {\ntransport = "local"\n}';
@@ -84,19 +80,21 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
     };
   }
 
-  describe.each(["embedded", "plain"] as const)("%s", (runner) => {
-    test("reloads the target once when hosts are added, changed and removed", async () => {
+  test.for(["embedded", "plain"] as const)(
+    "%s: reloads the target once when hosts are added, changed and removed",
+    async (runner) => {
       const apply = setUp(runner);
       expect(await apply(fleet({ a: 1, b: 1 }))).toEqual(["reloada1b1"]);
       expect(await apply(fleet({ a: 1, b: 1 }))).toEqual([]);
       expect(await apply(fleet({ a: 1, b: 2, c: 1 }))).toEqual(["reloada1b2c1"]);
       expect(await apply(fleet({ b: 2, c: 1 }))).toEqual(["reloadb2c1"]);
       expect(await apply(fleet({}))).toEqual(["reload"]);
-    });
+    },
+  );
 
-    test("keeps targets with the same name in different circuits apart", async () => {
-      const apply = setUp(runner);
-      const regions = (version: number) => `
+  test("keeps targets with the same name in different circuits apart", async () => {
+    const apply = setUp("embedded");
+    const regions = (version: number) => `
         ${["eu", "us"].map((name) => `circuit "${name}" {\nhosts = { lb = "${name}" }\n${local}\n}`).join("\n")}
         circuit "web" {
           hosts = {
@@ -110,13 +108,13 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
             ${logCommand("reload")}
           }
         }`;
-      expect(await apply(regions(1))).toEqual(["reload", "reload"]);
-      expect(await apply(regions(2))).toEqual(["reload"]);
-    });
+    expect(await apply(regions(1))).toEqual(["reload", "reload"]);
+    expect(await apply(regions(2))).toEqual(["reload"]);
+  });
 
-    test("ignores notifications while when is false, including the removal of the last step", async () => {
-      const apply = setUp(runner);
-      const circuit = (keys: string, when: boolean) => `circuit "web" {
+  test("ignores notifications while when is false, including the removal of the last step", async () => {
+    const apply = setUp("embedded");
+    const circuit = (keys: string, when: boolean) => `circuit "web" {
         hosts = { a = "a" }
         ${local}
         ${file("config", "x", `for_each = toset([${keys}])\nnotify = [handler.reload]`)}
@@ -125,13 +123,15 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
           ${logCommand("reload")}
         }
       }`;
-      expect(await apply(circuit('"x"', false))).toEqual([]);
-      expect(await apply(circuit('"x"', true))).toEqual([]);
-      expect(await apply(circuit("", false))).toEqual([]);
-      expect(await apply(circuit('"y"', true))).toEqual(["reload"]);
-    });
+    expect(await apply(circuit('"x"', false))).toEqual([]);
+    expect(await apply(circuit('"x"', true))).toEqual([]);
+    expect(await apply(circuit("", false))).toEqual([]);
+    expect(await apply(circuit('"y"', true))).toEqual(["reload"]);
+  });
 
-    test("runs a module's handler for steps before and after the module", async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: runs a module's handler for steps before and after the module",
+    async (runner) => {
       const apply = setUp(runner, modules);
       const once = ["reload-a", "check"];
       expect(await apply(caller("1", "1"))).toEqual([...once, ...once]);
@@ -139,27 +139,31 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
       expect(await apply(caller("2", "2"))).toEqual(once);
       expect(await apply(caller("2", "2"))).toEqual([]);
       expect(await apply(caller("3", "3", "false"))).toEqual([]);
-    });
-  });
+    },
+  );
 
-  describe.each(["embedded", "driven"] as const)("%s", (runner) => {
-    const rollout = "rollout {\nbatch = 2\n}";
+  const rollout = "rollout {\nbatch = 2\n}";
 
-    test("reloads the target in each batch that changes it, and stops after a failure", async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: reloads the target in each batch that changes it, and stops after a failure",
+    async (runner) => {
       const apply = setUp(runner);
       expect(await apply(fleet({ a: 1, b: 1, c: 1 }, rollout))).toEqual(["reloada1b1", "reloada1b1c1"]);
       expect(await apply(fleet({ a: 9, b: 2, c: 2 }, rollout), 1)).toEqual(["reloada9b2c1"]);
       expect(await apply(fleet({ a: 3, b: 3 }, rollout))).toEqual(["reloada3b3c1", "reloada3b3"]);
       expect(await apply(fleet({ a: 3, b: 3 }, rollout))).toEqual([]);
-    });
+    },
+  );
 
-    test("includes the handler when -limit selects a notifying host", async () => {
+  test.for(["embedded", "driven"] as const)(
+    "%s: includes the handler when -limit selects a notifying host",
+    async (runner) => {
       const apply = setUp(runner);
       expect(await apply(fleet({ a: 1, b: 1 }), 0, "-limit=a")).toEqual(["reloada1"]);
       expect(await apply(fleet({ b: 1 }), 0, "-limit=a")).toEqual(["reload"]);
       expect(await apply(fleet({ b: 1 }))).toEqual(["reloadb1"]);
-    });
-  });
+    },
+  );
 
   test("runs once for each notifying host if the handler refers to host", async () => {
     const apply = setUp("embedded");

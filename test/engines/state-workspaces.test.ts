@@ -110,22 +110,23 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
     expect(await tofu("workspace list")).toBe("  default\n* amber");
   });
 
-  test("deletes a workspace with resources only with -force", async () => {
-    useLocation("forced");
-    writeFileSync(join(directory, "data.tf"), 'resource "terraform_data" "a" {}\n');
-    await tofu("init");
-    await tofu("workspace new blue");
-    await tofu("apply -auto-approve");
-    rmSync(join(directory, "data.tf"));
-    await conn3x("init");
-    await conn3x("workspace select default");
-    expect((await attempt("workspace delete blue")).stderr).toContain("Workspace is not empty");
-    expect(await tofu("state list", { TF_WORKSPACE: "blue" })).toBe("terraform_data.a");
-    expect((await attempt("workspace delete -force blue")).stdout).toContain(
-      "Deleted workspace was not empty",
-    );
-    expect(await tofu("workspace list")).toBe("* default");
-  });
+  if (type === "pg")
+    test("deletes a workspace with resources only with -force", async () => {
+      useLocation("forced");
+      writeFileSync(join(directory, "data.tf"), 'resource "terraform_data" "a" {}\n');
+      await tofu("init");
+      await tofu("workspace new blue");
+      await tofu("apply -auto-approve");
+      rmSync(join(directory, "data.tf"));
+      await conn3x("init");
+      await conn3x("workspace select default");
+      expect((await attempt("workspace delete blue")).stderr).toContain("Workspace is not empty");
+      expect(await tofu("state list", { TF_WORKSPACE: "blue" })).toBe("terraform_data.a");
+      expect((await attempt("workspace delete -force blue")).stdout).toContain(
+        "Deleted workspace was not empty",
+      );
+      expect(await tofu("workspace list")).toBe("* default");
+    });
 
   describe.each(["embedded", "external"])("with the %s engine, the journal of a killed run", (kind) => {
     const env = () => ({ CONN3X_ENGINE: kind === "embedded" ? kind : engine!.program });

@@ -1,15 +1,11 @@
-/** Tests steps whose `when` condition is only known during the apply, under every engine. The host is local. */
+/** Tests steps whose `when` condition is only known during the apply. The host is local. */
 import { readdirSync } from "node:fs";
-import { beforeAll, describe, expect, test } from "vitest";
-import { bundleProgram, type Program } from "../support/program.ts";
+import { describe, expect, test } from "vitest";
 import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-}, 120_000);
 const open = providerWorkspaces();
 
 const kinds = { file: 'content = "x"', directory: "", link: 'target = "elsewhere"' };
@@ -49,7 +45,7 @@ const applies: readonly (readonly [answer: boolean, name: string])[] = [
 ];
 
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
-  for (const runner of ["embedded", "plain"] as const)
+  for (const runner of ["embedded", "driven"] as const)
     test(`${runner} applies or skips a step according to the output of an earlier one`, async () => {
       const workspace = open(engine, {});
       const apply = applyWith(program, engine, workspace, runner);

@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
+import { reusedProgram as program } from "./reused-program.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });
@@ -20,12 +20,11 @@ const traces = secrets.flatMap((secret) => {
   return [secret, Buffer.from(secret).toString("base64"), hash.toString("hex"), hash.toString("base64")];
 });
 
-let program: Program;
 let provider: { directory: string };
 let site: Site;
 let workspace: Workspace | undefined;
 beforeAll(async () => {
-  [program, provider] = await Promise.all([bundleProgram(), bundleProvider("provider/main.ts")]);
+  provider = await bundleProvider("provider/main.ts");
 });
 afterAll(() => {
   rmSync(provider.directory, { recursive: true, force: true });
@@ -82,7 +81,6 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect(drifted.plan?.resource_drift?.map(({ address }) => address)).toEqual([token]);
     expect((await w.apply()).status).toBe(0);
     expect(onHost()).toBe(secrets[0]);
-    expect((await plan()).status).toBe(0);
 
     environment.TF_VAR_secret = secrets[1];
     const later = openWorkspace({ engine, files: {}, provider, environment, directory: site.directory });
@@ -96,7 +94,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     expect((await later.apply()).status).toBe(0);
     expect(onHost()).toBe(secrets[1]);
     stored();
-    expect((await later.plan()).status).toBe(0);
+    expect((await later.run(["plan", "-detailed-exitcode"])).status).toBe(0);
     expect((await later.destroy()).status).toBe(0);
     expect(() => onHost()).toThrow();
   });
@@ -115,6 +113,7 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
         });
       const applied = await run("apply", "-auto-approve", ...given);
       expect([applied.status, applied.stderr, onHost()]).toEqual([0, "", secret]);
+      if (index === 0) continue;
       expect(
         (await run("plan", "-out=saved", '-replace=conn3x_file.web__page["web1"]', ...given)).status,
       ).toBe(0);

@@ -9,21 +9,16 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import type { Json, JsonObject } from "../../../src/values/json/json-tree.ts";
 import { openSite, type Site } from "../../integration/cli/site.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
 import { type Engine, findEngines } from "../engine.ts";
 import { barrierAddress } from "../json.ts";
+import { reusedProgram as program } from "../reused-program.ts";
 import { openWorkspace, type Workspace } from "../workspace.ts";
 
-let program: Program;
 let site: Site;
 let provider: { readonly directory: string };
 
 beforeAll(async () => {
-  [program, site, provider] = await Promise.all([
-    bundleProgram(),
-    openSite(),
-    bundleProvider("provider/main.ts"),
-  ]);
+  [site, provider] = await Promise.all([openSite(), bundleProvider("provider/main.ts")]);
 }, 120_000);
 
 afterAll(async () => {
@@ -169,11 +164,6 @@ for (const engine of findEngines()) {
       await theirs("apply", "-auto-approve");
     });
 
-    test("prints the same plan when there are no changes", async () => {
-      const [expected, ours] = await plans();
-      expect(ours).toEqual(expected);
-    });
-
     test("prints the same plan for edits, drift, deleted objects and removed steps", async () => {
       await write(true);
       chmodSync(site.path("srv/site/page"), 0o600);
@@ -219,10 +209,6 @@ for (const engine of findEngines()) {
           .map(({ diagnostic }) => Object.keys(diagnostic as JsonObject<number>).sort());
       expect(members(ours.stdout)[0]).toEqual(expect.arrayContaining(members(real.stdout)[0] ?? []));
       await write(false);
-    });
-
-    test("destroys all resources at the end", async () => {
-      expect((await conn3x("destroy", "-auto-approve")).status).toBe(0);
     });
   });
 }

@@ -4,7 +4,7 @@ import { dirname } from "node:path";
 import { afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { decryptAnsibleVaultFile, decryptSopsFile } from "../../../src/secrets/index.ts";
 import { type AgeKey, createEncryptionTools, hasEncryptionTools, programs } from "./encryption-tools.ts";
-import { allEngines, openSecretSite } from "./secret-site.ts";
+import { openSecretSite } from "./secret-site.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });
 
@@ -32,20 +32,19 @@ describe.runIf(hasEncryptionTools)("encrypted binary files", () => {
   });
   afterEach(() => void vi.unstubAllEnvs());
 
-  for (const [title, engine] of allEngines)
-    test(`${title} deploys the exact bytes, reverts drift and stores nothing`, async () => {
-      const { conn3x, write, login, path, findLeaks, put } = await openSecretSite(engine, files);
-      const run = (...args: string[]) => conn3x({ SOPS_AGE_KEY: key.identity }, ...args);
-      const steps = Object.entries(expressions).map(
-        ([name, expression]) => `step "${name}" {
+  test("are deployed with their exact bytes, also after drift, and are not stored", async () => {
+    const { conn3x, write, login, path, findLeaks, put } = await openSecretSite("embedded", files);
+    const run = (...args: string[]) => conn3x({ SOPS_AGE_KEY: key.identity }, ...args);
+    const steps = Object.entries(expressions).map(
+      ([name, expression]) => `step "${name}" {
   file {
     path            = "${path(name)}"
     secret_content  = ${expression}
     secret_encoding = "base64"
   }
 }`,
-      );
-      write(`ephemeral "conn3x_sops" "keytab" {
+    );
+    write(`ephemeral "conn3x_sops" "keytab" {
   path     = "keytab.enc"
   encoding = "base64"
 }
@@ -53,23 +52,23 @@ circuit "web" {
 ${login()}
 ${steps.join("\n")}
 }`);
-      expect(await run("plan", "-out=saved")).toMatchObject({ status: 0 });
-      expect(await run("apply", "-log=log", "saved")).toMatchObject({ status: 0 });
-      for (const name of Object.keys(expressions)) expect(readFileSync(path(name))).toEqual(keytab);
-      expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
+    expect(await run("plan", "-out=saved")).toMatchObject({ status: 0 });
+    expect(await run("apply", "-log=log", "saved")).toMatchObject({ status: 0 });
+    for (const name of Object.keys(expressions)) expect(readFileSync(path(name))).toEqual(keytab);
+    expect(await run("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
 
-      writeFileSync(path("sops"), keytab.toString("base64"));
-      expect(await run("drift")).toMatchObject({ status: 2 });
-      expect(await run("apply", "-auto-approve")).toMatchObject({ status: 0 });
-      expect(readFileSync(path("sops"))).toEqual(keytab);
+    writeFileSync(path("sops"), keytab.toString("base64"));
+    expect(await run("drift")).toMatchObject({ status: 2 });
+    expect(await run("apply", "-auto-approve")).toMatchObject({ status: 0 });
+    expect(readFileSync(path("sops"))).toEqual(keytab);
 
-      const rotated = Buffer.concat([keytab, everyByte]);
-      put("keytab.age", tools.age(rotated, "-r", key.recipient));
-      expect(await run("apply", "-auto-approve")).toMatchObject({ status: 0 });
-      expect(readFileSync(path("age"))).toEqual(rotated);
-      expect(findLeaks(keytab.subarray(0, 12).toString("base64"))).toEqual([]);
-      expect(findLeaks()).toEqual([]);
-    });
+    const rotated = Buffer.concat([keytab, everyByte]);
+    put("keytab.age", tools.age(rotated, "-r", key.recipient));
+    expect(await run("apply", "-auto-approve")).toMatchObject({ status: 0 });
+    expect(readFileSync(path("age"))).toEqual(rotated);
+    expect(findLeaks(keytab.subarray(0, 12).toString("base64"))).toEqual([]);
+    expect(findLeaks()).toEqual([]);
+  });
 
   const decrypt = (name: string, content: string, encoding: "text" | "base64" = "base64") => {
     vi.stubEnv("SOPS_AGE_KEY", key.identity);

@@ -80,17 +80,6 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
       expect(findLeaks()).toEqual([]);
     });
 
-    test(`${title} validates without a key, and explains why a plan fails`, async () => {
-      const { conn3x, put } = await openCircuit(engine);
-      expect(await conn3x({}, "validate")).toEqual(success);
-      expect(await conn3x({}, "plan", "-step=local")).toEqual(failure("secrets.yaml: no age key was found"));
-      expect(await conn3x({ ...withKey, TF_VAR_vault_password: "other" }, "plan")).toEqual(
-        failure("the password is wrong"),
-      );
-      put("secrets.yaml", tools.sops("a.yaml", "db: { pasword: x }\ntoken: y", "--age", recipient));
-      expect(await conn3x({}, "validate")).toEqual(failure("Unsupported attribute"));
-    });
-
     test(`${title} hides the results, and masks them in a program's output`, async () => {
       const { conn3x, write, login, step, findLeaks } = await openCircuit(engine);
       const secret = 'provider::conn3x::sops("secrets.yaml").token';
@@ -102,6 +91,17 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
       expect(findLeaks()).not.toContain("output");
     });
   }
+
+  test("the embedded engine validates without a key, and explains why a plan fails", async () => {
+    const { conn3x, put } = await openCircuit("embedded");
+    expect(await conn3x({}, "validate")).toEqual(success);
+    expect(await conn3x({}, "plan", "-step=local")).toEqual(failure("secrets.yaml: no age key was found"));
+    expect(await conn3x({ ...withKey, TF_VAR_vault_password: "other" }, "plan")).toEqual(
+      failure("the password is wrong"),
+    );
+    put("secrets.yaml", tools.sops("a.yaml", "db: { pasword: x }\ntoken: y", "--age", recipient));
+    expect(await conn3x({}, "validate")).toEqual(failure("Unsupported attribute"));
+  });
 
   test("the embedded engine needs no key for steps that use no secret", async () => {
     const { conn3x, readHostFile } = await openCircuit("embedded");

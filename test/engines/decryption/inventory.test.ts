@@ -91,18 +91,18 @@ for (const [title, engine] of allEngines) {
     expect(await conn3x(withPassword, "apply", "-log=log", "saved")).toEqual(success);
     expectDeployed();
   });
-
-  test(`${title} explains a wrong password and an unevaluated variable`, async () => {
-    const { conn3x, write, step, findLeaks } = await openCircuit(engine);
-    expect(await conn3x({}, "validate")).toEqual(success);
-    expect(await conn3x({ TF_VAR_vault_password: "hunter2" }, "plan")).toEqual(
-      failure("vault_password is wrong"),
-    );
-    write(step("a", 'content = try("a=${host.vars.later}", "default")'));
-    expect(await conn3x(withPassword, "plan")).toEqual(failure('main.yml:1: "later" needs "ansible_fqdn"'));
-    expect(findLeaks("hunter2")).toEqual([]);
-  });
 }
+
+test("explains a wrong password and an unevaluated variable", async () => {
+  const { conn3x, write, step, findLeaks } = await openCircuit("embedded");
+  expect(await conn3x({}, "validate")).toEqual(success);
+  expect(await conn3x({ TF_VAR_vault_password: "hunter2" }, "plan")).toEqual(
+    failure("vault_password is wrong"),
+  );
+  write(step("a", 'content = try("a=${host.vars.later}", "default")'));
+  expect(await conn3x(withPassword, "plan")).toEqual(failure('main.yml:1: "later" needs "ansible_fqdn"'));
+  expect(findLeaks("hunter2")).toEqual([]);
+});
 
 test("-untrusted decrypts nothing, even with the password", async () => {
   const { conn3x, put, directory, write, step, findLeaks } = await openCircuit("embedded");

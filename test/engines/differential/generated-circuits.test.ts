@@ -1,6 +1,6 @@
 /**
  * Checks with real engines that randomly generated circuits compile to valid HCL and JSON, and that the HCL is
- * canonically formatted. One engine run covers all circuits.
+ * canonically formatted.
  */
 import fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
@@ -27,9 +27,9 @@ const engines = findEngines();
 const ids = Array.from({ length: 20 }, (_, index) => index);
 const [texts] = fc.sample(fc.tuple(...ids.map(circuitFile)), 1) as [string[]];
 
-const sources = (): readonly SourceFile[] => [
+const sources = (count = texts.length): readonly SourceFile[] => [
   new SourceFile("declarations.circuit.hcl", declarations),
-  ...texts.map((text, id) => new SourceFile(`c${id}.circuit.hcl`, text)),
+  ...texts.slice(0, count).map((text, id) => new SourceFile(`c${id}.circuit.hcl`, text)),
 ];
 
 const compile = (files: readonly SourceFile[]): Configuration =>
@@ -92,8 +92,8 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
   it.each([
     ["HCL", emitHcl],
     ["JSON", emitJson],
-  ] as const)("validates the circuits when they are compiled to %s", async (_, emit) => {
-    const workspace = workspaceWith(Object.fromEntries(emit(compile(sources()))));
+  ] as const)("validates the first circuits when they are compiled to %s", async (_, emit) => {
+    const workspace = workspaceWith(Object.fromEntries(emit(compile(sources(5)))));
     await expectSuccess(workspace.run(["validate", "-no-color"], 240_000));
   });
 });

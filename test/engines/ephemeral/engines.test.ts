@@ -10,11 +10,12 @@ import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { followPage } from "../../integration/cli/follow-page.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import type { Program } from "../../support/program.ts";
 import { applyWith, type Runner } from "../apply-with.ts";
-import { findEngines } from "../engine.ts";
+import { findEngines, withTitles } from "../engine.ts";
 import { findTestProgram } from "../programs.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
+import { reusedProgram } from "../reused-program.ts";
 import type { Workspace } from "../workspace.ts";
 import { createAppRole, rootToken, startVault, type VaultServer } from "./vault-server.ts";
 
@@ -78,20 +79,16 @@ const conn3x = async ({ directory }: Workspace, ...args: readonly string[]) => {
 describe.skipIf(lacksPrograms)("ephemeral resources", () => {
   beforeAll(async () => {
     keys = mkdtempSync(join(tmpdir(), "conn3x-keys-"));
-    const [bundled, ...servers] = await Promise.all([
-      bundleProgram(),
-      startVault(vaultProgram!),
-      startDemoHost({ password }),
-    ]);
-    [vault, host] = servers;
+    [vault, host] = await Promise.all([startVault(vaultProgram!), startDemoHost({ password })]);
     environment = {
       VAULT_ADDR: vault.address,
       VAULT_TOKEN: rootToken,
       SOPS_AGE_KEY_FILE: join(keys, "key.txt"),
     };
     program = {
-      ...bundled,
-      run: (args, options) => bundled.run(args, { ...options, env: { ...options?.env, ...environment } }),
+      ...reusedProgram,
+      run: (args, options) =>
+        reusedProgram.run(args, { ...options, env: { ...options?.env, ...environment } }),
     };
     role = await createAppRole(vault);
     run(ageKeygen, ["-o", "key.txt"]);
@@ -118,53 +115,51 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
     vault.takeRequests();
   });
 
-  const runs = [
-    { runner: "embedded" as Runner, engine: engines[0]! },
-    ...engines.flatMap((engine) => (["plain", "driven"] as const).map((runner) => ({ runner, engine }))),
-  ];
-  for (const { runner, engine } of runs) {
-    const title = runner === "embedded" ? runner : `${runner} ${engine.name}`;
-    const start = (files: Readonly<Record<string, string>> = {}) => {
+  describe.each(withTitles(engines))("%s", (_, engine) => {
+    const start = (runner: Runner, files: Readonly<Record<string, string>> = {}) => {
       const workspace = open(engine, { "s.yaml": sopsFile, "out/.keep": "", ...files });
       return { workspace, apply: applyWith(program, engine, workspace, runner) };
     };
 
-    test(`${title}: logs in with a password from Vault, whose secret ID comes from sops`, async () => {
-      const { workspace, apply } = start();
-      const login = `approle {\nrole_id = "${role.roleId}"\nsecret_id = local.secrets.secret_id\n}`;
-      const text =
-        'locals {\nsecrets = provider::conn3x::sops("s.yaml")\npassword = ephemeral.conn3x_vault_secret.login.data.value\n}\n' +
-        vaultSecret("login", `path = "app/login"\n${login}`) +
-        vaultSecret("hosts", `for_each = toset(["a", "b"])\npath = "app/\${each.key}"\n${login}`) +
-        circuit("local.password", file("own", "ephemeral.conn3x_vault_secret.hosts[host.name].data.value"));
-      expect(await apply(text)).not.toContain("planted-");
-      expect([readOutput(workspace, "own-a"), readOutput(workspace, "own-b")]).toEqual([
-        "planted-for-a",
-        "planted-for-b",
-      ]);
-      expect(findLeaks(workspace)).toEqual([]);
-      // Only the root token is left.
-      expect((await vault.call("LIST", "auth/token/accessors")).data.keys).toHaveLength(1);
-    });
+    test.for(["embedded", "plain"] as const)(
+      "%s: logs in with a password from Vault, whose secret ID comes from sops",
+      async (runner) => {
+        const { workspace, apply } = start(runner);
+        const login = `approle {\nrole_id = "${role.roleId}"\nsecret_id = local.secrets.secret_id\n}`;
+        const text =
+          'locals {\nsecrets = provider::conn3x::sops("s.yaml")\npassword = ephemeral.conn3x_vault_secret.login.data.value\n}\n' +
+          vaultSecret("login", `path = "app/login"\n${login}`) +
+          vaultSecret("hosts", `for_each = toset(["a", "b"])\npath = "app/\${each.key}"\n${login}`) +
+          circuit("local.password", file("own", "ephemeral.conn3x_vault_secret.hosts[host.name].data.value"));
+        expect(await apply(text)).not.toContain("planted-");
+        expect([readOutput(workspace, "own-a"), readOutput(workspace, "own-b")]).toEqual([
+          "planted-for-a",
+          "planted-for-b",
+        ]);
+        expect(findLeaks(workspace)).toEqual([]);
+        // Only the root token is left.
+        expect((await vault.call("LIST", "auth/token/accessors")).data.keys).toHaveLength(1);
+      },
+    );
 
-    // The remaining tests concern the compiled files and the provider, which the plain engine covers.
-    if (runner === "driven") continue;
+    test.for(["embedded", "driven"] as const)(
+      "%s: refreshes and destroys with a password from a direct call of sops",
+      async (runner) => {
+        const { workspace, apply } = start(runner);
+        const text = circuit(
+          'provider::conn3x::sops("s.yaml").login',
+          file("api", 'provider::conn3x::sops("s.yaml").api'),
+        );
+        await apply(text);
+        expect(await apply(text)).toContain("No changes");
+        expect(findLeaks(workspace)).toEqual([]);
+        await apply(text, 0, "-destroy");
+        expect(readdirSync(join(workspace.directory, "out"))).toEqual([".keep"]);
+      },
+    );
 
-    test(`${title}: refreshes and destroys with a password from a direct call of sops`, async () => {
-      const { workspace, apply } = start();
-      const text = circuit(
-        'provider::conn3x::sops("s.yaml").login',
-        file("api", 'provider::conn3x::sops("s.yaml").api'),
-      );
-      await apply(text);
-      expect(await apply(text)).toContain("No changes");
-      expect(findLeaks(workspace)).toEqual([]);
-      await apply(text, 0, "-destroy");
-      expect(readdirSync(join(workspace.directory, "out"))).toEqual([".keep"]);
-    });
-
-    test(`${title}: passes a step's credential from Vault to the refresh`, async () => {
-      const { workspace, apply } = start();
+    test("passes a step's credential from Vault to the refresh", async () => {
+      const { workspace, apply } = start("embedded");
       const step = `step "token" {
         command {
           run                = "printf %s \\"$TOKEN\\" >\${path.cwd}/out/token"
@@ -181,43 +176,46 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       expect(findLeaks(workspace)).toEqual([]);
     });
 
-    test(`${title}: takes secrets from .tf files and child modules`, async () => {
-      const selection = engine.name === "terraform" ? "provider = conn3x.secrets" : "";
-      writeFileSync(join(keys, "password"), "vault password");
-      writeFileSync(join(keys, "vault.txt"), "planted-ansible");
-      const { workspace, apply } = start({
-        "key.age": run(age, ["-a", "-r", recipient], "planted-age"),
-        "vault.txt": run(ansibleVault, [
-          "encrypt",
-          "--vault-password-file=password",
-          "--output=-",
-          "vault.txt",
-        ]),
-        "secrets.tf": `ephemeral "conn3x_sops" "all" {\n${selection}\npath = "s.yaml"\n}
+    test.for(["embedded", "plain"] as const)(
+      "%s: takes secrets from .tf files and child modules",
+      async (runner) => {
+        const selection = engine.name === "terraform" ? "provider = conn3x.secrets" : "";
+        writeFileSync(join(keys, "password"), "vault password");
+        writeFileSync(join(keys, "vault.txt"), "planted-ansible");
+        const { workspace, apply } = start(runner, {
+          "key.age": run(age, ["-a", "-r", recipient], "planted-age"),
+          "vault.txt": run(ansibleVault, [
+            "encrypt",
+            "--vault-password-file=password",
+            "--output=-",
+            "vault.txt",
+          ]),
+          "secrets.tf": `ephemeral "conn3x_sops" "all" {\n${selection}\npath = "s.yaml"\n}
           ephemeral "conn3x_age" "key" {\ncount = 1\npath = "key.age"\n}
           ephemeral "conn3x_ansible_vault" "old" {\npath = "vault.txt"\npassword = "vault password"\n}
           locals {\nlogin = provider::conn3x::sops("s.yaml").login\n}`,
-        "store/main.tf": `${vaultSecret("login")}output "password" {\nephemeral = true\nvalue = ephemeral.conn3x_vault_secret.login.data.value\n}`,
-        "app/main.circuit.hcl": `${vaultSecret("a")}circuit "app" {\n${file("module", "ephemeral.conn3x_vault_secret.a.data.value")}}`,
-      });
-      await apply(
-        'module "store" {\nsource = "./store"\n}\n' +
-          circuit(
-            "ephemeral.conn3x_sops.all.data.login",
-            file("age", "ephemeral.conn3x_age.key[0].content"),
-            "one",
-          ) +
-          circuit("local.login", file("ansible", "ephemeral.conn3x_ansible_vault.old.content"), "two") +
-          circuit("module.store.password", 'module "app" {\nsource = "./app"\n}', "three"),
-      );
-      expect(["age-a", "ansible-a", "module-b"].map((name) => readOutput(workspace, name))).toEqual([
-        "planted-age",
-        "planted-ansible",
-        "planted-for-a",
-      ]);
-      expect(findLeaks(workspace)).toEqual([]);
-    });
-  }
+          "store/main.tf": `${vaultSecret("login")}output "password" {\nephemeral = true\nvalue = ephemeral.conn3x_vault_secret.login.data.value\n}`,
+          "app/main.circuit.hcl": `${vaultSecret("a")}circuit "app" {\n${file("module", "ephemeral.conn3x_vault_secret.a.data.value")}}`,
+        });
+        await apply(
+          'module "store" {\nsource = "./store"\n}\n' +
+            circuit(
+              "ephemeral.conn3x_sops.all.data.login",
+              file("age", "ephemeral.conn3x_age.key[0].content"),
+              "one",
+            ) +
+            circuit("local.login", file("ansible", "ephemeral.conn3x_ansible_vault.old.content"), "two") +
+            circuit("module.store.password", 'module "app" {\nsource = "./app"\n}', "three"),
+        );
+        expect(["age-a", "ansible-a", "module-b"].map((name) => readOutput(workspace, name))).toEqual([
+          "planted-age",
+          "planted-ansible",
+          "planted-for-a",
+        ]);
+        expect(findLeaks(workspace)).toEqual([]);
+      },
+    );
+  });
 
   test("the example in the guide deploys a secret", async () => {
     await vault.call("POST", "secret/data/shop/db", { data: { password: "planted-guide" } });

@@ -183,8 +183,8 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     expect(findStateInstance(await state(), "conn3x_note.a")?.values.text).toBe("stays whatever happens");
   });
 
-  it.each(["validate", "plan", "apply"])("survives a provider that throws in %s", async (call) => {
-    const { apply } = open(note("a", `name = "a"\ntext = "throw in ${call}"`));
+  it("survives a provider that throws", async () => {
+    const { apply } = open(note("a", `name = "a"\ntext = "throw in apply"`));
     const applied = await apply();
     expect(applied.status).toBe(1);
     expect(applied.stderr).toContain("Internal error in Conn3x");

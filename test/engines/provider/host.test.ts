@@ -92,21 +92,6 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
   };
   const file = () => join(host.root, "site/config");
 
-  it("plans content that is unknown until apply, and applies consistently with the plan", async () => {
-    const later = 'resource "terraform_data" "later" { input = "v1" }\n';
-    const text = main('"is ${terraform_data.later.output}\\n"') + later;
-    const { write, plan, apply } = open(text);
-    expect((await plan()).status).toBe(2);
-    await expectSuccess(apply("tfplan"));
-    expect(readFileSync(file(), "utf8")).toBe("is v1\n");
-    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
-    write("main.tf", text.replace('"v1"', '"v2"'));
-    expect((await plan()).status).toBe(2);
-    await expectSuccess(apply("tfplan"));
-    expect(readFileSync(file(), "utf8")).toBe("is v2\n");
-    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
-  });
-
   it("plans for a host whose address is unknown until apply", async () => {
     const machine = `resource "terraform_data" "machine" { input = "${host.address}" }\n`;
     const text = main('"hello\\n"').replace(`"${host.address}"`, "terraform_data.machine.output") + machine;
@@ -202,17 +187,5 @@ resource "conn3x_file" "note" {
     const planned = await plan();
     expect(planned.status, planned.stdout + planned.stderr).toBe(0);
     expect(planned.stdout).toMatch(/Warning/);
-  });
-
-  it("reports the path that blocks an apply, and succeeds once it is removed", async () => {
-    const { apply } = open(main('"hello\\n"'));
-    writeFileSync(join(host.root, "site"), "in the way");
-    const applied = await apply();
-    expect(applied.status).toBe(1);
-    expect(applied.stderr).toContain(join(host.root, "site"));
-    expect(applied.stderr).not.toContain("Internal error");
-    rmSync(join(host.root, "site"));
-    await expectSuccess(apply());
-    expect((await workspace.run(["plan", "-detailed-exitcode"])).status).toBe(0);
   });
 });

@@ -5,19 +5,18 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { buildModulePackage } from "../../../src/cli/reference/modules/module-package.ts";
 import { readyMadeNames } from "../../../src/compiler/index.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import type { Program } from "../../support/program.ts";
 import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
 import { findEngines, withTitles } from "../engine.ts";
+import { reusedProgram as program } from "../reused-program.ts";
 import { createMirror, openWorkspace } from "../workspace.ts";
 
 let root: string;
 let mirror: string;
-let program: Program;
 beforeAll(async () => {
   const provider = await bundleProvider("provider/main.ts");
   root = provider.directory;
   mirror = createMirror(join(root, "mirror"), provider.program);
-  program = await bundleProgram();
 });
 afterAll(() => rmSync(root, { recursive: true }));
 
