@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync }
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { reusedProgram } from "../support/program.ts";
 import { findEngines } from "./engine.ts";
-import { reusedProgram } from "./reused-program.ts";
 
 const block = (type: string, name: string, kind: string, settings: string, more = ""): string =>
   `${type} "${name}" {\n${kind} {\n${settings}\n}\n${more}\n}\n`;

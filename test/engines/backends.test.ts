@@ -15,9 +15,9 @@ import { parseS3Settings } from "../../src/engine/state/backend/s3/s3-settings.t
 import { startHttpStateServer } from "../../src/engine/testing/http-state-server.ts";
 import { findPostgres, startPostgres } from "../../src/engine/testing/postgres.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { findTestProgram } from "./programs.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 import { s3Keys, startS3Server } from "./s3-server.ts";
 
 /** A running server that stores a state. */

@@ -7,9 +7,9 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { listFlaggedSettings } from "../../src/resources/framework/hook-requests.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { compileDirectory } from "./compile-directory.ts";
 import { findEngines, withTitles } from "./engine.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });

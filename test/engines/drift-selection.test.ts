@@ -3,8 +3,8 @@ import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { openSite, type Site } from "../integration/cli/site.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines } from "./engine.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 

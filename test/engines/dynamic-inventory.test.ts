@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { openSite } from "../integration/cli/site.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 async function openProject(engine: string, settings = 'command = ["cat", "reply.json"]') {
   const site = await openSite();

@@ -2,10 +2,10 @@
 import { existsSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { reusedProgram as program } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 const open = providerWorkspaces();
 

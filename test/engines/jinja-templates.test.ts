@@ -4,10 +4,10 @@ import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writ
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { reusedProgram } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { findTestProgram } from "./programs.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
 

@@ -1,10 +1,10 @@
 /** Tests `on_remove` in a module that is called more than once, under every engine. The host is local. */
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { reusedProgram as program } from "../support/program.ts";
 import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 const open = providerWorkspaces();
 

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 import { openWorkspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });

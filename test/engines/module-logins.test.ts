@@ -5,9 +5,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 import type { Workspace } from "./workspace.ts";
 
 const open = providerWorkspaces();

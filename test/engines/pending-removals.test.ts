@@ -2,10 +2,10 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { reusedProgram as program } from "../support/program.ts";
 import { applyWith, type Runner } from "./apply-with.ts";
 import { findEngines } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 const open = providerWorkspaces();
 

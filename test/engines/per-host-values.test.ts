@@ -4,9 +4,9 @@ import { availableParallelism, hostname } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { step } from "../integration/plan/step-text.ts";
+import { reusedProgram } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram } from "./reused-program.ts";
 import type { Workspace } from "./workspace.ts";
 
 const open = providerWorkspaces();

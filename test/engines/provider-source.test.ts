@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { providerAddress } from "../../provider/handshake.ts";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
+import { reusedProgram } from "../support/program.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";
-import { reusedProgram } from "./reused-program.ts";
 import { createMirror, openWorkspace } from "./workspace.ts";
 
 const privateSource = "registry.example.com/acme/conn3x";

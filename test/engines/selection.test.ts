@@ -7,8 +7,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import type { Outcome } from "../support/program.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 60_000 });
 

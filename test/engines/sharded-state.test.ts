@@ -7,9 +7,9 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openFleetStorage } from "../../src/fleet/storage/open-fleet-storage.ts";
 import { initializeBackend } from "../../src/fleet/testing/backend-project.ts";
 import type { Outcome } from "../support/program.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { type Engine, findEngines } from "./engine.ts";
 import { type FleetServer, fleetBackends } from "./fleet-backends.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 import { createMirror } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 300_000, hookTimeout: 120_000 });

@@ -1,10 +1,10 @@
 /** Tests steps whose `when` condition is only known during the apply. The host is local. */
 import { readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { reusedProgram as program } from "../support/program.ts";
 import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { providerWorkspaces } from "./provider-workspaces.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 
 const open = providerWorkspaces();
 

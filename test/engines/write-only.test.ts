@@ -8,8 +8,8 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { openSite, type Site } from "../integration/cli/site.ts";
+import { reusedProgram as program } from "../support/program.ts";
 import { findEngines, withTitles } from "./engine.ts";
-import { reusedProgram as program } from "./reused-program.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 
 vi.setConfig({ testTimeout: 240_000, hookTimeout: 120_000 });

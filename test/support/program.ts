@@ -43,12 +43,11 @@ export async function bundleProgram(): Promise<Program> {
   );
 }
 
-/**
- * Like {@link bundleProgram}, but plans and applies share processes, which is several times faster. Do not use it to test
- * the process itself, or with `CONN3X_ENGINE`.
- */
-export async function bundleReusedProgram(): Promise<Program> {
-  const program = await bundleProgram();
+/** Like {@link bundleProgram}, with {@link reuseProcesses}. */
+export const bundleReusedProgram = async (): Promise<Program> => reuseProcesses(await bundleProgram());
+
+/** Lets plans and applies share processes, which is several times faster. Do not use it to test or measure the process itself. */
+function reuseProcesses(program: Program): Program {
   const bundle = join(dirname(program.file), "conn3x-commands.cjs");
   return {
     ...program,
@@ -65,6 +64,9 @@ const buildEnvironment = (env: RunOptions["env"]) => ({ PATH: process.env.PATH, 
 
 /** The CLI in `dist`, for the test tiers that run after `npm run build`. */
 export const builtProgram: Program = openProgram(join(import.meta.dirname, "../../dist/conn3x.cjs"));
+
+/** Like {@link builtProgram}, with {@link reuseProcesses}. */
+export const reusedProgram: Program = reuseProcesses(builtProgram);
 
 function openProgram(file: string): Program {
   return {

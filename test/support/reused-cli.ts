@@ -12,13 +12,13 @@ const commandsBundle = join(import.meta.dirname, "../../dist/conn3x-commands.cjs
 const idle = new Map<ChildProcess, string>();
 
 /**
- * Checks whether a command leaves its process fit for the next one. Plug-ins, external engines and the restrictions on
+ * Checks whether a command leaves its process fit for the next one. Plug-ins and the restrictions on
  * files and programs last until the process ends, and every command that needs no host sets such restrictions.
  */
 export function canReuseProcess(directory: string, [command = "", ...options]: readonly string[]): boolean {
   return (
     ["plan", "apply", "destroy", "drift", "import", "run"].includes(command) &&
-    !options.some((option) => /^--?(?:engine(?!=embedded)|no-exec|untrusted|chdir)/.test(option)) &&
+    !options.some((option) => /^--?(?:no-exec|untrusted|chdir)/.test(option)) &&
     !existsSync(join(directory, "conn3x.json"))
   );
 }

@@ -9,9 +9,9 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import type { Json, JsonObject } from "../../../src/values/json/json-tree.ts";
 import { openSite, type Site } from "../../integration/cli/site.ts";
+import { reusedProgram as program } from "../../support/program.ts";
 import { type Engine, findEngines } from "../engine.ts";
 import { barrierAddress } from "../json.ts";
-import { reusedProgram as program } from "../reused-program.ts";
 import { openWorkspace, type Workspace } from "../workspace.ts";
 
 let site: Site;

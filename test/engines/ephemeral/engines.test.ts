@@ -11,11 +11,11 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vit
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { followPage } from "../../integration/cli/follow-page.ts";
 import type { Program } from "../../support/program.ts";
+import { reusedProgram } from "../../support/program.ts";
 import { applyWith, type Runner } from "../apply-with.ts";
 import { findEngines, withTitles } from "../engine.ts";
 import { findTestProgram } from "../programs.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
-import { reusedProgram } from "../reused-program.ts";
 import type { Workspace } from "../workspace.ts";
 import { createAppRole, rootToken, startVault, type VaultServer } from "./vault-server.ts";
 

@@ -8,10 +8,10 @@ import { join } from "node:path";
 import { afterEach, beforeEach, expect } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startKillable } from "../../support/killable-run.ts";
+import { reusedProgram as program } from "../../support/program.ts";
 import type { Runner } from "../apply-with.ts";
 import { type Engine, findEngines, withTitles } from "../engine.ts";
 import { providerWorkspaces } from "../provider-workspaces.ts";
-import { reusedProgram as program } from "../reused-program.ts";
 
 let server: DemoHost;
 

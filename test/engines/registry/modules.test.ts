@@ -6,9 +6,9 @@ import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { buildModulePackage } from "../../../src/cli/reference/modules/module-package.ts";
 import { readyMadeNames } from "../../../src/compiler/index.ts";
 import type { Program } from "../../support/program.ts";
+import { reusedProgram as program } from "../../support/program.ts";
 import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
 import { findEngines, withTitles } from "../engine.ts";
-import { reusedProgram as program } from "../reused-program.ts";
 import { createMirror, openWorkspace } from "../workspace.ts";
 
 let root: string;
