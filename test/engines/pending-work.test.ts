@@ -1,10 +1,10 @@
 /** Checks that `conn3x drift` reports unfinished work with every engine. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { step } from "../integration/plan/step-text.ts";
-import { bundleProgram } from "../support/program.ts";
+import { builtProgram, bundleProgram } from "../support/program.ts";
 import { findEngines } from "./engine.ts";
 
 const engines = [{ name: "embedded", program: "embedded" }, ...findEngines()];
@@ -39,5 +39,39 @@ test.each(engines)(
       status: 2,
       pending: [{ step: "build", reason: "unfinished" }, reload],
     });
+  },
+);
+
+test.each(engines.slice(0, 2))(
+  "C13: $name keeps the stored output if -replace names a command that creates skips",
+  { timeout: 120_000 },
+  async (engine) => {
+    const cwd = mkdtempSync(join(tmpdir(), "conn3x-replace-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    const command = (name: string, ...more: string[]) =>
+      step(name, "command", [
+        `run = "touch ${cwd}/${name}; printf ${name}"`,
+        `creates = "${cwd}/${name}"`,
+        ...more,
+      ]);
+    const steps = command("plain") + command("token", "sensitive = true", "store_sensitive_stdout = true");
+    writeFileSync(
+      join(cwd, "main.circuit.hcl"),
+      `circuit "c" {\nhosts = { h = "h" }\nssh { transport = "local" }\n${steps}}\n`,
+    );
+    const apply = (...args: string[]) =>
+      builtProgram.run(["apply", "-auto-approve", `-engine=${engine.program}`, ...args], {
+        cwd,
+        env: { TF_CLI_CONFIG_FILE: "/dev/null" },
+      });
+    expect(await apply()).toMatchObject({ status: 0 });
+    expect(await apply("-replace=c/plain", "-replace=c/token")).toMatchObject(
+      engine.program === "embedded"
+        ? { status: 0 }
+        : { status: 1, stderr: expect.stringContaining("Cannot run the command") },
+    );
+    const state = readFileSync(join(cwd, "terraform.tfstate"), "utf8");
+    expect(state).toMatch(/"stdout": ?"plain"/);
+    expect(state).toMatch(/"sensitive_stdout": ?"token"/);
   },
 );

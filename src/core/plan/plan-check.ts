@@ -13,8 +13,8 @@ import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { listRequirements } from "../../resources/framework/requirements/check-requirement.ts";
-import { selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
-import { hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
+import { asDiagnostic, selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
+import { buildApplyOperations, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -105,6 +105,14 @@ export async function checkPlan(
         : decision.action === "create" && input.checksRunConditions === true;
     if (checksRunConditions && (await isSkippedByRunCondition(context, session, kind, object)))
       return { diagnostics: [], forecast: upToDate };
+    // An external engine deletes a replaced command and its stored output before the new one could refuse to be skipped.
+    const isReplaced =
+      context.engine !== "embedded" && decision.action === "create" && input.priorPrivate.length > 0;
+    if (isReplaced && (await isSkippedByRunCondition(context, session, kind, object))) {
+      const found = await context.facts.read(session, kind, object, "refresh");
+      const [first] = buildApplyOperations(kind, { object, found });
+      if (first?.do === "refuse") return { diagnostics: [asDiagnostic(first)] };
+    }
     const checking =
       hasPlanCheck(kind) || kind.plan?.editedFiles !== undefined || needs.length > 0 || isNew
         ? checkAgainstHost({ ...input, context, kind, session, object, instance, needs, isNew })

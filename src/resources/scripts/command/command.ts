@@ -111,7 +111,7 @@ function runUnlessSkipped(
   if (desired.store_sensitive_stdout !== true || typeof prior?.sensitive_stdout === "string") return [];
   // A null secret counts as an omitted setting, and no plan would show that it is missing.
   const cause = facts.created ? "creates" : facts.unless === 0 ? "unless" : "only_if";
-  const detail = `"${cause}" skips the command, and the state has no output of an earlier run, so "sensitive_stdout" would be null. If the command can safely run now, remove "${cause}". Otherwise, remove "store_sensitive_stdout" and read the value with a sensitive query or read_file step.`;
+  const detail = `"${cause}" skips the command, and a new or replaced step has no output of an earlier run, so "sensitive_stdout" would be null. If the command can safely run now, remove "${cause}". Otherwise, remove "store_sensitive_stdout" and read the value with a sensitive query or read_file step.`;
   return [{ do: "refuse", code: "command-blocked", summary: "Cannot run the command", detail }];
 }
 
