@@ -28,6 +28,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { attributeToRestore } from "../restore/restorable-step.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -82,7 +83,9 @@ export async function checkRemoval(
       look === undefined ? [] : checkRelatedObject(context, session, look),
       diffRemoval(context, kind, session, prior, data),
       forecastRemoval(context, kind, session, prior, data),
-      describeRemoval(context, kind, session, { prior, priorPrivate }, data),
+      describeRemoval(context, kind, session, { prior, priorPrivate }, data).then((lines) =>
+        attributeToRestore({ context, session, kind }, prior, lines),
+      ),
     ]);
     const mayRemoveDirectories = listDirectories(data.created).length > 0;
     // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.

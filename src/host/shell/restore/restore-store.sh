@@ -133,6 +133,15 @@ c3x_restore_files() {
   [ ! -e "$c3x_store/started" ] || echo started
 }
 
+# c3x_print_edited STEP
+# Prints "edited" for each file of a step that has changed since its restore.
+c3x_print_edited() {
+  c3x_find_marker "$1" || return 0
+  while read -r c3x_entry; do
+    ! c3x_read_entry "$c3x_store/$c3x_entry.restored" || c3x_is_fingerprint "$c3x_store/$c3x_entry.before" || echo edited
+  done <"$c3x_marker"
+}
+
 # c3x_mark_restored ENTRY
 # Changes the state of each step that has changed the file of an entry.
 c3x_mark_restored() {

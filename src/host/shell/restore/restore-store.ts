@@ -53,6 +53,10 @@ export const listMarkers: Script = script`${raw(directoriesLibrary)}
 ${printRestoreMarkers} 2>/dev/null
 true`;
 
+/** Returns a script that prints nothing if the restored files of a step are as the restore left them. */
+export const printEdited = (handlers: readonly string[], step: string): Script =>
+  inStores(handlers, script`c3x_print_edited ${step}`);
+
 export const markStarted = (handler: string): Script =>
   inStores([handler], raw('true >"$c3x_store/started"'));
 
