@@ -270,6 +270,8 @@ export interface ApplyRequest {
    * provider verifies each resource itself, but stops doing so once it has modified the host. Defaults to false.
    */
   readonly checked?: boolean;
+  /** Whether a deletion belongs to a replacement that creates the same object again. */
+  readonly isRecreated?: boolean;
   /** The stored instance that a handler replaces, unless the user has requested that. Only the embedded engine sends it. */
   readonly lastRun?: Value | undefined;
   /**

@@ -14,7 +14,6 @@ import { keptResponse, type Operation, type ScriptOperation } from "../../resour
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
-import { recreatesObject } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -206,7 +205,7 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
   if (isWrittenByAnother(scope, request.prior)) return writtenByAnotherWarning(session, kind, prior);
   const hasWaited = await waitForEarlierCommands(session, first, progress);
   const operations = hasWaited ? await decide() : first;
-  if (operations.length > 0 && !recreatesObject(request.decision))
+  if (operations.length > 0 && !request.isRecreated)
     recordUnrestorable(scope, request.prior, "the removal of ");
   recordGone(scope, request.prior, data, "deleted");
   const cleanup = removeUnusedDirectories(scope, request.prior, data);

@@ -11,7 +11,7 @@ import { planDisabling, recordSuccessor } from "../plan/plan-disabling.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
-import { extractRemovedPrivateData, updatePrivate } from "../stored/planned-private-data.ts";
+import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "../stored/planned-private-data.ts";
 import type { PrivateData } from "../stored/private-data.ts";
 import { warnAboutAddressChange } from "./address-change.ts";
 import { checkRemoval } from "./check-removal.ts";
@@ -107,10 +107,13 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
   if (isNull(planned) && isOnForgottenHost(context, prior)) return deletedResponse(request);
   const login =
     request.login ?? getCurrentLogin(context, type, prior, extractRemovedPrivateData(plannedPrivate));
+  const { creating, successor } = decodePlanned(plannedPrivate);
   const response = await applyResource(context, {
     ...request,
     prior: context.walk.getCorrection(request)?.refreshed?.state ?? prior,
     ...(login && { login }),
+    // The destroy of a replacement receives the private data of the planned create.
+    isRecreated: isNull(planned) && successor === undefined && creating === getFields(prior)!.get("id")?.data,
   });
   if (!isNull(planned)) return response;
   recordSuccessor(context, request);

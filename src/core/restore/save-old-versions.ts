@@ -5,7 +5,6 @@ import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
-import { recreatesObject } from "../../revision/plan-decision.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -46,7 +45,7 @@ export async function saveOldVersions(
   const { context, session, request, action } = step;
   const kind = context.kinds.get(request.type) as StepKind;
   // Any other removal is not restored, because no step would manage the file afterwards.
-  if (action !== "apply" && !recreatesObject(request.decision)) return;
+  if (action !== "apply" && !request.isRecreated) return;
   const instance = action === "apply" ? request.planned : request.prior;
   if (!savesFiles(kind, instance) || operations[0]!.do === "refuse") return;
   const host = getHostIdentity(session);

@@ -119,7 +119,8 @@ const requestDelete = (
     onProgress: createProgressReporter(events, subject),
     checked: true,
     kept: shared,
-    ...((subject.role === "handler" || recreatesObject(decision)) && { decision }),
+    ...(subject.role === "handler" && { decision }),
+    isRecreated: recreatesObject(decision),
     ...((decision.keeps === "host_replaced" || (subject.role === "handler" && isIdle(decision))) && {
       kept: [ownObject],
     }),

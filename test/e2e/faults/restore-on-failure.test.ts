@@ -184,6 +184,9 @@ chmod +x /usr/local/bin/cp; rm -f /srv/stage`);
     await applyAndSettle(file("new", "/srv/app/new", "fine"));
     await applyAndFail(file("new", "/srv/app/new", "typo"), "-replace=web/new");
     expect(await sh("cat /srv/app/new")).toBe("fine");
+    expect(await expectRestored(1, "plan", "-destroy")).not.toContain("modified on the host");
+    await sh("echo manual >/srv/app/new");
+    expect(await expectRestored(0, "plan", "-destroy")).toContain("modified on the host (data loss)");
     expect((await apply(config("good"), "-destroy")).status).toBe(0);
     expect(await sh("ls /var/lib")).not.toContain("conn3x-restore");
   });
@@ -224,7 +227,12 @@ handler "reload" {\nservice {\nname = "slow"\naction = "reload"\n}\nrestore_on_f
   test.each(findEngines().slice(0, 1))(
     "restores under $name, and one apply settles the revert",
     async ({ program }) => {
-      expect(await applyAndFail(config("broken"), `-engine=${program}`)).toContain("healthy again");
+      // The step must delete its file in the replacement, although it has only adopted it.
+      const owned = (content: string) => config(content).replace("content", 'on_remove = "delete"\ncontent');
+      await applyAndSettle(owned("good"));
+      expect(await applyAndFail(owned("broken"), `-engine=${program}`, "-replace=web/config")).toContain(
+        "healthy again",
+      );
       await expectServing("good");
       configure(config("good"));
       await expectRestored(1, "drift", `-engine=${program}`);
