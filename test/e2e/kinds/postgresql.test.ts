@@ -3,7 +3,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { quote } from "../../../src/host/shell/script.ts";
+import {
+  buildSectionsScript,
+  parseSections,
+} from "../../../src/resources/framework/query-output-sections.ts";
 import { kinds } from "../../../src/resources/index.ts";
+import type { QueryRunner } from "../../../src/survey/read/run-query.ts";
+import { readSurroundings } from "../../../src/survey/read/surroundings-query.ts";
+import type { SystemFacts } from "../../../src/survey/read/system-query.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { psql } from "../../contract/database-cases.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
@@ -229,6 +236,17 @@ describeLab("PostgreSQL", () => {
     const stored = await settled("postgresql_role", { ...role, password: "first-word" });
     await settled("postgresql_role", { ...role, password: "second-word" }, stored);
     await logIn("managed", "second-word");
+  });
+
+  test("a scan does not run an operator from the public schema (CVE-2018-1058)", async () => {
+    // The operator is a better match than the built-in one, and would hide every role.
+    await sql(`CREATE ROLE scanned; CREATE FUNCTION public.planted(name, name) RETURNS bool LANGUAGE sql AS 'SELECT false';
+      CREATE OPERATOR public.!~ (FUNCTION = public.planted, LEFTARG = name, RIGHTARG = name)`);
+    const run: QueryRunner = async (_, parts, parse) =>
+      parse(parseSections(Buffer.from(await host().must(buildSectionsScript(...parts).text))));
+    const { databases } = await readSurroundings(run, { packageManager: "dpkg" } as SystemFacts, ["/etc"]);
+    await sql("DROP FUNCTION public.planted CASCADE; DROP ROLE scanned");
+    expect(databases).toContain("PostgreSQL role scanned");
   });
 
   test("reads the login password from a file on the host", async () => {

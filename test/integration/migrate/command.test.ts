@@ -638,6 +638,15 @@ test("keeps encrypted values in secret settings, or reports that the state store
 3936343530363062360a326237363437356431636661613265616566376661396262626363616436
 65373839636435613835623065326437393233653463336562303738626537333335
 `,
+    // It contains `keys: { "s3cr3t-{{ inventory_hostname }}": a }`.
+    "host_vars/web.yml": `$ANSIBLE_VAULT;1.1;AES256
+39363861376562636532353637333539373734653739313664396162356634616561643932633339
+3463666461353834616163613162626663323036333163650a313236396230376435656561353965
+38343432393431623564323333373036373465316433656662313934303236616562356564383032
+3665363061393864340a663538303333666364323938383338666631303865323765313830313365
+65303461336238336663666135396161393261323461373039373235326238353363623130343938
+3935356163326262363662623330346638383531373764343461
+`,
     "token.j2": "{{ hostvars.web.token }}",
     "site.yml": `
 - hosts: all
@@ -647,6 +656,7 @@ test("keeps encrypted values in secret settings, or reports that the state store
     - { name: content, copy: { dest: /b, content: "{{ hostvars.web.token }}", mode: "0640" } }
     - { name: template, template: { dest: /c, src: token.j2, mode: "0640" } }
     - { name: modeless, copy: { dest: /d, content: "{{ token }}" } }
+    - { name: computed key, copy: { dest: /e, content: "{{ keys | to_json }}", mode: "0640" } }
 `,
   });
   await run("migrate", "ansible", "site.yml", "-inventory", "hosts", "-vault-password-file", "password");
@@ -654,6 +664,8 @@ test("keeps encrypted values in secret settings, or reports that the state store
   expect(read("MIGRATION.md")).toMatch(/\| modeless \| different .*`secret-mode`/);
   expect(listResults()).toMatchObject({ user: "translated", content: "translated", template: "translated" });
   expect(read("main.circuit.hcl")).toMatch(/secret_content += .*secret += true/s);
+  expect(read("main.circuit.hcl") + read("MIGRATION.md")).not.toContain("s3cr3t");
+  expect(read("MIGRATION.md")).toContain("An encrypted key of the inventory variable keys");
 });
 
 const repeat = (count: number, line: (at: number) => string) =>

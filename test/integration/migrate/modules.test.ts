@@ -1,5 +1,6 @@
 /** Translates tasks for the modules that the lab does not cover. The translator makes a task manual if its steps do not validate. */
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -127,6 +128,16 @@ test("translates the parameters of each module into valid steps", async () => {
   for (const [task, expected] of translated) expect.soft(circuit, task).toContain(expected);
   for (const difference of ["zone-link", "text-layout", "assembled-parts", "reboot-once"])
     expect.soft(report).toContain(difference);
+});
+
+test("touches a new file, but does not create the target of a dangling link", async () => {
+  const cwd = mkdtempSync(join(tmpdir(), "conn3x-touch-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  symlinkSync("target", join(cwd, "link"));
+  const { circuit } = await translate(["new", "link"].map((name) => `file: path=${cwd}/${name} state=touch`));
+  const scripts = circuit.match(/(?<=run = ")[^"]+/g)!;
+  expect(scripts.map((script) => spawnSync("sh", ["-c", script]).status === 0)).toEqual([true, false]);
+  expect(readdirSync(cwd).sort()).toEqual(["link", "new"]);
 });
 
 test("writes a file into a destination that an earlier task has created as a directory", async () => {
