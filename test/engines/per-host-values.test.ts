@@ -305,7 +305,9 @@ describe.each(withTitles(engines))("plain %s", { timeout: 600_000 }, (_, engine)
   });
 
   test("reads the facts of other hosts", async () => {
-    const workspace = await compile({ "main.circuit.hcl": peers() }, "hcl");
+    // The interfaces and mounts of this machine change while other tests start hosts, so the output must omit them.
+    const main = peers().replace("circuit.app.hosts.a }", "circuit.app.hosts.a.facts.hostname }");
+    const workspace = await compile({ "main.circuit.hcl": main }, "hcl");
     expect(await workspace.apply()).toMatchObject({ status: 0 });
     expect([read(workspace, "db.clients"), (await workspace.plan()).status]).toEqual([clients, 0]);
     expect(await workspace.destroy()).toMatchObject({ status: 0 });
