@@ -70,7 +70,7 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
   /** Runs `plan` or `drift`, and checks that it attributes the given number of steps to the restore. */
   async function expectRestored(count: number, ...command: string[]): Promise<string> {
     const output = (await conn3x(directory, ...command, "-no-color")).output.replace(/\s+/g, " ");
-    expect(output.match(/was restored after its handler failed/g), output).toHaveLength(count);
+    expect(output.match(/was restored after its handler failed/g) ?? [], output).toHaveLength(count);
     expect(output).not.toMatch(/did not finish|outside Conn3x/);
     return output;
   }
