@@ -1,12 +1,13 @@
 /** Changes and revokes the login of a host. The expected results are read from the hosts. */
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeEach, expect, test } from "vitest";
-import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { expect, test } from "vitest";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import {
   configured,
   createProject,
   inspect,
+  labHostsPerTest,
   listRunners,
   machineResource,
   type Project,
@@ -18,15 +19,14 @@ import {
 } from "./changing-hosts.ts";
 
 describeLab("a changed login", () => {
-  const lab = labHosts(1);
-  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
+  const lab = labHostsPerTest(1);
 
   const copyKey = ({ directory }: Project, name: string): string => {
     copyFileSync(lab.lab.keyFile, join(directory, name));
     return join(directory, name);
   };
 
-  test.each(listRunners("embedded", "plain", "module", "cli"))(
+  test.each(listRunners("embedded", "module"))(
     "uses a new key path for the refresh and for removals, without an update ($title)",
     async (runner) => {
       const [host] = lab.hosts;
@@ -48,7 +48,7 @@ describeLab("a changed login", () => {
     },
   );
 
-  test.each(listRunners("embedded", "plain"))(
+  test.each(listRunners("embedded"))(
     "corrects drift in the apply that switches to another user ($title)",
     async (runner) => {
       const [host] = lab.hosts;
@@ -62,7 +62,7 @@ describeLab("a changed login", () => {
     },
   );
 
-  test.each(listRunners("embedded", "plain", "cli"))(
+  test.each(listRunners("embedded"))(
     "fails the plan for a revoked key only with strict refresh ($title)",
     async (runner) => {
       const [host] = lab.hosts;
@@ -80,7 +80,7 @@ describeLab("a changed login", () => {
     },
   );
 
-  test.each(listRunners("embedded", "plain", "cli"))(
+  test.each(listRunners("embedded", "plain"))(
     "does not fall back to the stored known hosts file ($title)",
     async (runner) => {
       const [host] = lab.hosts;

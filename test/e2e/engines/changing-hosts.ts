@@ -3,12 +3,13 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { expect, onTestFinished } from "vitest";
+import { beforeEach, expect, onTestFinished } from "vitest";
 import { type Engine, findEngines } from "../../engines/engine.ts";
 import { createMirror, openWorkspace } from "../../engines/workspace.ts";
+import { labHosts, type ReservedHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
-import { conn3xWithEnvironment, providerFile } from "../conn3x.ts";
+import { conn3x, conn3xWithEnvironment, providerFile } from "../conn3x.ts";
 
 const dist = join(import.meta.dirname, "../../../dist");
 
@@ -40,6 +41,17 @@ export function listRunners(...modes: readonly RunnerMode[]): readonly Runner[] 
     cli: engines.map((engine) => ({ title: `conn3x -engine=${engine.name}`, engine })),
   };
   return modes.flatMap((mode) => runners[mode]);
+}
+
+/** Reserves hosts like {@link labHosts}, and resets them between the tests. */
+export function labHostsPerTest<const Count extends number>(count: Count): ReservedHosts<Count> {
+  const lab = labHosts(count);
+  let isUsed = false;
+  beforeEach(async () => {
+    if (isUsed) await Promise.all(lab.hosts.map((host) => host.reset()));
+    isUsed = true;
+  });
+  return lab;
 }
 
 export interface RunOutcome {
@@ -92,11 +104,17 @@ export const stepsWithoutAccount = standardSteps.replace(/step "account" \{.*?\n
 export function createProject({ engine, isPlain, usesModule }: Runner): Project {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-changing-hosts-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  const run: Project["run"] = async (args, environment = {}) => {
+  const run: Project["run"] = async (args, environment) => {
     if (engine === undefined || !isPlain)
       return runConn3x(directory, [...args, ...(engine ? [`-engine=${engine.program}`] : [])], environment);
     const provider = { directory: join(dist, "provider") };
-    const workspace = openWorkspace({ engine, directory, files: {}, provider, environment });
+    const workspace = openWorkspace({
+      engine,
+      directory,
+      files: {},
+      provider,
+      environment: environment ?? {},
+    });
     const { status, stdout, stderr } = await workspace.run(
       args[0] === "state" ? args : [...args, "-no-color"],
     );
@@ -124,21 +142,28 @@ export function createProject({ engine, isPlain, usesModule }: Runner): Project 
       const body = usesModule ? 'module "app" { source = "./app" }\n' : steps;
       writeFileSync(join(directory, "main.circuit.hcl"), `circuit "web" {\n${circuitArguments}\n${body}}\n`);
       writeFileSync(join(directory, "resources.tf"), resources);
-      if (isPlain) expect(await runConn3x(directory, ["compile"], {})).toMatchObject({ status: 0 });
+      if (isPlain) expect(await runConn3x(directory, ["compile"])).toMatchObject({ status: 0 });
       if (isPlain && usesModule) expect(await run(["get"])).toMatchObject({ status: 0 });
     },
     async converge() {
       const applied = await run(["apply", "-auto-approve"]);
       expect(applied.status, applied.output).toBe(0);
-      const next = await plan({ CONN3X_STRICT_REFRESH: "true" });
+      // Conn3x reports an unread host with the exit status 3, but a plain engine would only warn.
+      const next = await plan(isPlain ? { CONN3X_STRICT_REFRESH: "true" } : undefined);
       expect(next.status, next.output).toBe(0);
       return applied;
     },
   };
 }
 
-async function runConn3x(...call: Parameters<typeof conn3xWithEnvironment>): Promise<RunOutcome> {
-  const { status, output } = await conn3xWithEnvironment(...call);
+async function runConn3x(
+  directory: string,
+  args: readonly string[],
+  environment?: NodeJS.ProcessEnv,
+): Promise<RunOutcome> {
+  const { status, output } = await (environment
+    ? conn3xWithEnvironment(directory, args, environment)
+    : conn3x(directory, ...args));
   return { status, output: output.replace(/\s+/g, " ") };
 }
 

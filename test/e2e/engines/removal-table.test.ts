@@ -1,4 +1,4 @@
-/** Checks each row of the table in docs/reference/removal.md under every engine. The results are read from the host. */
+/** Checks each row of the table in docs/reference/removal.md. The results are read from the host. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -6,6 +6,8 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createProject, listRunners, renderCircuit } from "./changing-hosts.ts";
 
 interface RemovalEvent {
+  /** The external engine that repeats the row. The provider applies the same rules under every engine. */
+  readonly repeatedBy?: "plain" | "cli";
   readonly removes?: "condition" | "keys" | "steps" | "host";
   readonly command?: "destroy";
   readonly forgets?: true;
@@ -17,16 +19,20 @@ interface RemovalEvent {
 const events: Readonly<Record<string, RemovalEvent>> = {
   "`when` becomes false": { removes: "condition" },
   "A step loses a `for_each` key": { removes: "keys" },
-  "The step or module is removed": { removes: "steps", forgets: true },
+  "The step or module is removed": { removes: "steps", forgets: true, repeatedBy: "plain" },
   "`conn3x destroy`": { command: "destroy", forgets: true },
-  "The host is removed": { removes: "host" },
+  "The host is removed": { removes: "host", repeatedBy: "cli" },
   'The host is removed with `on_host_removed = "forget"`, reachable or not': {
     removes: "host",
     forgets: true,
     outage: "down",
   },
   "Any other removal from an unreachable host": { removes: "steps", forgets: true, outage: "down" },
-  "The same, if `CONN3X_FORGET_HOSTS` has the host's address": { command: "destroy", outage: "gone" },
+  "The same, if `CONN3X_FORGET_HOSTS` has the host's address": {
+    command: "destroy",
+    outage: "gone",
+    repeatedBy: "plain",
+  },
 };
 
 const rows = readFileSync(join(import.meta.dirname, "../../../docs/reference/removal.md"), "utf8")
@@ -77,9 +83,9 @@ describeLab("the removal table", { timeout: 600_000 }, () => {
     expect(rows.map(([event]) => event)).toEqual(Object.keys(events));
   });
 
-  describe.each(listRunners("embedded", "plain", "cli"))("$title", (runner) => {
-    test.each(rows)("%s", async (event, ...cells) => {
-      const { removes, command = "apply", forgets, outage } = events[event]!;
+  describe.each(rows)("%s", (event, ...cells) => {
+    const { removes, command = "apply", forgets, outage, repeatedBy } = events[event]!;
+    test.each(listRunners("embedded", ...(repeatedBy ? [repeatedBy] : [])))("$title", async (runner) => {
       const [web] = lab.hosts;
       const project = createProject(runner);
       mkdirSync(join(project.directory, "kept"));

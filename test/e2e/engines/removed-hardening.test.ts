@@ -1,8 +1,8 @@
-/** Removes hardening modules and their hosts under every engine. The expected results are read from the hosts. */
-import { beforeEach, expect, test } from "vitest";
-import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+/** Removes hardening modules and their hosts. The expected results are read from the hosts. */
+import { expect, test } from "vitest";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
-import { createProject, listRunners, renderCircuit } from "./changing-hosts.ts";
+import { createProject, labHostsPerTest, listRunners, renderCircuit } from "./changing-hosts.ts";
 
 const forget = 'on_host_removed = "forget"';
 
@@ -19,8 +19,7 @@ const hardening = (more = "", ports = "80, 443") => `
 `;
 
 describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
-  const lab = labHosts(2);
-  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
+  const lab = labHostsPerTest(2);
 
   const listRules = async (host: LabHost) =>
     (
@@ -28,14 +27,13 @@ describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
     ).stdout.trim();
   const readRootLogin = (host: LabHost) => host.must("sshd -T | grep permitrootlogin");
 
-  test.each(listRunners("embedded", "plain"))(
+  test.each(listRunners("embedded"))(
     "keeps the hardening of a removed host or module, but revokes a removed port ($title)",
     async (runner) => {
       const [kept, removed] = lab.hosts;
       const project = createProject(runner);
       const apply = async (hosts: Record<string, LabHost>, steps: string) => {
         await project.configure(renderCircuit(lab.lab, hosts), { steps });
-        if (runner.isPlain) await project.run(["get"]);
         return (await project.converge()).output;
       };
       await apply({ kept, removed }, hardening());
@@ -48,7 +46,7 @@ describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
     },
   );
 
-  test.each(listRunners("embedded", "plain", "cli"))(
+  test.each(listRunners("embedded", "plain"))(
     "warns before it removes the hardening of a host ($title)",
     async (runner) => {
       const [kept, removed] = lab.hosts;

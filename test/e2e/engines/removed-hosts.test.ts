@@ -1,19 +1,24 @@
-/** Removes running hosts under every engine. The expected results are read from the hosts. */
-import { beforeEach, expect, test } from "vitest";
-import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+/** Removes running hosts. The expected results are read from the hosts. */
+import { expect, test } from "vitest";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
-import { createProject, listRunners, renderCircuit, standardSteps } from "./changing-hosts.ts";
+import {
+  createProject,
+  labHostsPerTest,
+  listRunners,
+  renderCircuit,
+  standardSteps,
+} from "./changing-hosts.ts";
 
 const forget = 'on_host_removed = "forget"';
 
 describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
-  const lab = labHosts(2);
-  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
+  const lab = labHostsPerTest(2);
 
   const countLogins = (host: LabHost) =>
     host.must("journalctl --sync; journalctl -u ssh -o cat | grep -c 'for deploy'");
 
-  test.each(listRunners("embedded", "plain", "module", "cli"))(
+  test.each(listRunners("embedded", "cli"))(
     "drains a forgotten host without connecting to it ($title)",
     async (runner) => {
       const [kept, removed] = lab.hosts;
@@ -52,7 +57,7 @@ describeLab("removing a host that keeps running", { timeout: 600_000 }, () => {
     },
   );
 
-  test.each(listRunners("embedded", "plain", "cli"))(
+  test.each(listRunners("embedded", "plain"))(
     "adopts a forgotten host again, and destroys only the listed hosts ($title)",
     async (runner) => {
       const [kept, removed] = lab.hosts;

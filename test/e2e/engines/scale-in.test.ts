@@ -1,16 +1,15 @@
 /** Removes hosts that come from a resource and each have their own key. The expected results are read from the hosts. */
-import { beforeEach, expect, onTestFinished, test } from "vitest";
-import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { expect, onTestFinished, test } from "vitest";
+import { describeLab } from "../../support/lab/for-tests.ts";
 import { conn3xWithEnvironment } from "../conn3x.ts";
-import { createProject, listRunners, type Project, renderLogin } from "./changing-hosts.ts";
+import { createProject, labHostsPerTest, listRunners, type Project, renderLogin } from "./changing-hosts.ts";
 
 const forget = 'on_host_removed = "forget"';
 const apply = ["apply", "-auto-approve"];
 const failure = (text: string) => ({ status: 1, output: expect.stringContaining(text) });
 
 describeLab("scaling in a fleet with one key per machine", { timeout: 600_000 }, () => {
-  const lab = labHosts(2);
-  beforeEach(() => Promise.all(lab.hosts.map((host) => host.reset())).then(() => undefined));
+  const lab = labHostsPerTest(2);
 
   const configure = (project: Project, count: number, { more = "", files = ["a"], name = "i" } = {}) =>
     project.configure(
@@ -32,7 +31,7 @@ describeLab("scaling in a fleet with one key per machine", { timeout: 600_000 },
       },
     );
 
-  test.each(listRunners("plain", "cli"))(
+  test.each(listRunners("plain"))(
     "fails the plan without the key, and then forgets exactly the removed host ($title)",
     async (runner) => {
       const [kept, removed] = lab.hosts;
