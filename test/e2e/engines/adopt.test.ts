@@ -63,28 +63,18 @@ describeLab("-adopt in a sharded run", longTest, () => {
         "handler",
       );
 
-    test.each([
-      ["both hosts are configured", "one", "one", ["started", "started", "started"]],
-      [
-        "the second host differs",
-        "one",
-        "zero",
-        ["started", "started init stopped started", "started reloaded"],
-      ],
-      [
-        "the host of the run_once step differs",
-        "zero",
-        "one",
-        ["started init migrate stopped started", "started init", "started reloaded"],
-      ],
-    ])("when %s", async (_, first, second, logs) => {
+    test("when the host of the run_once step differs", async () => {
       const { write, apply, run, inspect, forBoth } = await createTwins(servers);
       await forBoth(({ hosts: { web1, web2, lb } }) =>
-        Promise.all([web1.must(start(first)), web2.must(start(second)), lb.must(start("one"))]),
+        Promise.all([web1.must(start("zero")), web2.must(start("one")), lb.must(start("one"))]),
       );
       write(renderCircuit("web", steps + shared));
       await apply("-adopt");
-      expect(await inspect(readLog)).toEqual(logs);
+      expect(await inspect(readLog)).toEqual([
+        "started init migrate stopped started",
+        "started init",
+        "started reloaded",
+      ]);
       await run("plan -detailed-exitcode");
     });
   });

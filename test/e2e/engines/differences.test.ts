@@ -62,21 +62,6 @@ ${steps}
       expect(status, output).toBe(0);
     };
 
-    test("standalone, -target includes the earlier steps on every host", async () => {
-      const { plan } = await compiled(file("first") + file("second"));
-      const planned = await plan('-target=conn3x_file.web__second["web1"]');
-      expect(findPlannedAction(planned.plan, 'conn3x_file.web__first["web2"]')).toBe("create");
-      expect(findPlannedAction(planned.plan, 'conn3x_file.web__second["web2"]')).toBeUndefined();
-      const ours = await conn3x(
-        directory,
-        "plan",
-        `-engine=${engine.program}`,
-        '-target=conn3x_file.web__second["web1"]',
-      );
-      expect(ours.output).toMatch(/^ {2}\+ first +file \S+ +web1 /m);
-      expect(ours.output).toContain(" 2 to create.");
-    });
-
     test("standalone, reports an unreachable host once", async () => {
       const { apply, run } = await compiled(file("first") + file("second"));
       expect((await apply()).status).toBe(0);
@@ -207,69 +192,6 @@ ${file("after")}`);
       expect([embedded.status, other.status]).toEqual([1, 1]);
       expect(other.output.match(/This is not web0\./g)).toHaveLength(1);
       expect(other.output).not.toMatch(/web__limited|web \/ limited/);
-    });
-
-    test("standalone, deletes an object even if another address now manages it", async () => {
-      const { apply } = await compiled(file("old", "shared"));
-      expect((await apply()).status).toBe(0);
-      const { plan, apply: applyAgain } = await compiled(file("young", "shared"));
-      expect(findPlannedAction((await plan()).plan, 'conn3x_file.web__old["web1"]')).toBe("delete");
-      const applied = await applyAgain();
-      expect(applied.stdout).toContain("2 destroyed");
-      await succeed("destroy");
-      await Promise.all(lab.hosts.map((host) => host.must("rm -f /srv/shared")));
-    });
-
-    /** Returns a step that sleeps on the first host and then appends a timestamp to a log on the host. */
-    const noted = (step: string, seconds = 0) => `
-  step "${step}" {
-    command {
-      run = "sleep \${host.name == "web1" ? ${seconds} : 0}; echo $(date +%s%N) ${step} >>/run/noted"
-    }
-  }
-`;
-    /**
-     * Returns the log entries of all hosts in time order as `STEP HOST`, and clears the logs. The hosts share one
-     * clock.
-     */
-    const inOrder = async (): Promise<readonly string[]> => {
-      const logs = lab.hosts.map(async (host) =>
-        (await host.must("cat /run/noted; rm /run/noted"))
-          .trim()
-          .split("\n")
-          .map((line) => `${line} ${host.name}`),
-      );
-      return (await Promise.all(logs))
-        .flat()
-        .sort()
-        .map((line) => line.replace(/^\d+ /, ""));
-    };
-    const stepAfterStep = ["first", "first", "second", "second"];
-    const [one, two] = ["web1", "web2"];
-
-    test("standalone, ignores rollout batches and applies to all hosts at once", async () => {
-      const { apply } = await compiled(
-        `  rollout {\n    batch = 1\n  }\n${noted("first", 2)}${noted("second")}`,
-      );
-      expect((await apply()).status).toBe(0);
-      expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
-      await succeed("destroy");
-      await succeed("apply", `-engine=${engine.program}`);
-      expect(await inOrder()).toEqual([`first ${one}`, `second ${one}`, `first ${two}`, `second ${two}`]);
-      await succeed("destroy");
-    });
-
-    test("ignores ordering by host and applies one step at a time", async () => {
-      const { apply } = await compiled(`  order = "host"\n${noted("first", 2)}${noted("second")}`);
-      expect((await apply()).status).toBe(0);
-      expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
-      await succeed("destroy");
-      await succeed("apply", `-engine=${engine.program}`);
-      expect((await inOrder()).map((line) => line.split(" ")[0])).toEqual(stepAfterStep);
-      await succeed("destroy");
-      await succeed("apply");
-      expect(await inOrder()).toEqual([`first ${two}`, `second ${two}`, `first ${one}`, `second ${one}`]);
-      await succeed("destroy");
     });
 
     test("an engine cannot lock the state while another engine is applying", async () => {

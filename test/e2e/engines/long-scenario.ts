@@ -17,7 +17,7 @@ export interface LabFixture {
 }
 
 /** The parameters of the circuit in one phase. */
-export interface CircuitParameters {
+interface CircuitParameters {
   /** The text that each host's service serves, by host name. Hosts without an entry are left out of the circuit. */
   readonly greetings: Readonly<Record<string, string>>;
   readonly pages: readonly string[];
@@ -95,18 +95,8 @@ export interface PhaseResult {
 /** Returns the CLI options that select the engine for a phase. */
 export type EngineOptions = (chapter: number) => readonly string[];
 
-/** Renders the configuration files for a phase, keyed by path. */
-export type ConfigurationRenderer = (
-  stage: LabFixture,
-  wishes: CircuitParameters,
-) => Readonly<Record<string, string>>;
-
 /** Runs the scenario. Returns one record for each phase and one for the final destroy. */
-export async function runScenario(
-  stage: LabFixture,
-  engine: EngineOptions,
-  render: ConfigurationRenderer = renderWithoutModules,
-): Promise<readonly PhaseResult[]> {
+export async function runScenario(stage: LabFixture, engine: EngineOptions): Promise<readonly PhaseResult[]> {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-story-"));
   const records: PhaseResult[] = [];
   try {
@@ -206,42 +196,11 @@ const login = ({ lab }: LabFixture): string => `
     connect_timeout  = 3
 `;
 
-const renderWithoutModules: ConfigurationRenderer = (stage, wishes) => {
-  const { hosts, texts } = renderHostEntries(stage, wishes);
-  return {
-    "main.circuit.hcl": `
-locals {
-  greeting = {
-${texts.join("\n")}
-  }
-}
-
-output "greetings" {
-  value = local.greeting
-}
-
-output "secret" {
-  value     = "not shown"
-  sensitive = true
-}
-
-circuit "web" {
-  hosts = {
-${hosts.join("\n")}
-  }
-
-  ssh {${login(stage)}  }
-${steps({ greeting: "local.greeting", pages: JSON.stringify(wishes.pages), validate: wishes.validate })}
-}
-`,
-  };
-};
-
 /**
- * Renders the scenario with modules. The circuit is in a `for_each` module and receives its login as a variable. A
+ * Renders the files of a phase, keyed by path. The circuit is in a `for_each` module and receives its login as a variable. A
  * second module writes the first module's output to a file.
  */
-export const renderWithModules: ConfigurationRenderer = (stage, wishes) => {
+const render = (stage: LabFixture, wishes: CircuitParameters): Readonly<Record<string, string>> => {
   const { hosts, texts } = renderHostEntries(stage, wishes);
   return {
     "main.circuit.hcl": `
@@ -303,7 +262,7 @@ variable "greeting" {
 circuit "web" {
   hosts = var.hosts
   ssh   = var.login
-${steps({ greeting: "var.greeting", pages: "var.pages", validate: wishes.validate })}
+${steps(wishes.validate)}
 }
 
 output "greetings" {
@@ -341,15 +300,7 @@ circuit "record" {
   };
 };
 
-interface Steps {
-  /** An HCL expression for the map from host name to greeting. */
-  readonly greeting: string;
-  /** An HCL expression for the list of pages. */
-  readonly pages: string;
-  readonly validate: string | undefined;
-}
-
-const steps = ({ greeting, pages, validate }: Steps): string => `
+const steps = (validate: string | undefined): string => `
   step "site" {
     directory {
       path = "/srv/site"
@@ -358,7 +309,7 @@ const steps = ({ greeting, pages, validate }: Steps): string => `
   }
 
   step "pages" {
-    for_each = toset(${pages})
+    for_each = toset(var.pages)
     file {
       path    = "/srv/site/\${each.key}"
       content = "page \${each.key}\\n"
@@ -368,7 +319,7 @@ const steps = ({ greeting, pages, validate }: Steps): string => `
   step "config" {
     file {
       path    = "/etc/lab-web/config"
-      content = sensitive("\${${greeting}[host.name]}\\n")
+      content = sensitive("\${var.greeting[host.name]}\\n")
       mode    = "0640"
       ${validate === undefined ? "" : `validate = ${JSON.stringify(validate)}`}
     }
@@ -378,7 +329,7 @@ const steps = ({ greeting, pages, validate }: Steps): string => `
   step "note" {
     file {
       path    = "/srv/note"
-      content = "kept on \${host.name}: \${${greeting}[host.name]}\\n"
+      content = "kept on \${host.name}: \${var.greeting[host.name]}\\n"
     }
   }
 

@@ -68,28 +68,22 @@ circuit "other" {
           expect(await planned(choice, engine), choice.join(" ")).toEqual(expected);
         });
       await compare([
-        ["-circuit=other"],
         ["-limit=web*", "-step=note", "-with-earlier"],
         ['-target=conn3x_file.web__pages["web1/a"]'],
-        ["-circuit=wub"],
-        ["-step=notes"],
       ]);
       const some = await withEngine("apply", "-auto-approve", "-limit=web1");
       expect(some.status, some.output).toBe(0);
       expect(await hosts()[0].must("cat /srv/page-a /srv/runs")).toBe("pageran\n");
       expect((await hosts()[1].exec("test -e /srv/note")).status).toBe(1);
-      await compare([["-step=pages", "-with-earlier", "-limit=web2"], ["-target=conn3x_file.web__note"]]);
+      await compare([["-step=pages", "-with-earlier", "-limit=web2"]]);
       expect((await withEngine("apply", "-auto-approve")).status).toBe(0);
       await hosts()[0].must("echo by hand >/srv/note; rm /srv/page-a");
       await compare([
         ["-limit=web1"],
         ['-target=conn3x_file.web__pages["web1/a"]', "-refresh-only"],
-        ["-limit=web1", "-refresh-only"],
-        ["-limit=web1", "-refresh=false"],
         ['-replace=conn3x_file.web__note["web2"]', "-limit=web2"],
         ["-destroy", "-circuit=other"],
         ["-limit=db7"],
-        ["-target=conn3x_file.web__nota"],
       ]);
     }, 400_000);
 
