@@ -57,5 +57,5 @@ export const fixedSet = findTestFiles([
   // OpenTofu, Terraform and Temporal
   "test/e2e/engines/handlers",
   "test/e2e/engines/data-sources",
-  "test/e2e/fleet/procedures",
+  "test/e2e/fleet/worker-secrets",
 ]);

@@ -4,16 +4,12 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { bundleProgram, type Program } from "../../support/program.ts";
+import { conn3x as runCli } from "../conn3x.ts";
 
 const lab = labHosts(1);
-let program: Program;
-beforeAll(async () => {
-  program = await bundleProgram();
-});
 
 const ssh = (): string => `ssh = {\n address = "${lab.hosts[0]!.address}"\n}`;
 
@@ -27,7 +23,7 @@ function open(text: string) {
     join(cwd, "facts/main.tf"),
     `data "conn3x_facts" "a" {\n${ssh()}\n}\noutput "os" { value = data.conn3x_facts.a.os.family }\n`,
   );
-  return { cwd, conn3x: (...args: string[]) => program.run(args, { cwd }) };
+  return { cwd, conn3x: (...args: string[]) => runCli(cwd, ...args) };
 }
 
 const story = (): string => `
@@ -76,14 +72,14 @@ describeLab("data sources", () => {
       );
       const { cwd, conn3x } = open(story());
       const planned = await conn3x("plan", `-engine=${engine}`, "-out=saved");
-      expect(planned.status, planned.stderr).toBe(0);
-      expect(planned.stdout.match(/^ <= .*/gm)).toEqual([
+      expect(planned.status, planned.output).toBe(0);
+      expect(planned.output.match(/^ <= .*/gm)).toEqual([
         " <= data.conn3x_command.later  will be read during apply",
       ]);
       // A saved plan uses the values that were read during planning.
       await host.must("printf two >/srv/data/text");
       const applied = await conn3x("apply", `-engine=${engine}`, "saved");
-      expect(applied.status, applied.stderr).toBe(0);
+      expect(applied.status, applied.output).toBe(0);
       expect(await host.must("cat /srv/data/upper")).toBe("ONE debian");
       expect(JSON.parse(readFileSync(join(cwd, "terraform.tfstate"), "utf8")).outputs.found.value).toEqual({
         text: [true, "one", "b25l", "0640", "plain"],
@@ -109,12 +105,12 @@ describeLab("data sources", () => {
 
   test("a failed read during the apply blocks the steps that depend on it", async () => {
     await lab.hosts[0]!.must("rm -rf /srv/data; mkdir /srv/data; printf one >/srv/data/text");
-    const { status, stdout, stderr } = await open(story().replace("tr a-z", "exit 7; tr a-z")).conn3x(
+    const { status, output } = await open(story().replace("tr a-z", "exit 7; tr a-z")).conn3x(
       "apply",
       "-auto-approve",
     );
     expect(status).toBe(1);
-    expect(stdout + stderr).toContain("data.conn3x_command.later");
+    expect(output).toContain("data.conn3x_command.later");
     expect(await lab.hosts[0]!.must("ls /srv/data")).toBe("copy\ntext\n");
   });
 
@@ -130,10 +126,10 @@ describeLab("data sources", () => {
     ["command", 'run = "echo ${sensitive(lower("HUNTER2"))} >&2; exit 3"', "status 3"],
   ])("a plan fails for the %s with %j", async (type, settings, message) => {
     await lab.hosts[0]!.must("su plain -c 'ln -sf /etc/shadow ~/bait'");
-    const { status, stderr } = await open(`data "conn3x_${type}" "a" {\n${settings}\n${ssh()}\n}`).conn3x(
+    const { status, output } = await open(`data "conn3x_${type}" "a" {\n${settings}\n${ssh()}\n}`).conn3x(
       "plan",
     );
-    expect([status, stderr]).toEqual([1, expect.stringContaining(message)]);
-    expect(stderr).not.toContain("hunter2");
+    expect([status, output]).toEqual([1, expect.stringContaining(message)]);
+    expect(output).not.toContain("hunter2");
   });
 });

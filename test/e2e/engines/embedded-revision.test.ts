@@ -55,7 +55,7 @@ ${blocks}
   }
   step "last" {
     command {
-      run      = "sleep \${host.name == keys(local.order)[0] ? 0 : 1}; date +%s.%N >/srv/rev/last"
+      run      = "sleep \${host.name == keys(local.order)[0] ? 0 : ${config === "one" ? 1 : 0}}; date +%s.%N >/srv/rev/last"
       triggers = { config = step.config.revision }
     }
   }
@@ -211,7 +211,7 @@ describeLab(
       await one.must("echo by hand >>/etc/lab-web/config");
       await run(0, "plan", "-detailed-exitcode", "-refresh=false");
       await one.must("echo two >/etc/lab-web/config");
-      await two.stop();
+      await two.must("systemctl stop ssh");
       try {
         const before = readFileSync(join(directory, "terraform.tfstate"), "utf8");
         const output = await run(3, "plan", "-detailed-exitcode");
@@ -226,7 +226,7 @@ describeLab(
             .instances.find(({ index_key }: StoredInstance) => index_key === two.name).attributes.revision,
         );
       } finally {
-        await two.start();
+        await two.must("systemctl start ssh");
       }
       expect(await restarts(() => run(0, "apply", "-auto-approve"))).toEqual([false, true]);
       expect(await two.must("cat /run/lab-web/served")).toBe("five\n");

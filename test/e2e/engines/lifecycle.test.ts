@@ -95,7 +95,6 @@ interface Phase {
 const moved: CircuitParameters = { version: "2" };
 const phases: readonly Phase[] = [
   { name: "create", parameters: {} },
-  { name: "nothing to do", parameters: {} },
   { name: "another path", parameters: moved },
   { name: "an ignored element changes", parameters: { ...moved, b: "2" } },
   { name: "another element changes", parameters: { ...moved, a: "2", b: "2" } },

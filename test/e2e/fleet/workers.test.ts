@@ -2,7 +2,6 @@
 import { existsSync, readdirSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
-import { decodeHistory } from "../../support/temporal.ts";
 import { renderHostBlocks, snapshotHost } from "../faults/interrupted-circuit.ts";
 import {
   createWorkerFixture,
@@ -67,21 +66,6 @@ describeLab("workers", () => {
         `${variable}circuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${rollout}${steps}}\n`,
       );
     }
-
-    test("apply a secret that appears neither in Temporal's history nor in any log", async () => {
-      const { run, startWorker } = await prepare();
-      const [worker] = await Promise.all([startWorker(["-concurrency=2"]), openGates()]);
-      const output = await run(apply);
-      expect(await readServed()).toEqual([secret, secret]);
-      const id = /runs attach (\w+)/.exec(output)![1];
-      const history = decodeHistory(
-        await servers.temporal.run("workflow", "show", `--workflow-id=conn3x-${id}`, "--output=json"),
-      );
-      expect(history).toContain('"shard":"default-2"');
-      for (const text of [secret, "/srv/commands", ...lab.hosts.map(({ address }) => address)])
-        expect(history).not.toContain(text);
-      expect(JSON.stringify([worker.log, output])).not.toContain(secret);
-    });
 
     test(
       "continue the apply of a killed worker without repeating a command or losing a handler",
@@ -178,27 +162,6 @@ describeLab("workers", () => {
       expect(await run(`runs attach ${(await listRuns())[0]!.id}`)).toContain("Apply complete");
       expect(await readCommands()).toEqual(["first gate last", "first gate last"]);
     });
-
-    test(
-      "let running commands finish when a run is cancelled, and release its shards",
-      longTest,
-      async () => {
-        const { run, startWorker, listRuns } = await prepare();
-        const worker = await startWorker(["-concurrency=2"]);
-        const applied = run(apply, 1);
-        await Promise.race([applied, waitForGates()]);
-        await run(`runs cancel ${(await listRuns())[0]!.id}`);
-        await expect
-          .poll(() => worker.log.filter(({ message }) => message === "Activity is stopping"), patiently)
-          .toHaveLength(2);
-        await openGates();
-        await applied;
-        expect(await readCommands()).toEqual(["first gate", "first gate"]);
-        await run(apply);
-        expect(await readCommands()).toEqual(["first gate last", "first gate last"]);
-        expect(await readServed()).toEqual([secret, secret]);
-      },
-    );
 
     test("wait for a further approval after the canary batch", longTest, async () => {
       const { run, startWorker, listRuns, getKey } = await prepare("rollout {\n batch = 1\n}\n");

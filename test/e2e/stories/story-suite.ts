@@ -7,7 +7,7 @@ import { buildProgram } from "../../../scripts/bundle.mjs";
 import type { StorySample } from "../../stories/sample.ts";
 import type { Story } from "../../stories/story.ts";
 import { sharedBundle } from "../../support/bundles.ts";
-import { bundleProgram } from "../../support/program.ts";
+import { builtProgram } from "../../support/program.ts";
 
 const root = join(import.meta.dirname, "../../..");
 
@@ -20,14 +20,13 @@ function listRegressions(theme: string): readonly string[] {
 
 /** Runs a harness in its own process, because it changes the working directory and the output streams. */
 export async function runHarness(name: "stories" | "stories/edits", args: readonly string[]) {
-  const program = await bundleProgram();
   const bundle = await sharedBundle(basename(name), async (target) => {
     await buildProgram(`test/${name}/main.ts`, join(target, "harness.cjs"), "0.0.0");
   });
   const out = mkdtempSync(join(tmpdir(), "conn3x-story-results-"));
   onTestFinished(() => rmSync(out, { recursive: true, force: true }));
-  const options = [`--product=${dirname(program.file)}`, `--out=${out}`];
-  return program.spawn(process.execPath, [join(bundle, "harness.cjs"), ...options, ...args], {
+  const options = [`--product=${dirname(builtProgram.file)}`, `--out=${out}`];
+  return builtProgram.spawn(process.execPath, [join(bundle, "harness.cjs"), ...options, ...args], {
     cwd: root,
     env: process.env as Record<string, string>,
   });
