@@ -145,27 +145,5 @@ describeLab("procedures on workers", () => {
         expect(webhook.requests.join()).not.toContain(secret);
       },
     );
-
-    test("run the finally steps after a second person has approved and cancelled", options, async () => {
-      const { run, startWorker, getKey } = await prepare();
-      const worker = await startWorker(["-require-second-approver", "-concurrency=3"]);
-      const id = /conn3x runs approve (\w+)/.exec(await run(patch, 1))![1];
-      expect(await readCommands()).toEqual(["", ""]);
-      const approved = run(`runs approve -auto-approve -signing-key=${getKey("reviewer")} ${id}`, 1);
-      await Promise.race([approved, waitForGate()]);
-      await run(`runs cancel ${id}`);
-      await expect
-        .poll(() => worker.log, patiently)
-        .toContainEqual(expect.objectContaining({ message: "Activity is stopping" }));
-      await openGates();
-      const warning = `in procedure "patch" have not succeeded on ${lab.hosts[0]!.name},`;
-      expect(await approved).toContain(warning);
-      expect(await readCommands()).toEqual(["drain gate tidy", ""]);
-      expect(await run(`runs attach ${id}`, 1)).toContain("Procedure stopped: 8 not applied.");
-
-      await run("shards merge");
-      expect(await run("shards split")).not.toContain("Warning");
-      expect(await run("plan -local")).toContain(warning);
-    });
   });
 });

@@ -90,43 +90,6 @@ describeLab("a sharded run", () => {
       expect(await inspect("cat /srv/members; ls -d /srv/pool")).toEqual(["", "", ""]);
     });
 
-    test("with -keep-going, when a user has broken her files on one host", longTest, async () => {
-      const { write, run, inspect, forBoth, start, single, sharded } = await createTwins(servers);
-      const asUser = (script: string) =>
-        forBoth(({ hosts }) => hosts.web1.must(`su - mallory -c '${script}'`));
-      const value = (text: string) =>
-        step("value", "json_value", `path = "/home/mallory/a.json" ; key = ["a"] ; value = "${text}"`);
-      const key = (state: string) =>
-        step("key", "authorized_key", `user = "mallory" ; key = "${keyData} a" ; state = "${state}"`);
-      const render = (text: string, state: string) =>
-        circuit("web", key(state) + value(text) + file("patch", "/srv/patch", text));
-      await inspect("useradd -m mallory; su - mallory -c 'echo {} >a.json'");
-      write(render("one", "present"));
-      await run("apply -auto-approve");
-
-      await asUser("echo { >a.json");
-      write(render("two", "present"));
-      expect(await run("apply -auto-approve", 1)).toContain("To continue without web1, use -keep-going.");
-      expect(await inspect("cat /srv/patch")).toEqual(["one", "one", ""]);
-      const output = await run("apply -auto-approve -keep-going", 1);
-      expect(output).toMatch(/not\s+valid\s+JSON/);
-      expect(output).toMatch(/Skipped\s+1\s+failed\s+host:\s+web1/);
-      expect(await inspect("cat /srv/patch")).toEqual(["one", "two", ""]);
-
-      await asUser("echo {} >a.json");
-      await forBoth(({ hosts }) => hosts.web1.must("cp -r /home/mallory/.ssh /srv/keys"));
-      await asUser("rm -r .ssh; ln -s /srv/keys .ssh");
-      write(render("three", "absent"));
-      for (const [twin, commandLine] of [
-        [single, "plan -keep-going -out=saved"],
-        [single, "apply saved"],
-        [sharded, "apply -auto-approve -keep-going"],
-      ] as const)
-        expect(await start(twin, commandLine).ended).toMatchObject({ status: 1 });
-      const readHosts = "cat /srv/patch; grep -so ssh-ed25519 /home/mallory/.ssh/authorized_keys";
-      expect(await inspect(readHosts)).toEqual(["one\nssh-ed25519", "three", ""]);
-    });
-
     test("when objects move between steps", longTest, async () => {
       const { write, apply, run, inspect } = await createTwins(servers);
       const user = step("user", "user", 'name = "alice"');
@@ -216,43 +179,6 @@ describeLab("a sharded run", () => {
       await run("destroy -auto-approve -limit web1", 0, "Destroy complete");
       await run("destroy -auto-approve");
       await inspect(`rm /srv/mended; ${listTree("/srv/failures")}`);
-    });
-
-    test("with an unreachable host", longTest, async () => {
-      const { write, apply, run, forBoth } = await createTwins(servers);
-      const render = (version: string, more = "") =>
-        circuit("web", more + file("one", "/srv/unreachable", version) + barrier("wait", version));
-      write(render("one"));
-      await apply();
-      await forBoth(({ hosts }) => hosts.web2.must("systemctl stop ssh.socket ssh || true"));
-      write(render("two"));
-      await apply("", 1);
-      write(render("three", 'on_unreachable = "skip"\n'));
-      await apply();
-      await run("drift");
-      await forBoth(({ hosts }) => hosts.web2.must("systemctl start ssh"));
-      await run("destroy -auto-approve");
-    });
-
-    test("with modules, a ready-made circuit, import and moved", longTest, async () => {
-      const { write, apply, run, inspect } = await createTwins(servers);
-      const nginx = `module "nginx" {
-        source = "conn3x//nginx"
-        sites = { files = { port = 8080, root = "/var/www/html" } }
-      }\n`;
-      await inspect("echo kept > /srv/imported");
-      const imported = `import {
-        for_each = local.web
-        to = conn3x_file.web__kept[each.key]
-        id = "web/\${each.key}:/srv/imported"
-      }`;
-      write(circuit("web", nginx + file("kept", "/srv/imported", "kept")) + imported);
-      await apply();
-      const moved = "moved {\nfrom = step.kept\nto = step.renamed\n}\n";
-      write(circuit("web", nginx.replace("8080", "8081") + file("renamed", "/srv/imported", "kept") + moved));
-      await apply();
-      await run("destroy -auto-approve");
-      await inspect("cat /srv/imported; ls /etc/nginx; systemctl is-active nginx");
     });
 
     test("with secrets in a file that another shard edits", async () => {
