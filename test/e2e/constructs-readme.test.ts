@@ -1,22 +1,21 @@
 /** Runs every command of `examples/typescript/README.md` in a copy of the repository, against a real host. */
-import { execFile, execFileSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { execFile } from "node:child_process";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
+import { copyRepository } from "./copy-repository.ts";
 
 const root = join(import.meta.dirname, "../..");
 const tofu = findEngines().find(({ name }) => name === "tofu");
 
 /** Copies the sources, and links the dependencies of the examples, because tests download nothing. */
-function copyRepository(): string {
+function prepareCopy(): string {
   const copy = mkdtempSync(join(tmpdir(), "conn3x-readme-"));
   onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
-  const files = execFileSync("git", ["ls-files", "-z", "--", ":!test"], { cwd: root, encoding: "utf8" });
-  for (const file of files.split("\0").slice(0, -1)) cpSync(join(root, file), join(copy, file));
-  symlinkSync(join(root, "node_modules"), join(copy, "node_modules"));
+  copyRepository(copy);
   for (const project of ["standalone", "cdktn", "cdktf"]) {
     const directory = join(copy, "examples/typescript", project);
     const { dependencies, devDependencies } = JSON.parse(
@@ -34,7 +33,7 @@ describeLab("examples/typescript/README.md", () => {
 
   test.runIf(tofu)("every command works", { timeout: 1_200_000 }, async () => {
     const [host] = lab.hosts;
-    const copy = copyRepository();
+    const copy = prepareCopy();
     const login = `user = "deploy", private_key_file = "${lab.lab.keyFile}", known_hosts_file = "${lab.lab.knownHostsFile}", agent = false`;
     const env = {
       ...process.env,

@@ -1,6 +1,6 @@
 /**
  * Installs the release files as described in docs/guides/install.md on a host without Node.js, and uses that host as
- * the controller.
+ * the controller. The OpenTofu guide shares this release, because building one takes long.
  */
 import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
@@ -9,8 +9,9 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
+import { findEngines } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { packagedNode } from "../support/packaged-node.ts";
+import { buildRelease, followGuide } from "./opentofu-guide.ts";
 
 const name = `conn3x-${manifest.version}-linux-${process.arch}`;
 const circuit = `circuit "self" {
@@ -25,21 +26,18 @@ const circuit = `circuit "self" {
 
 describeLab("a release on a controller", () => {
   const lab = labHosts(1);
+  let home: string;
   let directory: string;
   const here = (command: string) => promisify(execFile)("sh", ["-ec", command], { cwd: directory });
   const there = (command: string, input?: string | Buffer) =>
     lab.hosts[0]!.must(`export HOME=/root; cd /srv && ${command}`, input);
 
   beforeAll(async () => {
-    directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));
-    await promisify(execFile)(packagedNode, [
-      join(import.meta.dirname, "../../scripts/release/build.mjs"),
-      "--allow-unsupported-node",
-      directory,
-    ]);
+    home = mkdtempSync(join(tmpdir(), "conn3x-release-"));
+    directory = await buildRelease(home);
     await there("! command -v node && cat > conn3x && chmod 755 conn3x", readFileSync(join(directory, name)));
   }, 600_000);
-  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+  afterAll(() => rmSync(home, { recursive: true, force: true }));
 
   test("every file has a checksum", async () => {
     const { stdout } = await here("sha256sum -c SHA256SUMS");
@@ -51,6 +49,19 @@ describeLab("a release on a controller", () => {
     const checked = listChecked((await here(`cd ${provider} && sha256sum -c ${sums}`)).stdout);
     expect([...checked, sums, "docs"].sort()).toEqual(readdirSync(join(directory, provider)).sort());
   });
+
+  test.for(findEngines().filter((engine) => engine.name === "tofu"))(
+    "docs/guides/opentofu.md works as written",
+    { timeout: 400_000 },
+    async (engine) => {
+      const output = await followGuide(home, engine, lab);
+      expect(output).toContain("Apply complete! 1 of 1 host changed. 1 created.");
+      expect(output).toContain("successfully initialized");
+      expect(output).toContain('"address":"conn3x_file.web__note');
+      expect(output).toContain("Destroy complete! Resources: 1 destroyed.");
+      await there("test ! -e guide");
+    },
+  );
 
   test("the single-file executable detects corruption, survives concurrent first starts, and applies a circuit", async () => {
     expect(await there("head -c 99999 conn3x > cut; ! sh cut version 2>&1")).toContain("Verify its checksum");
