@@ -6,7 +6,7 @@ import type { Configuration, Step } from "../stories/edits/configuration.ts";
 import { generateSequences } from "../stories/edits/generate.ts";
 import { judgeHost, judgeService } from "../stories/edits/judge.ts";
 import { generateStories } from "../stories/generate.ts";
-import { fileSample, systemSample } from "../stories/sample.ts";
+import { samples } from "../stories/sample.ts";
 import { shrinkStory } from "../stories/shrink.ts";
 import type { Story } from "../stories/story.ts";
 import { omittedKinds, themes } from "../stories/themes/index.ts";
@@ -21,9 +21,7 @@ test("every step kind is either generated or omitted with a reason", () => {
 });
 
 test("the sample that CI runs includes every theme", () => {
-  expect(Object.keys({ ...fileSample, ...systemSample }).sort()).toEqual(
-    themes.map(({ name }) => name).sort(),
-  );
+  expect(Object.values(samples).flatMap(Object.keys).sort()).toEqual(themes.map(({ name }) => name).sort());
 });
 
 test("the harness imports only test code", () => {
