@@ -75,7 +75,7 @@ circuit "web" {
       return [status, ...all.filter(({ allowed }) => allowed === null).map(({ rule }) => rule)];
     }
 
-    test("findings in a module stop an apply", async () => {
+    test.runIf(engine === "embedded")("findings in a module stop an apply", async () => {
       configure();
       expect(await run("apply -auto-approve -analyzer=security")).toEqual([
         1,

@@ -14,7 +14,9 @@ describeLab("kinds", () => {
   const stage = labContractSuite(lab, import.meta.filename);
   // The protocol is the same for all kinds. These three cover lost connections, slow operations and background
   // processes.
-  const overWire = labCases.filter(({ type }) => /^conn3x_(reboot|package|service)$/.test(type));
+  const overWire = ["reboot", "package", "service"].map(
+    (kind) => labCases.find(({ type }) => type === `conn3x_${kind}`)!,
+  );
   describe("over the plugin protocol", () =>
     defineContractTests(stage, overWire, {
       open: () => openWireProvider(program),

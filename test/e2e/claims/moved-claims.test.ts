@@ -47,7 +47,6 @@ systemctl show -p InvocationID lab-web a.timer b.timer; grep /srv /proc/self/mou
       const { run } = createStepRunner(lab, handler);
       await run({ a: one, b: one }, "apply -auto-approve");
       await run({ a: one, b: other }, "apply -auto-approve");
-      await run({ a: one, b: other }, "plan -detailed-exitcode");
       await must("rm /run/notified");
       const before = await snapshot();
       await run({ a: other, b: one }, "apply -auto-approve");

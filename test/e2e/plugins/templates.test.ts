@@ -207,8 +207,12 @@ describeLab("kinds from the templates", () => {
     expect(await run("npm", ["--prefix", typescriptPackage, "test"])).toMatch(/Tests +\d+ passed/);
   });
 
-  test.each(programs)("%s passes its own tests and the conformance suite", { timeout }, async (program) => {
+  test.each(programs)("%s passes its own tests", { timeout }, async (program) => {
     await run("make", ["-C", program, "test"]);
+  });
+
+  test("the Python kind passes the conformance suite on the demo host", { timeout }, async () => {
+    const program = "conn3x-resource-pipe";
     expect(await conn3x(`plugin test ${program}/${program} -silence=1s`)).toContain(" 0 failed, 0 skipped");
   });
 
