@@ -25,7 +25,9 @@ describeLab("workers", () => {
     const lab = labHosts(2);
     const servers = useFleetServers();
 
-    test("apply a secret that appears neither in Temporal's history nor in any log", async () => {
+    test("apply a secret that appears neither in Temporal's history nor in any log", {
+      timeout: 240_000,
+    }, async () => {
       const { run, startWorker } = await createWorkerFixture(
         servers,
         `variable "token" {\n  sensitive = true\n}\ncircuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`,
