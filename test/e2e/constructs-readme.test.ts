@@ -5,8 +5,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../engines/engine.ts";
+import { copyRepository } from "../support/copy-repository.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { copyRepository } from "./copy-repository.ts";
 
 const root = join(import.meta.dirname, "../..");
 const tofu = findEngines().find(({ name }) => name === "tofu");

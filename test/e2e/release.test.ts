@@ -11,7 +11,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 import { findEngines } from "../engines/engine.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
-import { buildRelease, followGuide } from "./opentofu-guide.ts";
+import { buildRelease, followGuide } from "../support/opentofu-guide.ts";
 
 const name = `conn3x-${manifest.version}-linux-${process.arch}`;
 const circuit = `circuit "self" {

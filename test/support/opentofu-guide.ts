@@ -3,11 +3,11 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { expect } from "vitest";
 import type { Engine } from "../engines/engine.ts";
-import type { TestHosts } from "../support/lab/host.ts";
-import { run } from "../support/lab/run.ts";
-import { packagedNode } from "../support/packaged-node.ts";
-import { cliFile } from "./conn3x.ts";
 import { copyRepository } from "./copy-repository.ts";
+import type { TestHosts } from "./lab/host.ts";
+import { run } from "./lab/run.ts";
+import { packagedNode } from "./packaged-node.ts";
+import { builtProgram } from "./program.ts";
 
 const pages = ["guides/opentofu.md", "reference/engines.md"]
   .map((page) => readFileSync(join(import.meta.dirname, "../../docs", page), "utf8"))
@@ -37,9 +37,13 @@ export async function buildRelease(home: string): Promise<string> {
 export function followGuide(home: string, engine: Engine, lab: TestHosts): Promise<string> {
   const host = lab.hosts[0]!;
   for (const directory of ["bin", "circuits"]) mkdirSync(join(home, directory));
-  writeFileSync(join(home, "bin/conn3x"), `#!/bin/sh\nexec "${process.execPath}" "${cliFile}" "$@"\n`, {
-    mode: 0o755,
-  });
+  writeFileSync(
+    join(home, "bin/conn3x"),
+    `#!/bin/sh\nexec "${process.execPath}" "${builtProgram.file}" "$@"\n`,
+    {
+      mode: 0o755,
+    },
+  );
   // An engine that was found by name is already on the PATH.
   if (engine.program.includes("/")) symlinkSync(engine.program, join(home, "bin", engine.name));
   writeFileSync(
