@@ -7,7 +7,6 @@ import { chmod } from "node:fs/promises";
 import { join } from "node:path";
 import { build } from "./bundled-packages.mjs";
 import { packModules } from "./pack-modules.mjs";
-import { esbuildProductSource } from "./product-source.mjs";
 import { shellStart } from "./shell-start.mjs";
 import { esbuildShellText } from "./shell-text.mjs";
 
@@ -75,7 +74,7 @@ const withPluginThread = {
     const { outputFiles } = await build({
       ...bundleOptions(""),
       entryPoints,
-      plugins: [esbuildShellText, esbuildProductSource],
+      plugins: [esbuildShellText],
       // `pack-modules.mjs` would mistake the names of its imports for those of the module that contains the string.
       minify: true,
       write: false,
@@ -126,7 +125,6 @@ export const bundleOptions = (version) => ({
     withPluginThread,
     withAgeLibrary,
     esbuildShellText,
-    esbuildProductSource,
   ],
   legalComments: "none",
   logLevel: "warning",

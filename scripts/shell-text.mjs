@@ -3,6 +3,7 @@
  * cost neither start-up time nor bytes on the connection.
  */
 import { readFile } from "node:fs/promises";
+import { join, sep } from "node:path";
 
 /**
  * Removes comments, blank lines, indentation and line continuations from POSIX shell code. Quoted text and parameter expansions stay
@@ -118,10 +119,17 @@ async function loadShellModule(path) {
   }
 }
 
+const productFolders = ["src", "provider"].map((name) => join(import.meta.dirname, "..", name, sep));
+
 export const esbuildShellText = {
   name: "shell-text",
   setup({ onLoad }) {
     onLoad({ filter: /\.sh$/ }, async ({ path }) => ({ contents: await loadShellModule(path) }));
+    onLoad({ filter: /\.ts$/ }, async ({ path }) =>
+      productFolders.some((folder) => path.startsWith(folder))
+        ? { contents: stripDirectives(await readFile(path, "utf8")), loader: "ts" }
+        : undefined,
+    );
   },
 };
 

@@ -1,1 +1,0 @@
-export function insertEmptySpreads(source: string, value?: string): string;
