@@ -24,7 +24,7 @@ export interface Runner {
 }
 
 /** `plain` and `module` run an external engine directly, and `cli` runs it through `conn3x -engine`. */
-type RunnerMode = "embedded" | "plain" | "module" | "cli";
+export type RunnerMode = "embedded" | "plain" | "module" | "cli";
 
 /** Lists the runners of the given modes for each installed engine. */
 export function listRunners(...modes: readonly RunnerMode[]): readonly Runner[] {

@@ -9,7 +9,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { startHttpStateServer } from "../../../src/engine/testing/http-state-server.ts";
 import type { ReservedHosts } from "../../support/lab/for-tests.ts";
-import { createProject, listRunners, type Project, renderCircuit } from "../engines/changing-hosts.ts";
+import {
+  createProject,
+  listRunners,
+  type Project,
+  type RunnerMode,
+  renderCircuit,
+} from "../engines/changing-hosts.ts";
 import { drawFraction } from "./draw-fraction.ts";
 
 const kills = Number(process.env.CONN3X_TEST_KILLS ?? 5);
@@ -55,10 +61,7 @@ export function killRun({ directory }: Project): void {
 const causes = ["edited on the host", "edit", "deleted on the host", "removal"] as const;
 
 /** Defines the kill test for each runner of the given modes. */
-export function defineLostStateTests(
-  lab: ReservedHosts<1>,
-  ...modes: Parameters<typeof listRunners>
-): void {
+export function defineLostStateTests(lab: ReservedHosts<1>, ...modes: readonly RunnerMode[]): void {
   describe.each(listRunners(...modes))("$title", (runner) => {
     test(`loses no handler in ${kills} kills`, { timeout: 120_000 * kills }, async () => {
       const host = lab.hosts[0]!;
