@@ -10,7 +10,7 @@ import type { StoredState } from "../../../src/engine/testing/engine.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
-import { withoutUnsetLoginSettings } from "../engines/unset-login-settings.ts";
+import { withoutUnsetLoginSettings } from "../engines/comparable-state.ts";
 
 const password = "sudo-Secret-4711";
 const engines = [

@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createWebFixture } from "../../support/web-fixture.ts";
 import { conn3x } from "../conn3x.ts";
-import { createWebFixture } from "./web-fixture.ts";
 
 /** Makes the write of a page fail in a way that the plan cannot foresee. */
 const blockPage = "touch /srv/page-a && mount --bind /etc/hostname /srv/page-a";

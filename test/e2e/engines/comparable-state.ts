@@ -1,7 +1,6 @@
 /** @module Reads a state file in a form that can be compared between runs and engines. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { withoutUnsetLoginSettings } from "./unset-login-settings.ts";
 
 interface StateJson {
   readonly outputs: unknown;
@@ -14,6 +13,15 @@ interface StateJson {
     }[];
   }[];
 }
+
+/**
+ * A reviver for `JSON.parse` that drops the null settings of an `ssh` block. The embedded engine omits them, and every
+ * engine reads a missing setting as null.
+ */
+export const withoutUnsetLoginSettings = (key: string, value: unknown): unknown =>
+  key === "ssh" && typeof value === "object" && value !== null
+    ? Object.fromEntries(Object.entries(value).filter(([, setting]) => setting !== null))
+    : value;
 
 /** Replaces each quoted revision in a state file or in the CLI's output with a constant. */
 export const maskRevisions = (text: string): string => text.replace(/"[0-9a-f]{16}"/g, '"REVISION"');

@@ -4,8 +4,8 @@ import { describe, expect, test, vi } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createWebFixture } from "../../support/web-fixture.ts";
 import { conn3x } from "../conn3x.ts";
-import { createWebFixture } from "./web-fixture.ts";
 
 describeLab("the system log of a host", () => {
   const lab = labHosts(2);

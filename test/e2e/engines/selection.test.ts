@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { createWebFixture } from "../../support/web-fixture.ts";
 import { conn3x } from "../conn3x.ts";
-import { createWebFixture } from "./web-fixture.ts";
 
 /** Calls `work` for each item, with at most `atOnce` calls running concurrently. */
 async function forEachConcurrently<T>(

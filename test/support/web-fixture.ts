@@ -6,9 +6,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach } from "vitest";
-import type { LabHost } from "../../support/lab/host.ts";
-import type { Lab } from "../../support/lab/lab.ts";
-import { conn3x } from "../conn3x.ts";
+import { conn3x } from "../e2e/conn3x.ts";
+import type { LabHost } from "./lab/host.ts";
+import type { Lab } from "./lab/lab.ts";
 
 /** Registers the fixture's hooks and returns its helpers. Call it inside `describe`. */
 export function createWebFixture(lab: { readonly lab: Lab; readonly hosts: readonly LabHost[] }) {
