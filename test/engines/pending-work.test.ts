@@ -75,3 +75,41 @@ test.each(engines.slice(0, 2))(
     expect(state).toMatch(/"sensitive_stdout": ?"token"/);
   },
 );
+
+test.each([
+  { ...engines[0]!, cause: "-replace", args: ["-replace=c/job"] },
+  ...engines.slice(0, 2).map((engine) => ({ ...engine, cause: "a trigger", args: [] })),
+])(
+  "C13: $name reruns a command once for $cause, as soon as only_if allows it",
+  { timeout: 120_000 },
+  async ({ program, args }) => {
+    const cwd = mkdtempSync(join(tmpdir(), "conn3x-rerun-"));
+    onTestFinished(() => rmSync(cwd, { recursive: true }));
+    /** Applies a release, which is only a trigger without `-replace`, and returns the number of runs so far. */
+    const apply = async (release: number, ...options: string[]) => {
+      const job = step("job", "command", [
+        `run = "printf x >>${cwd}/runs"`,
+        `only_if = "test ! -e ${cwd}/blocked"`,
+        `triggers = { release = "${args.length > 0 ? 1 : release}" }`,
+      ]);
+      writeFileSync(
+        join(cwd, "main.circuit.hcl"),
+        `circuit "c" {\nhosts = { h = "h" }\nssh { transport = "local" }\n${job}}\n`,
+      );
+      const result = await builtProgram.run(["apply", "-auto-approve", `-engine=${program}`, ...options], {
+        cwd,
+        env: { TF_CLI_CONFIG_FILE: "/dev/null" },
+      });
+      expect(result).toMatchObject({ status: 0 });
+      return readFileSync(join(cwd, "runs"), "utf8").length;
+    };
+    expect(await apply(1)).toBe(1);
+    expect(await apply(2, ...args)).toBe(2);
+    expect(await apply(2)).toBe(2);
+    writeFileSync(join(cwd, "blocked"), "");
+    expect(await apply(3, ...args)).toBe(2);
+    rmSync(join(cwd, "blocked"));
+    expect(await apply(3)).toBe(3);
+    expect(await apply(3)).toBe(3);
+  },
+);

@@ -13,6 +13,7 @@ import type { CommandResponse, Operation } from "../../resources/framework/opera
 import { metadataSettingNames } from "../../resources/framework/paths/settings.ts";
 import { buildApplyOperations, observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { isSharedSecret } from "../../resources/framework/text/secret-form.ts";
+import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { IdleReason } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -72,11 +73,11 @@ export async function converge(work: DecodedStep, before: ReadResult<unknown>): 
 async function convergeOnce(work: DecodedStep, before: ReadResult<unknown>): Promise<ConvergeResult> {
   const first = await decideOperations(work, before, work.pathCheck.paths);
   const hasWaited = await waitForEarlierCommands(work.session, first.operations, work.progress);
-  const { found, desired, operations } = hasWaited
+  const { found, desired, operations, changing } = hasWaited
     ? await decideOperations(work, await readBeforeApply(work), work.pathCheck.paths)
     : first;
   if (operations.length === 0 && found.state === "present" && work.kind.program === undefined) {
-    const result = unchangedResult(work, desired, found.facts);
+    const result = unchangedResult(work, desired, found.facts, changing);
     // The command that the step has waited for may have made the change, and has not notified the handlers.
     return hasWaited ? { ...result, idle: undefined } : result;
   }
@@ -195,7 +196,7 @@ export async function decideOperations(
   // already matches the configuration.
   if (plansAdoption(request.decision) && work.isCreate && operations.length > 0 && !isPartOfChangedFile(work))
     assertAdoptable(kind, desired, found);
-  return { found, desired, operations };
+  return { found, desired, operations, changing };
 }
 
 /**
@@ -219,14 +220,19 @@ export function isPartOfChangedFile(work: DecodedStep): boolean {
  * Returns the result for a step whose host is already up to date. Nothing was changed, so the host is not read again
  * for verification.
  */
-export function unchangedResult(work: DecodedStep, desired: PlainObject, facts: unknown): ConvergeResult {
+export function unchangedResult(
+  work: DecodedStep,
+  desired: PlainObject,
+  facts: unknown,
+  changing?: ChangeContext,
+): ConvergeResult {
   const { kind } = work;
   const observed = observeObject(kind, desired, facts);
   return {
     facts,
     observed,
     exact: exactNames(kind, facts, observed),
-    outcome: getResult(work, desired, []),
+    outcome: getResult(work, desired, [], changing),
     idle: kind.execution?.result === undefined ? "up_to_date" : "not_needed",
   };
 }
@@ -249,6 +255,7 @@ function getResult(
   { kind, stored }: DecodedStep,
   desired: PlainObject,
   responses: readonly CommandResponse[],
+  changing?: ChangeContext,
 ): ConvergeResult["outcome"] {
   if (kind.execution?.result === undefined) return undefined;
   const prior = stored && withDefaults(kind, stored);
@@ -256,6 +263,7 @@ function getResult(
     settings: withDefaults(kind, desired),
     prior,
     responses,
+    changing,
   });
   return { attributes: withoutUndefined(attributes), changed };
 }

@@ -579,6 +579,8 @@ export interface ResultRequest<S> {
   readonly prior: Stored<S> | undefined;
   /** The responses to the operations that ran, in order. */
   readonly responses: readonly CommandResponse[];
+  /** The causes of an update that ran no operation. */
+  readonly changing?: ChangeContext | undefined;
 }
 
 /** The result of an apply that cannot be read back from the host. */

@@ -119,12 +119,19 @@ function recordOutput({
   settings,
   prior,
   responses: [response],
+  changing,
 }: ResultRequest<CommandStepSettings>): ApplyResult<CommandStepSettings> {
   const storesSecret = settings.store_sensitive_stdout === true;
   if (response === undefined) {
-    const { stdout = null, stderr = null, exit_code = null, ran = null } = prior ?? {};
+    const { stdout = null, stderr = null, exit_code = null } = prior ?? {};
+    // Without `creates` or `unless`, only `ran` shows a later refresh that `only_if` has postponed a run.
+    const isPostponed =
+      settings.only_if !== null &&
+      (settings.creates ?? settings.unless) === null &&
+      condition.hasToRun({ desired: settings, prior, changing });
+    const ran = prior?.ran === true && !isPostponed;
     const sensitive_stdout = storesSecret ? (prior?.sensitive_stdout ?? null) : null;
-    return { attributes: { stdout, sensitive_stdout, stderr, exit_code, ran: ran ?? false }, changed: true };
+    return { attributes: { stdout, sensitive_stdout, stderr, exit_code, ran }, changed: true };
   }
   const { changed_when: pattern } = settings;
   const output = response.stdout.toString("utf8");
