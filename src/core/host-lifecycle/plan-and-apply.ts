@@ -113,7 +113,11 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
     prior: context.walk.getCorrection(request)?.refreshed?.state ?? prior,
     ...(login && { login }),
     // The destroy of a replacement receives the private data of the planned create.
-    isRecreated: isNull(planned) && successor === undefined && creating === getFields(prior)!.get("id")?.data,
+    isRecreated:
+      isNull(planned) &&
+      !successor &&
+      creating !== undefined &&
+      creating === getFields(prior)!.get("id")?.data,
   });
   if (!isNull(planned)) return response;
   recordSuccessor(context, request);
