@@ -33,6 +33,7 @@ const thingKind = defineStep({
     on_remove: onRemove,
   },
   occupies: { id: { from: ["name"], format: ({ settings }) => String(settings.name) } },
+  import: { parse: ({ id }) => ({ name: id.slice(1) }) },
   read: {
     query: {
       subject: ({ name }) => String(name),
@@ -122,6 +123,8 @@ export interface MemoryHosts {
   readonly done: string[];
   /** The reads made so far, in order, such as `h0 look t0 t1`. */
   readonly reads: string[];
+  /** Opens a session to a host. */
+  session(login: SshLoginSettings): Session;
   /** Creates a new provider for one run. */
   provider(): Provider;
 }
@@ -198,6 +201,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
     hosts,
     done,
     reads,
+    session,
     provider: () => {
       const sessions = new Map<string, Session>();
       const pool = (login: SshLoginSettings): Session => {

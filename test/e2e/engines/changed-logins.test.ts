@@ -48,7 +48,7 @@ describeLab("a changed login", () => {
     },
   );
 
-  test.each(listRunners("embedded"))(
+  test.each(listRunners("embedded", "plain"))(
     "corrects drift in the apply that switches to another user ($title)",
     async (runner) => {
       const [host] = lab.hosts;
@@ -62,7 +62,7 @@ describeLab("a changed login", () => {
     },
   );
 
-  test.each(listRunners("embedded"))(
+  test.each(listRunners("embedded", "plain"))(
     "fails the plan for a revoked key only with strict refresh ($title)",
     async (runner) => {
       const [host] = lab.hosts;

@@ -163,6 +163,27 @@ describeLab("workers", () => {
       expect(await readCommands()).toEqual(["first gate last", "first gate last"]);
     });
 
+    test(
+      "let running commands finish when a run is cancelled, and release its shards",
+      longTest,
+      async () => {
+        const { run, startWorker, listRuns } = await prepare();
+        const worker = await startWorker(["-concurrency=2"]);
+        const applied = run(apply, 1);
+        await Promise.race([applied, waitForGates()]);
+        await run(`runs cancel ${(await listRuns())[0]!.id}`);
+        await expect
+          .poll(() => worker.log.filter(({ message }) => message === "Activity is stopping"), patiently)
+          .toHaveLength(2);
+        await openGates();
+        await applied;
+        expect(await readCommands()).toEqual(["first gate", "first gate"]);
+        await run(apply);
+        expect(await readCommands()).toEqual(["first gate last", "first gate last"]);
+        expect(await readServed()).toEqual([secret, secret]);
+      },
+    );
+
     test("wait for a further approval after the canary batch", longTest, async () => {
       const { run, startWorker, listRuns, getKey } = await prepare("rollout {\n batch = 1\n}\n");
       await Promise.all([startWorker(), openGates()]);

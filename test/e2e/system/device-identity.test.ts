@@ -341,42 +341,55 @@ chmod +x /usr/local/sbin/${program}; cp /usr/local/sbin/${program} /run/shim`);
   });
 
   for (const engine of findEngines()) {
-    test(`plain ${engine.name} overwrites only the disk that the plan read for a step whose when turns true`, async () => {
-      const outside = 'variable "on" { default = true }';
-      const { run, directory } = createCircuitFixture(
-        lab,
-        overwriting.replace("\n", "\nwhen = var.on\n").replace(a, stableName),
-        outside,
-      );
-      await must(`${linkStableName} && mkfs.ext4 ${a}`);
-      await run("compile");
-      const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
-      const workspace = openWorkspace({ engine, directory, files: {}, provider });
-      expect((await workspace.apply("-var=on=false")).status).toBe(0);
-      expect((await workspace.plan()).status).toBe(2);
-      await must(foreignExt4);
-      const { stderr } = await workspace.apply("tfplan");
-      expect(await must(`e2label ${a}`)).toBe("foreign\n");
-      expect(stderr).toContain("overwrite_target");
-      expect(await workspace.apply()).toMatchObject({ status: 0 });
-      expect(await must(`blkid -p -o value -s TYPE ${a}`)).toBe("ext2\n");
-      expect((await workspace.plan()).status).toBe(0);
-    });
+    test.for([
+      ["a new step", false],
+      ["a step whose when turns true", true],
+    ] as const)(
+      `plain ${engine.name} overwrites only the disk that the plan read for %s`,
+      async ([, wasSkipped]) => {
+        const outside = 'variable "on" { default = true }';
+        const { run, directory } = createCircuitFixture(
+          lab,
+          overwriting.replace("\n", "\nwhen = var.on\n").replace(a, stableName),
+          outside,
+        );
+        await must(`${linkStableName} && mkfs.ext4 ${a}`);
+        await run("compile");
+        const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
+        const workspace = openWorkspace({ engine, directory, files: {}, provider });
+        if (wasSkipped) expect((await workspace.apply("-var=on=false")).status).toBe(0);
+        expect((await workspace.plan()).status).toBe(2);
+        await must(foreignExt4);
+        const { stderr } = await workspace.apply("tfplan");
+        expect(await must(`e2label ${a}`)).toBe("foreign\n");
+        expect(stderr).toContain("overwrite_target");
+        expect(await workspace.apply()).toMatchObject({ status: 0 });
+        expect(await must(`blkid -p -o value -s TYPE ${a}`)).toBe("ext2\n");
+        expect((await workspace.plan()).status).toBe(0);
+      },
+    );
 
-    test(`plain ${engine.name} does not relabel a file system if the plan read a blank disk`, async () => {
-      const { run, directory } = createCircuitFixture(lab, steps);
-      await run("compile");
-      const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
-      const workspace = openWorkspace({ engine, directory, files: {}, provider });
-      expect((await workspace.plan()).status).toBe(2);
-      await must(foreignExt4);
-      const { stderr } = await workspace.apply("tfplan");
-      expect(await must(`e2label ${a}`)).toBe("foreign\n");
-      expect(stderr).toContain("overwrite_target");
-      expect(await workspace.apply()).toMatchObject({ status: 0 });
-      expect(await must(`e2label ${a}`)).toBe("ours\n");
-      expect((await workspace.plan()).status).toBe(0);
-    });
+    test.for([
+      ["a blank disk", "true"],
+      ["another file system", `mkfs.ext4 ${a}`],
+    ] as const)(
+      `plain ${engine.name} does not relabel a file system if the plan read %s`,
+      async ([, preparation]) => {
+        const { run, directory } = createCircuitFixture(lab, steps);
+        await must(preparation);
+        await run("compile");
+        const provider = { directory: join(import.meta.dirname, "../../../dist/provider") };
+        const workspace = openWorkspace({ engine, directory, files: {}, provider });
+        expect((await workspace.plan()).status).toBe(2);
+        await must(foreignExt4);
+        const { stderr } = await workspace.apply("tfplan");
+        expect(await must(`e2label ${a}`)).toBe("foreign\n");
+        expect(stderr).toContain("overwrite_target");
+        expect(await workspace.apply()).toMatchObject({ status: 0 });
+        expect(await must(`e2label ${a}`)).toBe("ours\n");
+        expect((await workspace.plan()).status).toBe(0);
+      },
+    );
 
     test(`plain ${engine.name} does not erase a file system when device changes to another name of its disk`, async () => {
       const { run, directory } = createCircuitFixture(lab, steps);

@@ -11,7 +11,9 @@ const kills = [
   { mode: "embedded", name: "restart", next: 1 },
   { mode: "embedded", name: "ready", next: 2 },
   { mode: "driven", name: "drain", next: 1 },
+  { mode: "driven", name: "build", next: 2, withChildren: true },
   { mode: "driven", name: "restart", next: 1, withChildren: true },
+  { mode: "driven", name: "ready", next: 2 },
 ];
 
 describe.each(selectRunners("embedded", "driven"))("$title", { timeout: 600_000 }, (runner) => {
