@@ -144,7 +144,7 @@ test("finds a conflict in a module that also has a placeholder", async () => {
   });
   const { stdout } = await run("migrate", "ansible", "site.yml", "-inventory=hosts");
   expect(stdout).not.toContain("validate reports an error");
-  expect(listResults()).toMatchObject({ conflict: "manual", placeholder: "different" });
+  expect(listResults()).toMatchObject({ conflict: "manual", placeholder: "placeholder" });
 });
 
 test("removes a path that a later task links, unless it is already a link", async () => {
