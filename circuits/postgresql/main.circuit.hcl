@@ -125,8 +125,10 @@ circuit "postgresql" {
         user = "postgres"
         cwd  = "/"
       }
+    }
 
-      # A failed connection is ignored, because the new rules may be needed to repair it.
+    # A failed connection is ignored, because the new rules may be needed to repair it.
+    check {
       command {
         run = "! ${local.access_errors} | grep ."
         cwd = "/"

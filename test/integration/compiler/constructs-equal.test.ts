@@ -42,6 +42,9 @@ function createTemporaryDirectory(): string {
   return directory;
 }
 
+/** A `~` marker has no effect if a template sequence or the closing quote follows it. Only one of the printers keeps it. */
+const idleStripMarker = /~\}(?=[$%]\{|\\")/g;
+
 /** Compiles a directory and returns the JSON files without their source-line comments. */
 async function compileToJson(directory: string): Promise<Record<string, unknown>> {
   const configuration = await loadConfiguration(directory, { kinds });
@@ -50,7 +53,7 @@ async function compileToJson(directory: string): Promise<Record<string, unknown>
   return Object.fromEntries(
     [...emitJson(configuration)].map(([name, json]) => [
       name,
-      JSON.parse(json, (key, value) => (key === "//" ? undefined : value)),
+      JSON.parse(json.replace(idleStripMarker, "}"), (key, value) => (key === "//" ? undefined : value)),
     ]),
   );
 }
