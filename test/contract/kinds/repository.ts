@@ -8,6 +8,9 @@ const vendor = () => ({
   update_cache: false,
 });
 const file = "/etc/apt/sources.list.d/contract.sources";
+const release = "/var/lib/apt/lists/*srv_one*Release";
+const publish = (origin: string) =>
+  `printf 'Origin: ${origin}\\nDate: %s\\nSHA256:\\n %s 0 Packages\\n' "$(date -Ru)" "$(sha256sum </dev/null | cut -c-64)" >/srv/one/Release`;
 
 export const contract: KindContract = {
   type: "conn3x_repository",
@@ -49,6 +52,23 @@ export const contract: KindContract = {
       theirs: () => `grep -q 'Enabled: no' ${file}`,
       beside: { url: "file:/srv/two" },
       done: () => `grep -q /srv/two ${file}`,
+      lab: true,
+    },
+    {
+      setting: "accept_release",
+      prepare: () =>
+        `rm -f ${file} ${release}; mkdir -p /srv/one; true >/srv/one/Packages; ${publish("Vendor")}`,
+      settings: () => ({
+        ...vendor(),
+        // apt links to the release file of a file: URL, and keeps no copy to compare with.
+        url: "copy:/srv/one",
+        options: { Trusted: "yes" },
+        update_cache: true,
+        accept_release: { Origin: "Buyer" },
+      }),
+      byHand: () => `apt-get update && ${publish("Buyer")}`,
+      theirs: () => `grep -qx 'Origin: Vendor' ${release}`,
+      beside: { update_cache: false },
       lab: true,
     },
   ],

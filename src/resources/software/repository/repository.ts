@@ -100,7 +100,7 @@ export const repositoryKind = defineStep({
       const values = readValues(settings, facts);
       // The vendor may publish the change after the setting was applied.
       const isPending = listAcceptedFields(settings, facts).length > 0;
-      if (!isImport) return { ...values, accept_release: isPending ? null : settings.accept_release };
+      if (!isImport) return { ...values, accept_release: isPending ? {} : settings.accept_release };
       const identity = { name: settings.name, url: values.url ?? "" };
       return { ...values, ...parseDefinition(facts.format, identity, values.rendered ?? "") };
     },
