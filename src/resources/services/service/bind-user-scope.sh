@@ -10,7 +10,9 @@ export HOME XDG_RUNTIME_DIR
 # shellcheck disable=SC2034 # The script that follows reads the variables.
 c3x_manager=user c3x_units=${HOME%/}/.config/systemd/user c3x_runtime_units=$XDG_RUNTIME_DIR/systemd/user \
   c3x_stamps=$HOME/.local/share/systemd/timers c3x_scratch=/tmp c3x_image=
+# Controls the user's manager.
 systemctl() { command systemctl --user "$@"; }
+# Reads the user's journal.
 journalctl() { command journalctl --user "$@"; }
 # Without a running manager, the units are only files, as they are in an image.
 # shellcheck disable=SC2034 # See above.

@@ -22,6 +22,7 @@ c3x_query_as_user() {
     c3x_silent_uids="${c3x_silent_uids-} $c3x_manager_uid "
 }
 
+# Succeeds if the user's manager answers a query.
 c3x_manager_responds() {
   c3x_query_as_user "XDG_RUNTIME_DIR=/run/user/$c3x_manager_uid systemctl --user show -p Version" | grep -q ^Version=
 }
