@@ -2,7 +2,7 @@
  * Verifies the tutorial by writing its files, running its commands in order against an in-process host, and checking
  * the documented output.
  */
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -17,6 +17,9 @@ let directory: string;
 beforeAll(async () => {
   program = await bundleProgram();
   host = await startDemoHost({ units: ["nginx.service"] });
+  // The tutorial requires a running nginx.
+  mkdirSync(join(host.root, "run/units/nginx.service"), { recursive: true });
+  writeFileSync(join(host.root, "run/units/nginx.service/active"), "1\n");
   directory = mkdtempSync(join(tmpdir(), "conn3x-tutorial-"));
   writeFileSync(join(directory, "key"), host.privateKey, { mode: 0o600 });
 });
