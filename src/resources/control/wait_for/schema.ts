@@ -6,6 +6,7 @@ import {
   checkAbsolutePath,
   checkCommandUser,
   checkHttpUrl,
+  hasLineBreak,
   isSameSet,
   normalizeSlashes,
   number,
@@ -50,7 +51,9 @@ export const waitConditionSettings = {
     description:
       "The name of the process that must listen on `port`, such as `nginx`, as `ps -e` shows it. Another program on the port then does not meet the condition. It requires Linux, and only root can inspect the processes of other users.",
     check: (name) =>
-      /^[^/\n]+$/.test(name) ? undefined : "must be the name of a process, without a directory",
+      /^[^/]+$/.test(name) && !hasLineBreak(name)
+        ? undefined
+        : "must be the name of a process, without a directory",
   }),
   ip_version: number({
     optional: true,
