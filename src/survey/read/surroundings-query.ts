@@ -51,7 +51,9 @@ export async function readSurroundings(
   const real = await run(
     "resolve the named paths",
     [
-      script`c3x_section real; printf '%s\n' ${wanted} |
+      script`c3x_section real
+# shellcheck disable=SC2016 # The inner shell expands the variable.
+printf '%s\n' ${wanted} |
 timeout 30 sh -c 'while IFS= read -r path; do [ ! -e "$path" ] || readlink -f "$path"; done'`,
     ],
     (sections) => selectPaths(sections.lines("real")),

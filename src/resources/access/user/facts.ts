@@ -190,7 +190,12 @@ const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
       script: script`${buildHomeQuery(facts.user)}
 ${processFunctions}
 for process in $(c3x_list_processes ${facts.user.uid} ${isDesiredAbsent(settings) && settings.end_processes === true ? "all" : ""}); do
-  ${mayBeRemoved || isDesiredAbsent(settings) ? script`[ ! -e /var/lib/systemd/linger/${facts.user.name} ] || ! c3x_is_manager_process "$process" || continue` : []}
+  ${
+    mayBeRemoved || isDesiredAbsent(settings)
+      ? script`# shellcheck disable=SC2105 # The enclosing template has the loop.
+[ ! -e /var/lib/systemd/linger/${facts.user.name} ] || ! c3x_is_manager_process "$process" || continue`
+      : []
+  }
   if read -r name <"/proc/$process/comm"; then printf '%s (%s)' "$process" "$name"; break; fi
 done`,
     };

@@ -14,7 +14,8 @@ export function buildPortTest(port: number, { process, ip_version }: Desired<Wai
     ? [`/proc/net/tcp${ip_version === 6 ? 6 : ""}`]
     : ["/proc/net/tcp", "/proc/net/tcp6"];
   const hexPort = port.toString(16).toUpperCase().padStart(4, "0");
-  const listSockets = script`cat ${tables} 2>/dev/null | grep ${`^ *[0-9]*: [0-9A-F]*:${hexPort} [0-9A-F]*:0000 0A `}`;
+  const listSockets = script`# shellcheck disable=SC2002 # There can be two tables, and one may be missing.
+cat ${tables} 2>/dev/null | grep ${`^ *[0-9]*: [0-9A-F]*:${hexPort} [0-9A-F]*:0000 0A `}`;
   if (!process)
     return script`if [ -r /proc/net/tcp ]; then ${listSockets} >/dev/null
 else netstat -an | grep -q ${`^tcp.*[.:]${port} .*LISTEN`}; fi`;
