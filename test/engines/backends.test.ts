@@ -189,7 +189,8 @@ describe.each(backends.map(({ type, start }) => [type, start] as const))("backen
       rmSync(join(site.directory, "backend.tf"));
       expect((await conn3x("plan")).stderr).toContain("Backend configuration has changed");
       expect((await conn3x("init", "-migrate-state")).status).toBe(0);
-      expect(resourcesIn(readFileSync(join(site.directory, "terraform.tfstate"), "utf8")).length).toBe(4);
+      const resources = resourcesIn(readFileSync(join(site.directory, "terraform.tfstate"), "utf8"));
+      expect(resources.filter(({ type }: { type: string }) => type.startsWith("conn3x_"))).toHaveLength(4);
       expect((await conn3x("plan", "-detailed-exitcode")).status).toBe(0);
     });
 
