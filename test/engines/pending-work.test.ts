@@ -43,18 +43,17 @@ test.each(engines)(
 );
 
 test.each(engines.slice(0, 2))(
-  "C13: $name keeps the stored output if -replace names a command that creates skips",
+  "C13: $name refuses to lose a stored secret if -replace names a command that creates skips",
   { timeout: 120_000 },
   async (engine) => {
     const cwd = mkdtempSync(join(tmpdir(), "conn3x-replace-"));
     onTestFinished(() => rmSync(cwd, { recursive: true }));
-    const command = (name: string, ...more: string[]) =>
-      step(name, "command", [
-        `run = "touch ${cwd}/${name}; printf ${name}"`,
-        `creates = "${cwd}/${name}"`,
-        ...more,
-      ]);
-    const steps = command("plain") + command("token", "sensitive = true", "store_sensitive_stdout = true");
+    const steps = step("token", "command", [
+      `run = "touch ${cwd}/token; printf token"`,
+      `creates = "${cwd}/token"`,
+      "sensitive = true",
+      "store_sensitive_stdout = true",
+    ]);
     writeFileSync(
       join(cwd, "main.circuit.hcl"),
       `circuit "c" {\nhosts = { h = "h" }\nssh { transport = "local" }\n${steps}}\n`,
@@ -65,13 +64,11 @@ test.each(engines.slice(0, 2))(
         env: { TF_CLI_CONFIG_FILE: "/dev/null" },
       });
     expect(await apply()).toMatchObject({ status: 0 });
-    expect(await apply("-replace=c/plain", "-replace=c/token")).toMatchObject(
-      engine.program === "embedded"
-        ? { status: 0 }
-        : { status: 1, stderr: expect.stringContaining("Cannot run the command") },
-    );
+    expect(await apply("-replace=c/token")).toMatchObject({
+      status: 1,
+      stderr: expect.stringContaining("Cannot run the command"),
+    });
     const state = readFileSync(join(cwd, "terraform.tfstate"), "utf8");
-    expect(state).toMatch(/"stdout": ?"plain"/);
     expect(state).toMatch(/"sensitive_stdout": ?"token"/);
   },
 );

@@ -105,9 +105,8 @@ export async function checkPlan(
         : decision.action === "create" && input.checksRunConditions === true;
     if (checksRunConditions && (await isSkippedByRunCondition(context, session, kind, object)))
       return { diagnostics: [], forecast: upToDate };
-    // An external engine deletes a replaced command and its stored output before the new one could refuse to be skipped.
-    const isReplaced =
-      context.engine !== "embedded" && decision.action === "create" && input.priorPrivate.length > 0;
+    // A replaced command and its stored output are deleted before the new one could refuse to be skipped.
+    const isReplaced = decision.action === "create" && input.priorPrivate.length > 0;
     if (isReplaced && (await isSkippedByRunCondition(context, session, kind, object))) {
       const found = await context.facts.read(session, kind, object, "refresh");
       const [first] = buildApplyOperations(kind, { object, found });

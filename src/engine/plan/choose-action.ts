@@ -4,12 +4,7 @@
  */
 import type { PlanResponse } from "../../core/index.ts";
 import type { Decision, Reason } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { at } from "../../values/path.ts";
-import { listRunConditions } from "../../values/schema/attribute-flags.ts";
-import type { ResourceSchema } from "../../values/schema/schema.ts";
-import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import type { RefreshedInstance } from "./stored/refresh.ts";
 
@@ -23,16 +18,6 @@ export function forcedReplacement(
 ): Reason | undefined {
   const isTriggered = replacing !== undefined && replacing.kind !== "requested";
   return stored.tainted && !isTriggered ? { kind: "last_apply_failed" } : replacing;
-}
-
-/**
- * Checks whether a forced replacement becomes an update that repeats the step. A run condition such as `creates` may skip
- * the run, and only an update then keeps the stored output (rule C13).
- */
-export function rerunsInPlace(schema: ResourceSchema, { stored }: RefreshedInstance, config: Value): boolean {
-  const fields = getFields(config)!;
-  const hasCondition = listRunConditions(schema).some((name) => !isNull(fields.get(name)!));
-  return hasCondition && !stored.tainted && !isSkippedByCondition(fields);
 }
 
 /**

@@ -33,7 +33,7 @@ import {
   unmetPostconditions,
   unmetPreconditions,
 } from "./checks/instance-conditions.ts";
-import { chooseAction, forcedReplacement, rerunsInPlace } from "./choose-action.ts";
+import { chooseAction, forcedReplacement } from "./choose-action.ts";
 import { blameHost } from "./failed-hosts.ts";
 import { type EvaluatedInstanceConfig, evaluateCachedConfig } from "./instance-config.ts";
 import { createInstanceReporter, instanceLocation } from "./instance-diagnostics.ts";
@@ -124,23 +124,19 @@ export async function planInstance(
   const addressWarning = refreshed === undefined ? undefined : hostAddressChangedWarning(refreshed);
   if (addressWarning !== undefined) problems.report(addressWarning);
   const dependencies = existing === undefined ? [] : instance.dependencies({ accesses, subject });
-  const reason = existing && forcedReplacement(existing, getReplaceReason(instance, existing.object, config));
-  const reruns = reason !== undefined && rerunsInPlace(type.schema, existing!, config);
-  const forced = reruns ? undefined : reason;
-  const input = { instance: reruns ? { ...instance, unsettled: true } : instance, config, marks, existing };
-  const responses = await requestPlans(provider, { ...input, forced, dependencies });
+  const forced = existing && forcedReplacement(existing, getReplaceReason(instance, existing.object, config));
+  const responses = await requestPlans(provider, { forced, instance, config, marks, existing, dependencies });
   if (
     !reportFromHost(hide(responses.first.diagnostics)) ||
     !reportFromHost(hide(responses.final.diagnostics))
   )
     return undefined;
-  const built = buildDecision(responses, instance, { existing, forced }, dependencies);
-  const decision = reruns ? { ...built, reasons: [reason] } : built;
+  const decision = buildDecision(responses, instance, { existing, forced }, dependencies);
   if (decision.action === "replace" && loaded.lifecycle.preventDestroy && !loaded.lifecycle.skipDestroy) {
     reportAny([destroyPreventedError(subject, "replaced")]);
     return undefined;
   }
-  const planned = toPlannedInstance(responses, { ...input, decision, accesses });
+  const planned = toPlannedInstance(responses, { instance, config, marks, existing, decision, accesses });
   const after =
     loaded.lifecycle.postconditions.length === 0
       ? []

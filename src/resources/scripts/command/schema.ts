@@ -75,7 +75,7 @@ export const commandStepSettings = {
   store_sensitive_stdout: bool({
     optional: true,
     description:
-      "Whether to store the standard output of a `sensitive` command in the state, so that later steps can use it as `sensitive_stdout`. Changing it runs the command again. The step fails if `creates`, `unless` or `only_if` skips it before any output is stored. Defaults to `false`.",
+      "Whether to store the standard output of a `sensitive` command in the state, so that later steps can use it as `sensitive_stdout`. Changing it runs the command again. The step fails if `creates`, `unless` or `only_if` skips it before any output is stored. A plan that would replace such a skipped command fails too. Defaults to `false`.",
   }),
   stdout: string({
     computed: true,
