@@ -49,8 +49,8 @@ export interface AuthenticationState {
  * 1. the keys that are configured in the `ssh` block or in `ssh_config`, loaded from a file or from the agent;
  * 2. the agent's other keys;
  * 3. the default identity files;
- * 4. the same keys with other signature algorithms;
- * 5. the password;
+ * 4. the password;
+ * 5. the same keys with other signature algorithms, which rarely succeed;
  * 6. the method `none`, which servers such as Tailscale SSH accept. OpenSSH tries it first, at the cost of a round trip.
  * @throws HostError with code `login_settings` if the configured key cannot be used
  */
@@ -175,7 +175,6 @@ async function createOfferStages(
     ...(login.identitiesNamed ? fileStages : []),
     ...(agent === undefined ? [] : [{ ...agentStage, isReportedAsGroup: true as const }]),
     ...(login.identitiesNamed ? [] : fileStages),
-    keyStage("other signatures", async () => fallbackOffers),
     ...passwords.map(
       (offer): CredentialGroup => ({
         method: offer.method,
@@ -184,6 +183,7 @@ async function createOfferStages(
         isReportedAsGroup: true,
       }),
     ),
+    keyStage("other signatures", async () => fallbackOffers),
   ];
 }
 
