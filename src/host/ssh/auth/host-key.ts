@@ -239,7 +239,7 @@ function unknownKeyError(
     file === undefined
       ? "No known_hosts file is configured. Set known_hosts_file or host_key."
       : [
-          `Compare the fingerprint with the output of "ssh-keygen -lf" on the host, then add this line to ${file}:`,
+          `Compare the fingerprint with the output of "ssh-keygen -lf /etc/ssh/ssh_host_${/ed25519|ecdsa/.exec(keyType(key) ?? "")?.[0] ?? "rsa"}_key.pub" on the host, then add this line to ${file}:`,
           `    ${name} ${keyType(key)} ${key.toString("base64")}`,
           login.knownHostsCommandAt === undefined
             ? 'If a circuit defines the host, you can instead set host_key or host_key_checking = "accept-new".'

@@ -28,7 +28,12 @@ export function loginRefusedError(
   const { tried, accepted, notes, methods, certificates, reason } = summary;
   const refused = tried.filter((label) => !accepted.includes(label));
   const triedLabel = accepted.length > 0 ? "Also tried" : "Tried";
-  const nothing = accepted.length > 0 ? [] : ["No usable private key, agent key or password is available."];
+  const nothing =
+    accepted.length > 0
+      ? []
+      : [
+          "No usable private key, agent key or password is available. Set private_key_file, or add a key with ssh-add.",
+        ];
   const sentences = [
     ...(refused.length > 0 ? [`${triedLabel}: ${refused.join(", ")}.`] : nothing),
     ...(notes.length > 0 ? [`Not tried: ${[...new Set(notes)].join("; ")}.`] : []),

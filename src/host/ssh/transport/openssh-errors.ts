@@ -38,6 +38,8 @@ export function opensshError(login: SshLoginSettings, stderr: string): HostError
     .filter((line) => line !== "" && !/^[@*]+/.test(line));
   const last = lines.at(-1) ?? "ssh printed no error message";
   const kind = classifyFailure(login, stderr);
+  if (stderr.includes("Too many authentication failures"))
+    lines.push("To offer only the configured key, set identities_only = true.");
   return new HostError(
     kind.code,
     login.host,
