@@ -47,6 +47,7 @@ export function describeConnectionError(error: unknown): string {
   // Node throws an AggregateError if a host name has several addresses and all of them failed.
   const [first] = error instanceof AggregateError ? (error.errors as readonly unknown[]) : [];
   const { code, message } = (first ?? error) as Partial<NodeJS.ErrnoException>;
+  if (code === "ERR_SSL_EE_KEY_TOO_SMALL") return "the key of the client certificate is too short";
   if (/^ERR_SSL_.*CERT/.test(code ?? "")) return "the server requires a valid client certificate";
   if (code?.startsWith("ERR_SSL_")) return descriptionByCode.EPROTO!;
   return descriptionByCode[code ?? ""] ?? (message || code || "the connection failed");
