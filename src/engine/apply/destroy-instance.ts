@@ -96,7 +96,9 @@ export async function destroyObject(
   }
   reportAll(context, locateDiagnostics(instance, problems));
   if (decision.action === "delete") recordIdleRevisions(context, instance, response);
-  const kept = decision.keeps !== undefined || response.kept === true || isForgotten;
+  // An earlier step or action may have emptied the directory since the plan.
+  const kept =
+    (decision.keeps !== undefined && decision.keeps !== "not_empty") || response.kept === true || isForgotten;
   emitEnd("apply_complete", { kept, idle: response.idle === "not_needed", skipReason: response.skipReason });
   if (decision.action === "delete") context.counter.count(kept ? "kept" : "deleted");
   else if (deposed === undefined && !kept && subject.role !== "handler")
