@@ -73,7 +73,8 @@ async function prepareExample(fileName: string, example: string, hostName: strin
 
 describe("README", () => {
   test("the plan is the real output for the circuit", async () => {
-    const { cwd, files } = await prepareExample("web.circuit.hcl", circuit, "host.name");
+    // A plan writes nothing, so both hosts can have the same path, as real ones do.
+    const { cwd, files } = await prepareExample("web.circuit.hcl", circuit, '"web1"');
     const { status, stdout, stderr } = await program.run(["plan"], { cwd });
     expect([status, stderr], stdout).toEqual([0, ""]);
     const [, shown] = /^```text\n(.*?)^```/ms.exec(readme) ?? [];
