@@ -294,7 +294,8 @@ describe.each(withTitles(engines))("plain %s", { timeout: 600_000 }, (_, engine)
 
   test("applies and validates per-host arguments in JSON format", async () => {
     const workspace = await compile({ ...modules, "main.circuit.hcl": perHost }, "json");
-    expect(await workspace.apply()).toMatchObject({ status: 0 });
+    const applied = await workspace.apply();
+    expect(applied.status, applied.stderr).toBe(0);
     expect(read(workspace, "b.index")).toBe(`@b/${hostname()}/first TOP APP:9000 TOP APP:9000 app`);
     const { stdout } = await workspace.run(["output", "-json", "app"]);
     expect(JSON.parse(stdout)).toEqual([{ a: "TOP APP:8080", b: "TOP APP:9000" }, "app"]);
