@@ -75,7 +75,7 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
     services.endStreams();
     const provider = (await context?.catch(() => undefined))?.provider;
     provider?.stop();
-    await shutDown(server);
+    await shutDown(server, socket);
     socket.destroy();
     await provider?.close();
   };
@@ -112,15 +112,20 @@ function addProviderService(
   }
 }
 
-function shutDown(server: Server): Promise<void> {
+/**
+ * Ends the session once it has sent its pending responses. The callback of `tryShutdown` does not wait for that on Node.js 24,
+ * which closes the sessions itself.
+ */
+function shutDown(server: Server, socket: Socket): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
       server.forceShutdown();
       resolve();
     }, closeTimeoutMs);
-    server.tryShutdown(() => {
+    const onClose = (): void => {
       clearTimeout(timer);
       resolve();
-    });
+    };
+    server.tryShutdown(() => (socket.destroyed ? onClose() : socket.once("close", onClose)));
   });
 }

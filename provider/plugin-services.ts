@@ -62,7 +62,7 @@ export interface GoPluginGrpcServices {
 /**
  * Registers go-plugin's controller, broker, stdio and health services on a server.
  *
- * @param shutdown called when the client requests a shutdown
+ * @param shutdown called after the server has responded to the client's shutdown request
  */
 export function addPluginServices(server: Server, shutdown: () => void): GoPluginGrpcServices {
   const openStreams = new Set<{ end(): void }>();

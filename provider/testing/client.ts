@@ -26,8 +26,6 @@ export interface ProviderClient {
   ): Promise<MessageShape<Response>>;
   /** Sends an encoded request and returns the encoded response. */
   raw(path: string, request?: Buffer): Promise<Buffer>;
-  /** Requests a shutdown. Like go-plugin, it ignores the response, which Node.js 24 drops when the provider closes the connection. */
-  shutDown(): Promise<unknown>;
   readonly grpc: Client;
   close(): void;
 }
@@ -133,7 +131,6 @@ export function connectProvider(
   return {
     call: async (rpc, request) => rpc.response.decode(await raw(rpc.path, rpc.request.encode(request))),
     raw,
-    shutDown: () => raw("/plugin.GRPCController/Shutdown").catch(() => undefined),
     grpc,
     close: () => grpc.close(),
   };

@@ -99,7 +99,7 @@ export async function openWireProvider(program: string): Promise<ProviderUnderTe
       };
     },
     async close() {
-      await client.shutDown();
+      await client.raw("/plugin.GRPCController/Shutdown");
       client.close();
       expect(await exited).toBe(0);
     },

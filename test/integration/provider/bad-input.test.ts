@@ -335,7 +335,7 @@ describe("the process", () => {
     // This malformed request makes the provider write to its closed log stream.
     await client.raw("/tfplugin6.Provider/ReadResource", Buffer.from("0aff", "hex"));
     expect((await client.call(getMetadata, {})).resources.length).toBeGreaterThan(10);
-    await client.shutDown();
+    await client.raw("/plugin.GRPCController/Shutdown");
     client.close();
     expect(await exited).toBe(0);
   });

@@ -90,7 +90,7 @@ describe("the provider process", () => {
     for (const stream of streams) stream.on("error", () => undefined).resume();
     const statuses = Promise.all(streams.map((stream) => once(stream, "status")));
     await client.call(getMetadata, {});
-    await client.shutDown();
+    await client.raw("/plugin.GRPCController/Shutdown");
     expect(await exited).toBe(0);
     // The server ended both streams itself. A forced shutdown, after a delay, would have cancelled them.
     expect(await statuses).toMatchObject([[{ code: grpcStatus.OK }], [{ code: grpcStatus.OK }]]);
