@@ -102,7 +102,7 @@ describeLab("an unprivileged user", () => {
   /** Runs a command and returns the targets whose victims were modified, or whose secrets were printed or stored. */
   const runAndFindBreaches = async (...args: readonly string[]): Promise<readonly string[]> => {
     const before = await snapshotVictims();
-    const { output } = await (args.includes("-auto-approve")
+    const { output } = await (args.includes("-auto-approve") && !args.includes("-refresh-only")
       ? applyAccepted(args)
       : conn3x(directory, ...args));
     const stored = listFilesBelow(directory).filter((one) => one.includes("tfstate"));

@@ -100,9 +100,10 @@ export function defineAttackTable(group: ReturnType<typeof getGroup>): void {
     await runAttacks(host, cells);
     const before: FileSnapshot = await snapshotProtectedFiles(host);
     const { output, status } = await conn3x(directory, ...args);
-    expect(status, output).toBeLessThan(3);
+    // Drift ends with 3 if the attacks only made objects unreadable.
+    expect(status, output).toBeLessThanOrEqual(name === "drift" ? 3 : 2);
     // An error in the plan would stop the run before any write meets an attack.
-    if (args.includes("-auto-approve")) expect(output).toMatch(/(Apply|Destroy) (in)?complete/);
+    if (args.includes("-auto-approve")) expect(output).toMatch(/(Apply|Destroy|Refresh) (in)?complete/);
     return reportBreaches(
       name,
       await findBreachesOnHost(host, cells, before),
