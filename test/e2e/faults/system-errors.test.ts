@@ -242,7 +242,9 @@ describeLab("system errors on the controller", () => {
       output: expect.stringContaining("plan: the file is too large"),
     });
     expect(existsSync(at("site/plan"))).toBe(false);
-    const files = await run(apply, ["prlimit", "--nofile=20"]);
+    // The number of descriptors that Node.js needs for itself depends on its version.
+    const needed = Number(execFileSync(process.execPath, ["-p", 'fs.readdirSync("/proc/self/fd").length']));
+    const files = await run(apply, ["prlimit", `--nofile=${needed + 1}`]);
     expect(files).toEqual({
       status: 1,
       output: expect.stringContaining("Raise the limit on open files (ulimit -n)"),
