@@ -10,6 +10,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { beforeAll, expect, onTestFinished } from "vitest";
+import { isBarrier } from "../../../src/compiler/index.ts";
 import { findPostgres, type PostgresServer, startPostgres } from "../../../src/engine/testing/postgres.ts";
 import { labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
@@ -221,14 +222,20 @@ interface PulledState {
 
 function describeState(twin: Twin, text: string) {
   const { outputs, check_results, resources }: PulledState = JSON.parse(text);
-  const instances = resources.flatMap(({ module = "", type, name, instances }) =>
-    instances.map((instance) => [
-      `${module} ${type}.${name} ${instance.index_key}`,
-      // Twins have different facts.
-      type === "conn3x_facts"
-        ? {}
-        : { ...instance, private: normalize(twin, Buffer.from(instance.private ?? "", "base64").toString()) },
-    ]),
-  );
+  // Only external engines need the barriers, so a sharded run does not store them.
+  const instances = resources
+    .filter(({ type, name }) => !isBarrier(type, name))
+    .flatMap(({ module = "", type, name, instances }) =>
+      instances.map((instance) => [
+        `${module} ${type}.${name} ${instance.index_key}`,
+        // Twins have different facts.
+        type === "conn3x_facts"
+          ? {}
+          : {
+              ...instance,
+              private: normalize(twin, Buffer.from(instance.private ?? "", "base64").toString()),
+            },
+      ]),
+    );
   return { outputs, check_results, instances: Object.fromEntries(instances) };
 }
