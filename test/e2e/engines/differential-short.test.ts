@@ -73,9 +73,11 @@ ${steps}}
               async (host) => (await host.exec(`${snapshotScript}; ${story.snapshotScript ?? ":"}`)).stdout,
             ),
           ),
-          state: readComparableState(directory, (encoded = "", host = "") =>
-            normalizePrivateData(encoded, unreadHosts.includes(host)),
-          ),
+          state: scene.stateDiffers
+            ? undefined
+            : readComparableState(directory, (encoded = "", host = "") =>
+                normalizePrivateData(encoded, unreadHosts.includes(host)),
+              ),
         });
       }
       return records;

@@ -15,6 +15,8 @@ export interface ScenarioPhase {
   readonly command?: readonly string[];
   /** Whether the output intentionally differs between engines. */
   readonly outputDiffers?: boolean;
+  /** Whether the state intentionally differs between engines. */
+  readonly stateDiffers?: boolean;
   /** Overrides the scenario's circuit settings for this phase. */
   readonly circuit?: string;
 }
@@ -220,7 +222,8 @@ export const shortScenarios: readonly ShortScenario[] = [
     phases: [
       { steps: handled("echo one >>/srv/case/runs", "one"), down: ["web2"] },
       { steps: handled("echo one >>/srv/case/runs", "one") },
-      { steps: handled("echo two >>/srv/case/runs", "two"), down: ["web2"] },
+      // Only the other engines delete the handler of a host whose steps never start (rule C17).
+      { steps: handled("echo two >>/srv/case/runs", "two"), down: ["web2"], stateDiffers: true },
       // The embedded engine replaces a pending handler, and the other engines create it (rule C17).
       { steps: handled("echo two >>/srv/case/runs", "two"), outputDiffers: true },
     ],
