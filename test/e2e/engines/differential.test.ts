@@ -46,7 +46,11 @@ describeLab("engines", () => {
       await reset();
       const options = [[], ...engines.map(({ program }) => [`-engine=${program}`])];
       const turns = await runScenario(lab, (chapter) => options[chapter % options.length]!);
-      for (const [index, record] of embedded.entries()) expect(turns[index]).toEqual(record);
+      // Only external engines delete a handler before the steps start, so a failed apply leaves another state (rule C17).
+      const toComparable = (record: (typeof embedded)[number]) =>
+        record.applyStatus === 1 ? { ...record, state: undefined } : record;
+      for (const [index, record] of embedded.entries())
+        expect(toComparable(turns[index]!)).toEqual(toComparable(record));
       expect(phases.length).toBeGreaterThan(options.length);
     },
   );
