@@ -103,11 +103,13 @@ export async function checkPlan(
       decision.action === "update"
         ? isEnabledObject(prior) && object.revision instanceof Unknown
         : decision.action === "create" && input.checksRunConditions === true;
-    if (checksRunConditions && (await isSkippedByRunCondition(context, session, kind, object)))
-      return { diagnostics: [], forecast: upToDate };
-    // A replaced command and its stored output are deleted before the new one could refuse to be skipped.
     const isReplaced = decision.action === "create" && input.priorPrivate.length > 0;
-    if (isReplaced && (await isSkippedByRunCondition(context, session, kind, object))) {
+    if (
+      (checksRunConditions || isReplaced) &&
+      (await isSkippedByRunCondition(context, session, kind, object))
+    ) {
+      if (checksRunConditions) return { diagnostics: [], forecast: upToDate };
+      // A replaced command and its stored output are deleted before the new one could refuse to be skipped.
       const found = await context.facts.read(session, kind, object, "refresh");
       const [first] = buildApplyOperations(kind, { object, found });
       if (first?.do === "refuse") return { diagnostics: [asDiagnostic(first)] };
