@@ -107,19 +107,16 @@ export async function applyInstance(context: ProviderContext, request: ApplyRequ
   if (isNull(planned) && isOnForgottenHost(context, prior)) return deletedResponse(request);
   const login =
     request.login ?? getCurrentLogin(context, type, prior, extractRemovedPrivateData(plannedPrivate));
-  const { creating, successor } = decodePlanned(plannedPrivate);
-  const response = await applyResource(context, {
+  const corrected = {
     ...request,
     prior: context.walk.getCorrection(request)?.refreshed?.state ?? prior,
     ...(login && { login }),
-    // The destroy of a replacement receives the private data of the planned create.
-    isRecreated:
-      isNull(planned) &&
-      !successor &&
-      creating !== undefined &&
-      creating === getFields(prior)!.get("id")?.data,
-  });
-  if (!isNull(planned)) return response;
+  };
+  if (!isNull(planned)) return applyResource(context, corrected);
+  // The destroy of a replacement receives the private data of the planned create.
+  const { creating, successor } = decodePlanned(plannedPrivate);
+  const isRecreated = !successor && creating !== undefined && creating === getFields(prior)!.get("id")?.data;
+  const response = await applyResource(context, { ...corrected, isRecreated });
   recordSuccessor(context, request);
   // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
   const session = findSession(context, login ?? getSshBlock(prior));
