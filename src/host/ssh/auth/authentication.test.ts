@@ -1,3 +1,4 @@
+import { generateKeyPairSync } from "node:crypto";
 import { expect, test } from "vitest";
 import { loadEffectiveLogin } from "../config/effective-login-settings.ts";
 import { resolveLogin } from "../login/login-defaults.ts";
@@ -21,4 +22,19 @@ test("contacts the SSH agent if the host accepts public keys", async () => {
 
 test("does not contact the SSH agent if the host accepts only passwords", async () => {
   expect(await adviceForMethods(["password"])).toContain("agent: the host does not accept publickey");
+});
+
+test("tries the password before the other signatures of a rejected RSA key", async () => {
+  const { privateKey: key } = generateKeyPairSync("rsa", { modulusLength: 2048 });
+  const privateKey = key.export({ type: "pkcs1", format: "pem" }).toString();
+  const login = resolveLogin({
+    address: "192.0.2.1",
+    sshConfigFile: "none",
+    agent: false,
+    privateKey,
+    password: "x",
+  });
+  const authentication = await createAuthentication(await loadEffectiveLogin(login));
+  const next = async () => (await authentication.next(["publickey", "password"], false))?.type;
+  expect([await next(), await next(), await next()]).toEqual(["publickey", "password", "publickey"]);
 });
