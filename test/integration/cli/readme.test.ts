@@ -13,8 +13,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { bundleProgram } from "../../support/program.ts";
+import { startNginxHost } from "./nginx-host.ts";
 import { renderTerminalSvg } from "./terminal-svg.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -50,11 +50,8 @@ async function prepareExample(fileName: string, example: string, hostName: strin
   let text = example.replace(nginxDirectory, `${files}/\${${hostName}}`);
   for (const name of ["web1", "web2"]) {
     mkdirSync(join(files, name));
-    const host = await startDemoHost({ units: ["nginx.service"] });
+    const host = await startNginxHost();
     onTestFinished(() => host.close());
-    // A stopped service is not reloaded.
-    mkdirSync(join(host.root, "run/units/nginx.service"), { recursive: true });
-    writeFileSync(join(host.root, "run/units/nginx.service/active"), "1\n");
     const key = join(cwd, `${name}.key`);
     writeFileSync(key, host.privateKey, { mode: 0o600 });
     const login = `user = "${host.user}", private_key_file = "${key}", host_key = "${host.hostKey}", agent = false`;

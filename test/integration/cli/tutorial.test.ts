@@ -2,13 +2,14 @@
  * Verifies the tutorial by writing its files, running its commands in order against an in-process host, and checking
  * the documented output.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { followPage } from "./follow-page.ts";
+import { startNginxHost } from "./nginx-host.ts";
 
 let program: Program;
 let host: DemoHost;
@@ -16,10 +17,7 @@ let directory: string;
 
 beforeAll(async () => {
   program = await bundleProgram();
-  host = await startDemoHost({ units: ["nginx.service"] });
-  // The tutorial requires a running nginx.
-  mkdirSync(join(host.root, "run/units/nginx.service"), { recursive: true });
-  writeFileSync(join(host.root, "run/units/nginx.service/active"), "1\n");
+  host = await startNginxHost();
   directory = mkdtempSync(join(tmpdir(), "conn3x-tutorial-"));
   writeFileSync(join(directory, "key"), host.privateKey, { mode: 0o600 });
 });
