@@ -84,7 +84,7 @@ export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
-export { getOnboardingRole, runsOnce } from "./onboarding/onboarding-role.ts";
+export { getOnboardingRole, hasRunCondition, runsOnce } from "./onboarding/onboarding-role.ts";
 export { isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
 export { plansAdoption } from "./objects/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-identity.ts";

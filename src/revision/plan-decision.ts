@@ -95,7 +95,7 @@ export interface Reason {
   readonly moduleKeyRemoved?: true;
   /** Set if the difference is the result of a restore (rule C24). Only `explainReasons` sets it. */
   readonly restored?: true;
-  /** The `Difference.cause` of drift that nobody made, such as a crash. Only `explainReasons` sets it. */
+  /** The cause of a difference that nobody made, such as a crash. Only `explainReasons` sets it. */
   readonly cause?: string;
 }
 

@@ -51,7 +51,10 @@ export function describeChange(change: PlannedChange, names: ChangeReasonLookups
   if (repeat !== undefined) return repeat;
   if (action === "update" && isUnexplainedDrift(reasons))
     return "changed outside Conn3x and will be reverted";
-  if (action !== "delete" && reasons.some(({ kind, restored }) => kind === "gone" && !restored))
+  if (
+    action !== "delete" &&
+    reasons.some(({ kind, restored, cause }) => kind === "gone" && !restored && !cause)
+  )
     return reasons.some(({ rebuilt }) => rebuilt)
       ? "will be recreated because its host was replaced by another machine"
       : "was deleted outside Conn3x and will be recreated";

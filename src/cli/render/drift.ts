@@ -6,7 +6,7 @@
 import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
-import { getDriftCause } from "../../engine/json/index.ts";
+import { getDriftCause, getRerunCause } from "../../engine/json/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -98,7 +98,12 @@ function describeDrift(change: PlannedChange, expand: boolean): InstanceDisplayD
     };
   const restored = change.decision.isRestored && restoredReason;
   if (drifted.gone)
-    return { state: "gone", why: restored ?? "deleted outside Conn3x", body: [], sideEffects: [] };
+    return {
+      state: "gone",
+      why: restored ?? getRerunCause(change) ?? "deleted outside Conn3x",
+      body: [],
+      sideEffects: [],
+    };
   const causes = drifted.changes.map(
     ({ path }) => restored ?? getDriftCause(change, path) ?? "changed outside Conn3x",
   );

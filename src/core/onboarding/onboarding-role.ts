@@ -22,6 +22,12 @@ export function runsOnce(type: string): boolean {
   return kind?.role === "step" && Object.keys(getRecordedResults(kind.schema)).length > 0;
 }
 
+/** Checks whether an object has a run condition, such as `creates`. */
+export function hasRunCondition(type: string, object: Value): boolean {
+  const names = runsOnce(type) ? listRunConditions(kinds.get(type)!.schema) : [];
+  return names.some((name) => (getFields(object)?.get(name)?.data ?? null) !== null);
+}
+
 /** Returns the role of a step, given its planned object. */
 export function getOnboardingRole(type: string, planned: Value): OnboardingRole {
   const kind = kinds.get(type);

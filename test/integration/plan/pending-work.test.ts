@@ -109,3 +109,17 @@ test.each(["first", "later"])(
     expect(circuit.readLog()).toEqual(["migrate", "reload", "migrate", "reload"]);
   },
 );
+
+test("attributes a postponed run to the run condition instead of a deletion", async () => {
+  const circuit = createLocalCircuit();
+  const steps = (trigger: string) => migrate(trigger, 'only_if = "test ! -e ROOT/blocked"') + handler();
+  await circuit.apply(steps("1"));
+  writeFileSync(circuit.path("blocked"), "");
+  await circuit.apply(steps("2"));
+  rmSync(circuit.path("blocked"));
+  const drift = renderDrift(await circuit.drift(steps("2")), { ...plainStyle, format: "circuits" });
+  for (const text of [await circuit.shown(steps("2")), drift]) {
+    expect(text.replace(/\s+/g, " ")).toContain("is no longer skipped by its run condition");
+    expect(text).not.toContain("outside Conn3x");
+  }
+});
