@@ -49,7 +49,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, { progr
   test("imports with a command and a block, shows overwritten content, and respects ignore_changes", async () => {
     for (const name of ["one", "two", "copy", "site/index", "site/stray"])
       write(`host/${name}`, `old ${name}\n`);
-    write("site/index", "new\n");
+    write("m/site/index", "new\n");
     role(
       file("one"),
       file("two", "lifecycle {\nignore_changes = [mode]\n}"),
