@@ -1,7 +1,13 @@
 /** @module Reads the states of all shards as one state. */
 import type { StateFile } from "../../engine/index.ts";
+import {
+  groupCheckResults,
+  readCheckResults,
+  serializeCheckResults,
+} from "../../engine/state/check-results.ts";
 import { hasShardedMarker, withShardedMarker } from "../../engine/state/sharded-marker.ts";
 import { MutableState } from "../../engine/state/state.ts";
+import { compareText } from "../../values/set-order.ts";
 import { rootShardId } from "../shard.ts";
 import { missingShardMapError } from "../shards/select-shards.ts";
 import { readShardMap, unfinishedOperationError } from "../shards/shard-map.ts";
@@ -42,8 +48,8 @@ export async function readShardStates(
 }
 
 /**
- * Combines the states of {@link readShardStates}. The result has the lineage, outputs and check results of the root
- * shard. Its serial is the sum of all serials, so that it rises with every write to any shard.
+ * Combines the states of {@link readShardStates}. The result has the lineage and the outputs of the root shard. Its
+ * serial is the sum of all serials, so that it rises with every write to any shard.
  */
 export function combineStates(states: ReadonlyMap<string, StateFile>): StateFile {
   const root = states.get(rootShardId)!;
@@ -52,6 +58,7 @@ export function combineStates(states: ReadonlyMap<string, StateFile>): StateFile
   const combined = new MutableState({
     ...withShardedMarker(root, false),
     resources: new Map(),
+    checkResults: combineCheckResults(root, files),
     ...(providerSource !== undefined && { providerSource }),
   });
   for (const { module, type, name, instances, deposed } of files.flatMap(({ resources }) => [
@@ -63,4 +70,17 @@ export function combineStates(states: ReadonlyMap<string, StateFile>): StateFile
     lineage: root.lineage,
     serial: files.reduce((sum, { serial }) => sum + serial, 0),
   });
+}
+
+/** Adds the results of resource conditions, which each shard stores for its own instances, to those of the root shard. */
+function combineCheckResults(root: StateFile, files: readonly StateFile[]): string {
+  const results = files
+    .flatMap(({ checkResults }) => readCheckResults(checkResults))
+    .flatMap(({ kind, instances }) => (kind === "resource" ? instances : []));
+  // After a push, the root shard has older results for the same instances.
+  const latest = [...new Map(results.map((result) => [result.address, result])).values()];
+  const groups = groupCheckResults(latest.sort((a, b) => compareText(a.address, b.address)));
+  if (groups.length === 0) return root.checkResults;
+  const checks = [...readCheckResults(root.checkResults), ...groups];
+  return serializeCheckResults([...new Map(checks.map((check) => [check.address, check])).values()]);
 }
