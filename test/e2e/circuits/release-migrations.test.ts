@@ -47,6 +47,18 @@ describeLab("conn3x//release with a migration", { timeout: 600_000 }, () => {
     expect(await countMigrations(version)).toBe(1);
   });
 
+  test("switches no host if the module is disabled on the host that would migrate", async () => {
+    const condition = `when = host.name != "${lab.hosts[0].name}"\nsource`;
+    configure(lab.hosts, moduleCall!.replace(/source(?= += "conn3x\/\/release")/, condition));
+    const readLink = () => lab.hosts[1].must("readlink /srv/shop/current");
+    const before = await readLink();
+    expect(await failToDeploy(pack("disabled"))).toContain("has not run");
+    expect(await readLink()).toBe(before);
+    configure(lab.hosts);
+    await deploy("disabled");
+    expect(await countMigrations("disabled")).toBe(1);
+  });
+
   test("does not drain the remaining host when the migrating host is removed", async () => {
     const version = pack("leaving");
     const actions = ["before", "after"].map(
@@ -59,18 +71,6 @@ describeLab("conn3x//release with a migration", { timeout: 600_000 }, () => {
     configure([lab.hosts[1]], body);
     await deploy(version, [], [lab.hosts[1]]);
     expect(await onHosts("cat /srv/before 2>/dev/null; true")).toEqual([lab.hosts[0].name, ""]);
-  });
-
-  test("switches no host if the module is disabled on the host that would migrate", async () => {
-    const condition = `when = host.name != "${lab.hosts[0].name}"\nsource`;
-    configure(lab.hosts, moduleCall!.replace(/source(?= += "conn3x\/\/release")/, condition));
-    const readLink = () => lab.hosts[1].must("readlink /srv/shop/current");
-    const before = await readLink();
-    expect(await failToDeploy(pack("disabled"))).toContain("has not run");
-    expect(await readLink()).toBe(before);
-    configure(lab.hosts);
-    await deploy("disabled");
-    expect(await countMigrations("disabled")).toBe(1);
   });
 
   test("migrates a release that was rolled back to if no host has its record any more", async () => {
