@@ -105,7 +105,7 @@ variable "build" {
 }
 
 variable "migrate" {
-  description = "A shell command that runs once for each release, on the first host and in the release's directory, before any host switches to the release."
+  description = "A shell command that runs once for each release, on one host and in the release's directory, before any host switches to the release."
   type        = string
   default     = null
 }
