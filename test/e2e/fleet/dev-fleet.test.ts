@@ -22,6 +22,7 @@ import { dirname, join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { findTestProgram } from "../../engines/programs.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { packagedNode } from "../../support/packaged-node.ts";
 import { builtProgram } from "../../support/program.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { hasFleetServers, patiently } from "./worker-fixture.ts";
@@ -104,7 +105,7 @@ describeLab("conn3x dev-fleet", () => {
         cpSync(join(dirname(builtProgram.file), "..", path), join(root, path), { recursive: true });
       symlinkSync(join(root, "dist/conn3x.cjs"), join(root, "bin/conn3x"));
       for (const [name, path] of Object.entries({
-        node: process.execPath,
+        node: packagedNode,
         temporal: findTestProgram("temporal")!,
       })) {
         const copy = statSync(path).dev === statSync(root).dev ? linkSync : cpSync;
