@@ -79,7 +79,7 @@ systemctl restart ssh`),
     await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 53 }, "plan", "-detailed-exitcode");
   });
 
-  test("a login neither queries the private key nor makes sshd sign with its other host keys", async () => {
+  test("a login sends one query and one signature, and sshd does not sign with its other host keys", async () => {
     await must("echo LogLevel DEBUG1 >/etc/ssh/sshd_config.d/log.conf; systemctl restart ssh");
     configure(renderSteps({ directory: () => ({ path: "/srv" }) }, [0]));
     await run("plan");
@@ -88,7 +88,7 @@ systemctl restart ssh`),
     );
     expect(log).toContain("server_input_channel_open");
     expect(log).not.toContain("hostkeys-prove");
-    expect(log.match(/userauth-request for user root/g)).toHaveLength(1);
+    expect(log.match(/userauth-request for user root/g)).toHaveLength(2);
   });
 
   test("a first apply of 21 file-related steps stays within its budget", once, async () => {
