@@ -19,7 +19,7 @@ printf '#!/bin/sh\necho "Migrating the database"\n${hang}\n' >/tmp/x-hang/DEBIAN
 dpkg-deb --build /tmp/x-hang /srv/x-apt; c3x_index
 rm -f /etc/apt/sources.list /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] copy:/srv/x-apt ./' >/etc/apt/sources.list.d/x.list; apt-get -q update`;
 
-/** The members of each circuit. The circuits run concurrently, so that one wait covers all of them. */
+/** The members of each circuit. Each has its own name for the host, so they run concurrently (X13), and one wait covers all of them. */
 const circuits = {
   install: `step "quick" {\npackage {\nname = "x-quick"\n}\n}\nstep "hang" {\npackage {\nname = "x-hang"\n}\n}`,
   handler: `step "first" {\nnotify = [handler.hang]\ncommand {\nrun = "true"\n}\n}
@@ -41,10 +41,12 @@ describeLab("progress of long steps", { timeout: 120_000 }, () => {
   ): Promise<string> {
     const [host] = lab.hosts;
     const directory = mkdtempSync(join(tmpdir(), "conn3x-progress-"));
-    const login = `hosts = { web1 = { address = "${host.address}", host_key = "${host.hostKey}" } }
+    const login = (
+      name: string,
+    ) => `hosts = { ${name}1 = { address = "${host.address}", host_key = "${host.hostKey}" } }
 ssh {\nuser = "deploy"\nprivate_key_file = "${lab.lab.keyFile}"\nagent = false\nbecome = true\n}`;
     const blocks = Object.entries(circuits).map(
-      ([name, members]) => `circuit "${name}" {\n${login}\n${members}\n}\n`,
+      ([name, members]) => `circuit "${name}" {\n${login(name)}\n${members}\n}\n`,
     );
     writeFileSync(join(directory, "main.circuit.hcl"), blocks.join(""));
     await host.must("dpkg -P x-hang x-quick 2>&1; rm -f /tmp/continue");
