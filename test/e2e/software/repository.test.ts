@@ -60,6 +60,8 @@ ${signRelease("vendor", "Vendor")}`),
     await sh("cp /srv/www/stranger.asc /etc/apt/keyrings/vendor.asc");
     const repaired = await converge("repository", signed, stored);
     await sh("gpg --dearmor </etc/apt/keyrings/vendor.asc >/tmp/key; cmp /tmp/key /srv/www/key.gpg");
+    // apt does not replace a verified release file with an unverified one, even for a trusted repository.
+    await sh("rm -f /var/lib/apt/lists/127.*");
     const trusted = await converge("repository", { ...vendor, trusted: true }, repaired);
     expect(await files()).toBe("/etc/apt/sources.list.d/vendor.sources");
     await remove("repository", trusted);
@@ -106,7 +108,7 @@ ${signRelease("vendor", "Vendor")}`),
 
   test("updates and removes an imported repository", async () => {
     await sh(
-      "printf 'Types: deb\\nURIs: file:/srv/x-apt\\nSuites: ./\\n' >/etc/apt/sources.list.d/vendor.sources",
+      "printf 'Types: deb\\nURIs: file:/srv/x-apt\\nSuites: ./\\nSigned-By: /srv/www/key.asc\\n' >/etc/apt/sources.list.d/vendor.sources",
     );
     await remove(
       "repository",
