@@ -155,6 +155,16 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
     },
   );
 
+  test("driven: reloads a computed target again in the batch that removes a host", async () => {
+    const apply = setUp("driven");
+    const computed = (versions: Readonly<Record<string, number>>) =>
+      fleet(versions, "rollout {\nbatch = 1\n}")
+        .replace("vars = {", 'vars = { lb = "lb1",')
+        .replaceAll('run_on = "lb1"', "run_on = host.vars.lb");
+    expect(await apply(computed({ a: 1, b: 1 }))).toEqual(["reloada1", "reloada1b1"]);
+    expect(await apply(computed({ a: 2 }))).toEqual(["reloada2b1", "reloada2"]);
+  });
+
   test.for(["embedded", "driven"] as const)(
     "%s: includes the handler when -limit selects a notifying host",
     async (runner) => {
