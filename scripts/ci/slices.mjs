@@ -3,7 +3,7 @@ import { estimateSeconds } from "./durations.mjs";
 import { fixedSet } from "./fixed-set.mjs";
 import { isIn, testFiles, tiers } from "./test-files.mjs";
 
-/** The time that the fixed set leaves for a slice in a gate of 30 minutes. */
+/** The time that the fixed set leaves for a slice in a gate of 25 minutes. */
 const sliceSeconds = 180;
 
 /** @returns {string[][]} the files of each slice. The longest remaining file always joins the shortest slice. */
