@@ -117,7 +117,7 @@ test("attributes a postponed run to the run condition instead of a deletion", as
   writeFileSync(circuit.path("blocked"), "");
   await circuit.apply(steps("2"));
   rmSync(circuit.path("blocked"));
-  const drift = renderDrift(await circuit.drift(steps("2")), { ...plainStyle, format: "circuits" });
+  const drift = renderDrift(await circuit.drift(steps("2")), plainStyle);
   for (const text of [await circuit.shown(steps("2")), drift]) {
     expect(text.replace(/\s+/g, " ")).toContain("is no longer skipped by its run condition");
     expect(text).not.toContain("outside Conn3x");
