@@ -259,6 +259,9 @@ export interface Decision {
 export const getScheduledAction = ({ action, removesFirst }: Decision): InstancePlanAction =>
   removesFirst ? "delete" : action;
 
+/** Checks whether a removal leaves its object on the host in any case. A directory may still be emptied before its removal. */
+export const isCertainlyKept = ({ keeps }: Decision): boolean => keeps !== undefined && keeps !== "not_empty";
+
 /** Returns the file diffs that the apply makes. The diff of a removal is omitted if the object is kept on the host. */
 export const listFileDiffs = ({ fileDiffs = [], keeps }: Decision): readonly FileDiff[] =>
   fileDiffs.filter(({ isRemoval }) => !isRemoval || keeps === undefined);

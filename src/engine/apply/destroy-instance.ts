@@ -7,7 +7,7 @@ import { ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/maintenance-change.ts";
-import { hasFinalRun, recreatesObject } from "../../revision/plan-decision.ts";
+import { hasFinalRun, isCertainlyKept, recreatesObject } from "../../revision/plan-decision.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter } from "../event.ts";
@@ -96,9 +96,7 @@ export async function destroyObject(
   }
   reportAll(context, locateDiagnostics(instance, problems));
   if (decision.action === "delete") recordIdleRevisions(context, instance, response);
-  // An earlier step or action may have emptied the directory since the plan.
-  const kept =
-    (decision.keeps !== undefined && decision.keeps !== "not_empty") || response.kept === true || isForgotten;
+  const kept = isCertainlyKept(decision) || response.kept === true || isForgotten;
   emitEnd("apply_complete", { kept, idle: response.idle === "not_needed", skipReason: response.skipReason });
   if (decision.action === "delete") context.counter.count(kept ? "kept" : "deleted");
   else if (deposed === undefined && !kept && subject.role !== "handler")

@@ -107,8 +107,8 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
   if (isUnplannedRun && last?.runs === true) return { change, status: "done", effect: "runs" };
   if (change.condition === undefined && wasUnneeded(change, effect, last))
     return { change, status: "unneeded", effect: "none" };
-  // A directory that was not empty during the plan may have been emptied since.
-  if (change.decision.keeps === "not_empty" && change.decision.action === "delete" && last?.kept === false)
+  // The completion decides, because a directory may have been filled or emptied since the plan.
+  if (effect === "kept" && last?.action === "delete" && last.kept !== true)
     return { change, status: "done", effect: "removed" };
   return { change, status: "done", effect: effect === "removed" && last?.kept === true ? "kept" : effect };
 }

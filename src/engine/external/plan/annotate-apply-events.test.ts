@@ -8,7 +8,11 @@ import { fakeChange, fakePlan } from "../testing/changes.ts";
 import { annotateApplyEvents } from "./annotate-apply-events.ts";
 
 const object = nullValue(objectOf({ path: stringType }));
-const buildChange = (step: string, action: "delete" | "replace" | "update", keeps?: "shared") => {
+const buildChange = (
+  step: string,
+  action: "delete" | "replace" | "update",
+  keeps?: "shared" | "not_empty",
+) => {
   const change = fakeChange("web", step, "web1", action);
   return {
     ...change,
@@ -75,6 +79,12 @@ function collectKeptFlags(
   expect(received).toHaveLength(events.length);
   return received.map((event) => event.kind === "apply_complete" && event.kept === true);
 }
+
+test("does not mark a directory as kept if it was emptied after the plan", () => {
+  const plan = fakePlan([buildChange("a", "delete", "not_empty")]);
+  expect(collectKeptFlags(plan, false, completeEvent("a", "delete"))).toEqual([false]);
+  expect(collectKeptFlags(plan, true, completeEvent("a", "delete"))).toEqual([true]);
+});
 
 test("marks a completed deletion as kept if the provider left the object on the host", () => {
   const plan = fakePlan([buildChange("a", "delete"), buildChange("b", "replace")]);

@@ -4,7 +4,7 @@
  */
 
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
-import { hasFinalRun } from "../../../revision/plan-decision.ts";
+import { hasFinalRun, isCertainlyKept } from "../../../revision/plan-decision.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { nullValue } from "../../../values/value.ts";
@@ -117,4 +117,4 @@ function resolveKeptField({ type, decision, before }: PlannedChange, log: Provid
 }
 
 const wasKept = ({ type, decision, before }: PlannedChange, log: ProviderSideChannel): boolean =>
-  decision.keeps !== undefined || log.wasKept(type, unmarkDeep(before).value);
+  isCertainlyKept(decision) || log.wasKept(type, unmarkDeep(before).value);
