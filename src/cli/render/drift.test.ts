@@ -45,6 +45,13 @@ Drift: 3 instances on 3 of 4 hosts.
 `);
 });
 
+test("attributes a missing object to the replacement of its machine", () => {
+  const rebuilt = change({ decision: { action: "none", reasons: [{ kind: "gone", rebuilt: true }] } });
+  expect(renderDrift(plan([rebuilt]), { colors, width: 120, expand: false })).toContain(
+    "its host was replaced by another machine",
+  );
+});
+
 test("counts the instances that were read and names the unread hosts in the summary", () => {
   const all = plan([edited, gone, same, unreadChange]);
   expect(driftSummary(all, findDriftedInstances(all.changes), colors)).toBe(

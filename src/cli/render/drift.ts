@@ -6,7 +6,7 @@
 import type { Colors } from "picocolors/types";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
-import { getDriftCause, getRerunCause } from "../../engine/json/index.ts";
+import { explainReasons, getDriftCause } from "../../engine/json/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -96,19 +96,19 @@ function describeDrift(change: PlannedChange, expand: boolean): InstanceDisplayD
       body: [],
       sideEffects: [],
     };
+  if (drifted.gone) return { state: "gone", why: describeLoss(change), body: [], sideEffects: [] };
   const restored = change.decision.isRestored && restoredReason;
-  if (drifted.gone)
-    return {
-      state: "gone",
-      why: restored ?? getRerunCause(change) ?? "deleted outside Conn3x",
-      body: [],
-      sideEffects: [],
-    };
   const causes = drifted.changes.map(
     ({ path }) => restored ?? getDriftCause(change, path) ?? "changed outside Conn3x",
   );
   const why = `${[...new Set(causes)].join(" and ")}${drifted.mode === "warn" ? ' (not reverted because the drift mode is "warn")' : ""}`;
   return { state: "drifted", why, body: renderDriftBody(change, expand), sideEffects: [] };
+}
+
+function describeLoss(change: PlannedChange): string {
+  const { restored, cause, rebuilt } = explainReasons(change).find(({ kind }) => kind === "gone")!;
+  if (rebuilt) return "its host was replaced by another machine";
+  return restored ? restoredReason : (cause ?? "deleted outside Conn3x");
 }
 
 /** Returns the summary line of a drift report, such as `Drift: 2 instances on 1 of 3 hosts.` */

@@ -13,7 +13,7 @@ export const getDriftCause = ({ differences }: PlannedChange, path: Path): strin
   differences?.[getRootName(path)]?.[0]?.cause;
 
 /** Returns the cause for a command that a refresh has found missing. A command has no object that anybody could delete. */
-export const getRerunCause = ({ type, before, after }: PlannedChange): string | undefined =>
+const getRerunCause = ({ type, before, after }: PlannedChange): string | undefined =>
   [before, after].some((object) => hasRunCondition(type, object))
     ? "is no longer skipped by its run condition"
     : undefined;

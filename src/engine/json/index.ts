@@ -7,7 +7,7 @@ export { getUiReason, reasonData, uiActionNames } from "./action-names.ts";
 export { type AppliedChangeResult, ApplyEventRecorder, type ChangeApplyStatus } from "./apply-results.ts";
 export { type ChangeEffect, changesHost, classifyEffect } from "./change-effect.ts";
 export { exactJson, objectJson, plainJson } from "./exact-json.ts";
-export { explainReasons, getDriftCause, getRerunCause } from "./explain-reasons.ts";
+export { explainReasons, getDriftCause } from "./explain-reasons.ts";
 export { isBookkeeping, leavesAccess } from "./is-bookkeeping.ts";
 export { sortInstances } from "./modules-json.ts";
 export { changeJson, planJson } from "./plan-json.ts";
