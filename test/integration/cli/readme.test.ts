@@ -91,8 +91,8 @@ describe("README", () => {
   }, 60_000);
 
   test("the animation shows the real output for the circuit", async () => {
-    const { cwd, files, editWeb2 } = await prepareExample("web.circuit.hcl", circuit, "host.name");
-    async function record(command: string, expectedStatus: number, comment = ""): Promise<string> {
+    const applied = await prepareExample("web.circuit.hcl", circuit, "host.name");
+    async function record(command: string, expectedStatus: number, comment = "", { cwd, files } = applied) {
       const args = ["--import", fakeTerminal, program.file, ...command.split(" ")];
       const { status, stdout, stderr } = await program.spawn(process.execPath, args, { cwd });
       expect([status, stderr], stdout).toEqual([expectedStatus, ""]);
@@ -102,8 +102,11 @@ describe("README", () => {
         .replace(/after [\d.]+s/g, "after 0.1s");
       return `$ conn3x ${command}  \x1b[90m${comment}\x1b[39m\n${output}`;
     }
-    const screens = [await record("plan -out=web.plan", 0), await record("apply web.plan", 0)];
-    editWeb2();
+    // Only hosts with the same path share a row of the plan, as real ones do.
+    const planned = await prepareExample("web.circuit.hcl", circuit, '"web1"');
+    await record("plan -out=web.plan", 0);
+    const screens = [await record("plan -out=web.plan", 0, "", planned), await record("apply web.plan", 0)];
+    applied.editWeb2();
     screens.push(await record("drift", 2, "# after a manual edit on web2"), await record("plan", 0));
     await expect(renderTerminalSvg("conn3x plan, apply and drift", screens)).toMatchFileSnapshot(
       join(root, "docs/workflow.svg"),
