@@ -65,7 +65,7 @@ const budgets: readonly Budget[] = [
   { scenario: "first", quantity: timeWithoutWatch, limit: 1.5, floor: "first" },
   { scenario: "first", quantity: processorTime("hosts"), limit: 1.4, floor: "first" },
   { scenario: "first", quantity: processorTime("controller"), limit: 6.8, floor: "no-op" },
-  { scenario: "first", quantity: roundTrips, limit: 17 },
+  { scenario: "first", quantity: roundTrips, limit: 16 },
   { scenario: "no-op", quantity: processorTime("hosts"), limit: 1, floor: "no-op" },
   { scenario: "no-op", quantity: processorTime("controller"), limit: 4, floor: "no-op" },
   { scenario: "no-op", quantity: roundTrips, limit: 11 },
