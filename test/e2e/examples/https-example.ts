@@ -1,6 +1,6 @@
 /** @module Runs an example with HTTPS sites against Pebble, and opens the sites in Chromium. */
 import { createHash } from "node:crypto";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { chromium } from "playwright-core";
@@ -32,10 +32,16 @@ export async function openHttpsExample(
   edit("10.0.1.5", web.address);
   edit('"conn3x//acme"', `$&\nserver = "${pebble.directoryUrl}"`);
 
+  // Chromium aborts its requests with ERR_NETWORK_CHANGED when any interface changes, as it does on the controller
+  // whenever another test starts a lab. The second host's interfaces do not change.
+  const launcher = join(directory, "chromium");
+  const command = `exec nsenter --net=${authority.networkNamespace()} '${executablePath}' "$@"`;
+  writeFileSync(launcher, `#!/bin/sh\n${command}\n`, { mode: 0o755 });
+
   // Chromium accepts only chains that contain Pebble's intermediate key.
   const key = pebble.intermediate.publicKey.export({ type: "spki", format: "der" });
   const browser = await chromium.launch({
-    executablePath,
+    executablePath: launcher,
     args: [
       "--no-proxy-server",
       `--host-resolver-rules=MAP *.example.org ${web.address}, MAP * ~NOTFOUND`,

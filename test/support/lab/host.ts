@@ -43,6 +43,8 @@ export interface LabHost {
   must(command: string, input?: string | Buffer): Promise<string>;
   /** Reads `/proc/sys/kernel/random/boot_id`, which changes at every boot. Throws a LabError if the host is down. */
   bootId(): Promise<string>;
+  /** Returns the path of the host's network namespace, for `nsenter --net`. Throws a LabError if the host is down. */
+  networkNamespace(): string;
   isRunning(): boolean;
   /** Boots a stopped host and waits until it accepts logins. */
   start(): Promise<void>;
@@ -139,6 +141,7 @@ export function labHost(names: LabNames, record: HostRecord): LabHost {
     exec,
     must,
     bootId,
+    networkNamespace: () => `/proc/${init()}/ns/net`,
     isRunning: () => isSupervised(group),
     start,
     stop,
