@@ -54,4 +54,29 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       },
     );
   });
+
+  test("deletes the object of a removed key while a moved block renames the call, the host or the circuit", async () => {
+    const workspace = open(engine, modules);
+    const apply = applyWith(program, engine, workspace, "plain");
+    const listKept = () => readdirSync(workspace.directory).filter((name) => name.startsWith("kept-"));
+    const names = { circuit: "web", host: "a", module: "one" };
+    const keys = ["a", "b", "c", "d"];
+    const render = (moved = "") => `circuit "${names.circuit}" {
+  hosts = { ${names.host} = "a" }
+  ssh   = { transport = "local" }
+  module "${names.module}" {
+    source = "./keeper"
+    names  = ${JSON.stringify(keys)}
+  }
+  ${moved}
+}`;
+    await apply(render());
+    for (const type of ["module", "host", "circuit"] as const) {
+      const from = names[type];
+      names[type] = "renamed";
+      keys.pop();
+      await apply(render(`moved {\nfrom = ${type}.${from}\nto = ${type}.renamed\n}`));
+      expect(listKept(), type).toEqual(keys.map((key) => `kept-${key}`));
+    }
+  });
 });

@@ -42,16 +42,20 @@ export const buildModulePath = (
 
 /**
  * Builds the `removal_scopes` setting of a step in a module with `on_remove`. The first step also lists every
- * step with `for_each`, so that the list remains when such a step loses its last key. See `RemovalScopes`.
+ * step with `for_each` under its current and former names, so that the list remains when such a step loses its last key.
+ * See `RemovalScopes`.
  */
 export function buildRemovalScopes(step: StepDeclaration, scope: CircuitNameScope): Attribute | undefined {
-  const { onRemove, steps, name, isCalled } = scope.circuit;
+  const { onRemove, steps, moves, name, isCalled } = scope.circuit;
   const isFirst = step.name === steps[0]?.name;
   const hasObject = step.kind?.schema.attributes.on_remove !== undefined;
   if (onRemove === undefined || !isCalled || !(isFirst || hasObject)) return undefined;
   const build = buildAt(onRemove);
   const listed = isFirst ? steps.filter(({ forEach }) => forEach !== undefined) : [];
-  const scopes = [step, ...listed].map((one) =>
+  const former = moves.flatMap((move) =>
+    move.of === "member" && listed.some((one) => one.name === move.to.name) ? move.from : [],
+  );
+  const scopes = [step, ...listed, ...former].map((one) =>
     build.template(buildCallPath(build), `${name}/${one.name}/`, scope.hostName(build)),
   );
   // Only null and "delete" delete, so that a misspelt variable cannot destroy anything.

@@ -4,15 +4,12 @@
  * state that the plan has found to be outdated.
  */
 
-import { getLoginName } from "../../host/login/index.ts";
 import { generateRevision } from "../../revision/revision.ts";
-import { getPath, getStringAt } from "../../values/nested-values.ts";
-import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
-import { RemovalScopes } from "../objects/removal-scopes.ts";
 import type { ApplyPhase } from "../provider.ts";
 import type { PriorCorrection } from "./prior-correction.ts";
+import { RemovalEvidence } from "./removal-evidence.ts";
 
 interface StoredObject {
   readonly type: string;
@@ -27,9 +24,8 @@ export class EngineWalk {
   readonly id = generateRevision();
   /** The skipped instances that follow the destroys so far: the hashes of their attributes, by the list of names. */
   readonly successors = new Map<string, Set<string>>();
+  readonly removals = new RemovalEvidence();
   #getApplyPhase: (() => ApplyPhase) | undefined;
-  readonly #hostIds = new Map<string, Set<string>>();
-  readonly #removalScopes = new RemovalScopes();
   readonly #corrections = new Map<string, PriorCorrection>();
   readonly #warnings = new Set<string>();
 
@@ -45,26 +41,6 @@ export class EngineWalk {
   /** Records a refresh, which proves that the walk is not an apply. */
   recordRefresh(): void {
     this.#getApplyPhase = undefined;
-  }
-
-  /** Records the steps and the `host_id` that a planned object shows to be configured. */
-  recordPlanned(type: string, planned: Value): void {
-    this.#removalScopes.record(planned);
-    const id = getStringAt(planned, at("ssh", "host_id"));
-    if (id === undefined) return;
-    const name = getHostName(type, planned);
-    this.#hostIds.set(name, (this.#hostIds.get(name) ?? new Set<string>()).add(id));
-  }
-
-  /**
-   * Returns the reason why a destroy must leave its object alone, if the planned objects show one. With
-   * `create_before_destroy`, OpenTofu plans the destroy on a replaced machine after the objects on the new machine.
-   */
-  findKeepReason({ type, prior }: StoredObject): "module_kept" | "host_replaced" | undefined {
-    if (this.#removalScopes.keeps(prior)) return "module_kept";
-    const id = getStringAt(prior, at("ssh", "host_id"));
-    const isReplaced = id !== undefined && this.#hostIds.get(getHostName(type, prior))?.has(id) === false;
-    return isReplaced ? "host_replaced" : undefined;
   }
 
   /** Records how the latest read of an object differs from its prior state. */
@@ -86,7 +62,3 @@ export class EngineWalk {
 }
 
 const toKey = ({ type, prior }: StoredObject): string => `${type} ${valueKey(prior)}`;
-
-/** A circuit names the host in `login`. For other resources, the object's own ID is the only link to its replacement. */
-const getHostName = (type: string, object: Value): string =>
-  getLoginName(getPath(object, at("ssh"))) ?? `${type} ${getStringAt(object, at("id"))}`;

@@ -29,7 +29,7 @@ export function planInstance(context: ProviderContext, request: PlanRequest): Pr
       : checking;
   if (context.engine === "embedded") return planning;
   return planning.then((response) => {
-    context.walk.recordPlanned(request.type, response.planned);
+    if (!isNull(request.config)) context.walk.removals.recordPlanned(request.prior, response.planned);
     return prependDiagnostics(warnAboutAddressChange(context, request), response);
   });
 }
@@ -49,14 +49,14 @@ function planOnConfiguredMachine(context: ProviderContext, original: PlanRequest
 }
 
 async function planRemoval(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const { prior, login } = request;
+  const { type, prior, login } = request;
   if (request.forgets) return planResource(context, request);
   if (isOnForgottenHost(context, prior))
     return prependDiagnostics(
       warnAboutForgottenHost(context, prior),
       await planResource(context, { ...abandon(context, request, "host_removed"), forgets: true }),
     );
-  const keeps = context.engine === "embedded" ? undefined : context.walk.findKeepReason(request);
+  const keeps = context.engine === "embedded" ? undefined : context.walk.removals.findKeepReason(type, prior);
   // When Conn3x runs the engine, it decides whether to keep the object once the plan is complete.
   if (keeps === "module_kept")
     return planResource(context, {
@@ -97,6 +97,7 @@ async function planWithCorrection(context: ProviderContext, request: PlanRequest
 /** Applies an instance with the corrections of its plan. A removal logs in with the current file paths. */
 export async function applyInstance(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
   const { type, prior, planned, plannedPrivate } = request;
+  if (isNull(prior) && context.engine !== "embedded") context.walk.removals.recordCreated(type, planned);
   if (isNull(prior)) return applyResource(context, request);
   if (context.engine === "embedded") {
     // The plan may have been saved, so its read is repeated.

@@ -4,7 +4,7 @@
  *
  * Plain OpenTofu does not pass the reason for a destroy to the provider. The compiler therefore names each step on each
  * host in `removal_scopes`. The first step of the circuit lists the steps with `for_each`, and engines plan that step
- * before them, because they depend on it.
+ * before them, because they depend on it. After a `moved` block, the stored object of that step has the former names.
  */
 
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -15,9 +15,13 @@ import type { Value } from "../../values/value.ts";
 export class RemovalScopes {
   readonly #configured = new Set<unknown>();
 
-  /** Records the steps that a planned object lists. */
-  record(planned: Value): void {
-    for (const scope of listScopes(planned)) this.#configured.add(scope.data);
+  /** Records the steps that a planned object lists, also under the names that its stored object has for them. */
+  record(planned: Value, stored?: Value): void {
+    const scopes = listScopes(planned);
+    const steps = scopes.map(getStepName);
+    // A module that no longer has `on_remove = "keep"` lists no steps.
+    const former = listScopes(stored).filter((one) => steps.length === 0 || steps.includes(getStepName(one)));
+    for (const scope of [...scopes, ...former]) this.#configured.add(scope.data);
   }
 
   /** Checks whether a stored object is in such a module, and no planned object has listed its step on its host. */
@@ -27,7 +31,10 @@ export class RemovalScopes {
   }
 }
 
-function listScopes(object: Value): readonly Value[] {
-  const scopes = getFields(object)?.get("removal_scopes")?.data ?? null;
+/** A scope ends with `/STEP/HOST`. */
+const getStepName = ({ data }: Value): string | undefined => String(data).split("/").at(-2);
+
+function listScopes(object: Value | undefined): readonly Value[] {
+  const scopes = (object && getFields(object)?.get("removal_scopes")?.data) ?? null;
   return isElements(scopes) ? scopes : [];
 }
