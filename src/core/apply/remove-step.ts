@@ -38,6 +38,7 @@ import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
+import { withHandOver } from "../ownership/hand-over.ts";
 import { recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
@@ -134,12 +135,6 @@ async function removeObject(
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));
     const scope = { context, session, kind };
-    if (isWrittenByAnother(scope, request.prior))
-      return {
-        ...deletedResponse(request),
-        kept: true,
-        diagnostics: [writtenByAnotherWarning(session, kind, prior)],
-      };
     const isInPlace = !isNull(request.planned) && !request.decision?.removesFirst;
     if (isInPlace && wasUnmounted(scope, request.prior))
       return { ...deletedResponse(request), kept: true, diagnostics: [unmountedWarning(kind, prior)] };
@@ -149,14 +144,20 @@ async function removeObject(
     ]);
     // A different machine has nothing that this instance created.
     const hasNewAddress = mayBeClone(getSshBlock(request.prior), request.login, data.readAt);
-    if (isAnotherMachine(data.machine, machine, hasNewAddress)) return deletedResponse(request);
+    if (
+      isAnotherMachine(data.machine, machine, hasNewAddress) ||
+      context.walk.removals.isOnReplacedMachine(request.prior)
+    )
+      return { ...deletedResponse(request), diagnostics: [otherMachineWarning(session, kind, prior)] };
     const removal: Removal = {
       context: concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate),
       request: { ...request, prior: restored.object },
       ...{ session, kind, prior, data, progress, action: "remove", changeRecord: undefined },
     };
-    const left = await context.locks.withLock(lockKey(removal, prior) ?? [], () =>
-      repeatOnConflict(context.stopping, () => removeLocked(removal)),
+    const left = await withHandOver(scope, request.prior, data.created, () =>
+      context.locks.withLock(lockKey(removal, prior) ?? [], () =>
+        repeatOnConflict(context.stopping, () => removeLocked(removal)),
+      ),
     );
     return prependDiagnostics(
       warnings,
@@ -181,6 +182,7 @@ interface Removal extends HostChange {
  */
 async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
   const { context, kind, prior, data, request, session, progress } = scope;
+  if (isWrittenByAnother(scope, request.prior)) return writtenByAnotherWarning(session, kind, prior);
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));
   if (mayBeUnconfirmed(scope, prior, await findDeclaredChange(scope, prior))) await rollBackAbandoned(scope);
@@ -258,7 +260,14 @@ const writtenByAnotherWarning = (
   warningDiagnostic(
     "object-not-deleted",
     "Object was not deleted",
-    `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state.`,
+    `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state. To delete the object, remove the instance that now manages it.`,
+  );
+
+const otherMachineWarning = ({ login }: ReadOnlySession, kind: StepKind, prior: PlainObject): Diagnostic =>
+  warningDiagnostic(
+    "object-not-deleted",
+    "Object was not deleted",
+    `${formatId(kind, prior)} was only removed from the state, because ${login.host} is now another machine. If the previous machine still exists and you do not need the object, delete it there manually.`,
   );
 
 const unmountedWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>

@@ -31,6 +31,7 @@ import { hostWarning, withPermissionAdvice } from "../hosts/host-diagnostics.ts"
 import { concealInFacts, refreshRecords, withholdSecretEdits } from "../later-edits/conceal-edits.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { withoutDigest } from "../objects/without-digest.ts";
+import { withInheritedKeys } from "../ownership/hand-over.ts";
 import { listOwnerClaims } from "../ownership/owner-claims.ts";
 import { getHostRecord, recordGone } from "../ownership/step-scope.ts";
 import { readChecked } from "../path-rule/check-paths.ts";
@@ -183,10 +184,14 @@ function finishRead(
   // A step whose change was restored is applied even without drift, because its handler waits for that (rule C24).
   const isRestored = findRestoredMarker(context, session, kind.type, request.current) !== undefined;
   const isUnsettled = hasUnsavedChange(context, session, request.current, data) || isRestored;
+  const bytes = withInheritedKeys({ context, session, kind }, request.current, compared.private);
   const response =
-    !isNull(compared.state) && isUnsettled
-      ? { ...compared, private: updatePrivate(kind.schema, compared.private, { unsettled: true }) }
-      : compared;
+    isNull(compared.state) || (bytes === compared.private && !isUnsettled)
+      ? compared
+      : {
+          ...compared,
+          private: isUnsettled ? updatePrivate(kind.schema, bytes, { unsettled: true }) : bytes,
+        };
   if (why === "refresh")
     recordPeer(context, kind, { state: response.state, private: response.private, isApplied: false });
   if (isNull(response.state) && !response.rebuilt)
