@@ -23,14 +23,16 @@ import { at } from "../src/values/path.ts";
 import { isConfigurable } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { valueKey } from "../src/values/value-lookup-key.ts";
+import { warnAboutKeptObject } from "./kept-object-warnings.ts";
 import { createWeakeningCheck } from "./weakening-warnings.ts";
 
 /**
  * Wraps a provider that users run through OpenTofu or Terraform directly. Its plans report conflicts, the removal of
- * objects that are still declared, and changes that delete data or weaken a host.
+ * objects that are still declared, and changes that delete data, weaken a host or leave an object behind.
  */
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+  let isApplying = false;
   const namesFromReads = new Map<string, RealNames>();
   const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
   const readResource: Provider["readResource"] = async (request) => {
@@ -55,6 +57,10 @@ export function withPlanReview(provider: Provider): Provider {
       [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
       return provider.configure(config);
     },
+    applyResource(request) {
+      isApplying = true;
+      return provider.applyResource(request);
+    },
     async planResource(request) {
       const response = await provider.planResource(request);
       if (hasErrors(response.diagnostics)) return response;
@@ -64,10 +70,18 @@ export function withPlanReview(provider: Provider): Provider {
         priorRealNames:
           findNames(request.type, request.prior) ?? (await readNamesOfDestroyed(request, response)),
       };
-      const { conflicts, hazards } = reviewPlan([change], view);
+      const { conflicts, hazards: found } = reviewPlan([change], view);
+      // The apply plans the destroy of a deposed object, but keeps that object if its replacement has written it.
+      const isDeposed = isApplying && response.decision.action === "delete";
+      const hazards = found.filter(({ severity }) => !isDeposed || severity === "error");
       const others = hasErrors(conflicts)
         ? []
-        : [...warnAboutDataLoss(change), ...hazards, ...checkWeakening(change)];
+        : [
+            ...warnAboutDataLoss(change),
+            ...hazards,
+            ...checkWeakening(change),
+            ...warnAboutKeptObject(request, response.decision),
+          ];
       return { ...response, diagnostics: [...response.diagnostics, ...conflicts, ...others] };
     },
   };

@@ -1,10 +1,12 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
+import { objectValue } from "../src/values/value.ts";
 import { withSideEffectWarnings } from "./side-effect-warnings.ts";
 
 const planDiagnostics = async (besides: readonly string[] | undefined) => {
   const decision = { action: "update", ...(besides && { besides }) };
-  const planResource = async () => ({ diagnostics: [], decision }) as unknown as PlanResponse;
+  const planResource = async () =>
+    ({ diagnostics: [], decision, planned: objectValue({}) }) as unknown as PlanResponse;
   const provider = withSideEffectWarnings({ planResource } as unknown as Provider);
   return (await provider.planResource({} as PlanRequest)).diagnostics;
 };

@@ -129,6 +129,7 @@ export const authorizedKeyKind = defineStep({
       state: "absent",
       key: selectRemovableKeys(prior, ownership).key,
     }),
+    describe: describeRemainingKeys,
     ignoresErrors: ({ prior }) => prior.ignore_removal_errors === true,
   },
   import: {
@@ -302,6 +303,21 @@ function deleteKeys({
   );
 }
 
+/** Describes the keys of a list that its removal does not revoke, although it revokes the others. */
+function describeRemainingKeys({
+  prior,
+  facts,
+  ownership,
+}: Pick<DeleteRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>, "prior" | "facts" | "ownership">) {
+  const revoked = parseDeclaredKeys(selectRemovableKeys(prior, ownership)).map(({ key }) => key);
+  return (addsKeys(prior) ? findDeclaredEntries(facts.lines, prior) : [])
+    .filter(({ key }) => !revoked.includes(key))
+    .map(
+      (entry) =>
+        `keeps the key ${describeKey(entry)}, which Conn3x did not add (on_remove = "delete" would revoke it)`,
+    );
+}
+
 function writeKeys(
   desired: AuthorizedKeyStepValues,
   facts: UserAuthorizedKeysFiles,
@@ -357,8 +373,11 @@ function findExtraKeys(facts: UserAuthorizedKeysFiles, settings: AuthorizedKeySt
 
 function describeRemoval(entry: SshPublicKeyLine, path: string | undefined): string {
   const from = path === undefined ? "" : ` from ${quoted(path)}`;
-  return `removes the key ${getKeyFingerprint(entry)} ${quoted(entry.comment.slice(0, 80))}${from}`;
+  return `removes the key ${describeKey(entry)}${from}`;
 }
+
+const describeKey = (entry: SshPublicKeyLine): string =>
+  `${getKeyFingerprint(entry)} ${quoted(entry.comment.slice(0, 80))}`;
 
 /**
  * Describes the unmanaged SSH keys that `exclusive = true` will remove. The output never includes lines that are not
