@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
@@ -37,6 +37,23 @@ it.each([
   const run = await session.run({ script: "printenv TMPDIR || echo unset" });
   await pool.close();
   expect(run.stdout.toString()).toBe(`${expected}\n`);
+});
+
+it.each([
+  ["exec_command", { address: "box", execCommand: ["env"] }],
+  ["the local transport", { address: "localhost", transport: "local" }],
+] as const)("%s passes on the environment without the controller's secrets", async (_, login) => {
+  const secrets = `TF_VAR_token TF_CLI_ARGS TF_CLI_ARGS_apply TF_ENCRYPTION TF_HTTP_PASSWORD TF_TOKEN_example_com
+    TF_HTTP_CLIENT_PRIVATE_KEY_PEM PG_CONN_STR PGPASSWORD AWS_SSE_CUSTOMER_KEY SOPS_AGE_KEY SOPS_AGE_KEY_CMD VAULT_TOKEN
+    BAO_TOKEN CONN3X_HISTORY_PASSPHRASE CONN3X_WEBHOOK_URL TEMPORAL_API_KEY TEMPORAL_TLS_CLIENT_KEY_DATA`;
+  const needed = ["AWS_SECRET_ACCESS_KEY", "DOCKER_HOST", "KUBECONFIG", "SSH_AUTH_SOCK", "VAULT_ADDR"];
+  onTestFinished(() => void vi.unstubAllEnvs());
+  for (const name of [...secrets.split(/\s+/), ...needed]) vi.stubEnv(name, "canary");
+  const pool = createSessionPool();
+  const run = await pool.session(resolveLogin(login)).run({ script: "env" });
+  await pool.close();
+  const inherited = run.stdout.toString().match(/^\w+(?==canary$)/gm);
+  expect(inherited?.sort()).toEqual(needed);
 });
 
 async function opensshHost(): Promise<ContractHost> {

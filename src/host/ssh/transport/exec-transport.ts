@@ -13,6 +13,7 @@ import { expandTokens } from "../config/tokens.ts";
 import { closedError, HostError, printableExcerpt, unresponsiveHostAdvice } from "../host-error.ts";
 import { checkLoginNames } from "../login/check-names.ts";
 import type { SshLoginSettings } from "../login/login.ts";
+import { getHostEnvironment } from "./host-environment.ts";
 import { waitForSpawn } from "./process-channel.ts";
 import { createProcessConnection } from "./process-connection.ts";
 import type { Transport } from "./transport.ts";
@@ -88,7 +89,7 @@ async function startCommand(
   };
   const [program, ...args] = login.execCommand!.map((word) => expandTokens(word, tokens));
   // chroot passes on the environment, and scripts would mistake this variable for Conn3x's own connection.
-  const { SSH_CONNECTION: _, ...env } = process.env;
+  const { SSH_CONNECTION: _, ...env } = getHostEnvironment();
   // The program may need the controller's TMPDIR, and a container may set its own, so only the host can judge it.
   const script = `[ -d "$TMPDIR" ] || unset TMPDIR; ${command}`;
   // A new process group keeps Ctrl-C from reaching a command, as over SSH.

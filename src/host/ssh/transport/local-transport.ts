@@ -3,6 +3,7 @@
 import { getLocalUser } from "../../../platform/process/local-user.ts";
 import { startProgram } from "../../../platform/process/start.ts";
 import { closedError, HostError } from "../host-error.ts";
+import { getHostEnvironment } from "./host-environment.ts";
 import { waitForSpawn } from "./process-channel.ts";
 import { createProcessConnection } from "./process-connection.ts";
 import type { Transport } from "./transport.ts";
@@ -27,7 +28,7 @@ export function createLocalTransport(): Transport {
         user: name,
         async start(command) {
           // Like sshd, start the command in a new process group, so that signals to its group do not reach Conn3x.
-          const options = { cwd: home, detached: true, stdio: "pipe" } as const;
+          const options = { cwd: home, env: getHostEnvironment(), detached: true, stdio: "pipe" } as const;
           const child = startProgram(shell, ["-c", command], options);
           await waitForSpawn(child, login.host, `The shell ${shell} in ${home}`);
           return child;
