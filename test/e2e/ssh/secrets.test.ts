@@ -141,7 +141,11 @@ describeLab("secrets", () => {
     expect(await host().must("cat /root/watched")).toBe("");
     expect(await host().must(`journalctl -q -o cat --no-pager | grep -a '${pattern}'; true`)).toBe("");
     await host().must("rm -f /root/small /root/large");
-    // sudo-io is excluded, because log_input explicitly records all input. No other file may contain a secret.
+    // As docs/security.md states, log_input records the content of files. No other file may contain a secret.
+    const recorded = await host().must(
+      "find /var/log/sudo-io -name stdin -exec zcat -f {} + 2>/dev/null; true",
+    );
+    expect(recorded.includes(secrets.content)).toBe(true);
     const left = `grep -arl '${pattern}' /tmp /var/tmp /run /home /root /var/log /etc /dev/shm /srv --exclude-dir=sudo-io 2>/dev/null; true`;
     expect(await host().must(left)).toBe("");
     expect(
