@@ -88,4 +88,26 @@ describeLab("traps in a home directory", () => {
     expect(await run(rotated, 1, "apply", "saved")).toContain("Host has changed since the plan");
     expect([await readKeys("mal"), await readKeys("bob")]).toEqual([`no-pty ${oldKey}`, newKey]);
   });
+
+  test.each([
+    ["the directory", "ln -s site/.ssh .ssh", "/home/mal"],
+    ["the file", "mkdir .ssh && ln -s ../site/.ssh/authorized_keys .ssh", "/home/mal"],
+    ["the directory, if the other one is a link too", "ln -s site/keys .ssh", "/home/mal"],
+    ["the home", "ln -s site home", "/home/mal/home"],
+  ])("a link of %s does not add a key to an account below the user's directory", async (_, trap, home) => {
+    const keys = trap.includes("site/keys") ? "mkdir keys && ln -s keys .ssh" : "mkdir .ssh";
+    await sh(`set -e; useradd -m mal; chmod 755 ~mal; useradd -m -d /home/mal/site bob
+      su - bob -c '${keys} && echo ${oldKey} >.ssh/authorized_keys'; su - mal -c '${trap}'; usermod -d ${home} mal`);
+    const path = `path = "${home}/.ssh/authorized_keys"`;
+    const byPath = keyStep("mal", newKey).replace("user =", `${path}\n user =`);
+    for (const step of [keyStep("mal", newKey), byPath])
+      expect(await run(step, 1)).toMatch(/symbolic\s+link/);
+    expect(await readKeys("mal/site")).toBe(oldKey);
+  });
+
+  test("follows a link to the user's own directory", async () => {
+    await sh("useradd -m mal && su - mal -c 'mkdir -p dotfiles/ssh && ln -s dotfiles/ssh .ssh'");
+    await run(keyStep("mal", newKey), 0);
+    expect(await sh("cat ~mal/dotfiles/ssh/authorized_keys")).toBe(newKey);
+  });
 });

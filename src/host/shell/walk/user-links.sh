@@ -4,8 +4,12 @@
 # the link's owner. For a link of root or the login, the owner of its directory counts instead. A mount point ends such a place,
 # because the user cannot rename it. The destination is checked from inside, so a race cannot change it.
 #
+# A .ssh directory is an exception, because sshd checks its owner: a user who can replace another account's key file still
+# cannot add a key to it. A path through .ssh must therefore end in a directory of the link's owner.
+#
 # $c3x_user_links has a word for each such link on the current path. It lists the places that the link may lead to between
-# commas, each as a UID or as the DEVICE:INODE of a directory. $c3x_link_refusal describes the last such link for an error.
+# commas, each as a UID or as the DEVICE:INODE of a directory, and ".ssh" if the link is or is in such a directory.
+# $c3x_link_refusal describes the last such link for an error.
 
 # c3x_note_link PATH UID MODE GID DEVICE:INODE UID MODE GID DEVICE:INODE
 # Checks the link PATH to $c3x_link_target, whose directory c3x_check_ancestors has just inspected. The other arguments describe
@@ -19,6 +23,7 @@ c3x_note_link() {
   [ -n "$c3x_shared" ] || return 0
   if c3x_is_protected "$2"; then c3x_is_protected "$6" || c3x_places=$c3x_places$6,
   elif [ "$2" = "$6" ] || c3x_can_rely_on_owner "$2" "$6" "$7" "$8"; then c3x_places=$c3x_places$2,; fi
+  case $1/ in */.ssh/*) c3x_places=$c3x_places.ssh, ;; esac
   c3x_user_links="$c3x_user_links $c3x_places"
   c3x_link_refusal="which is not followed because $(c3x_explain_writers)"
   # The physical path appears in line-based records, such as the manifest of an archive, to which a user must not add lines.
@@ -49,6 +54,9 @@ c3x_refuse_link() { c3x_reason="resolves through the symbolic link $c3x_link_ref
 # $c3x_links_lead_anywhere for a path that Conn3x does not open itself.
 c3x_check_user_links() {
   [ -n "$c3x_links_lead_anywhere" ] || for c3x_places in $c3x_user_links; do
+    case $c3x_user_links$PWD/ in
+      *[,/].ssh[,/]*) case $c3x_places in *",$c3x_owner,"*) ;; *) c3x_refuse_link; return ;; esac ;;
+    esac
     # shellcheck disable=SC2046,SC2086 # Word splitting is intended: the names consist of dots, and stat prints four words for each.
     c3x_is_below_place $(c3x_exec_stat "$c3x_f_uid_mode %g %d:%i" $c3x_ancestors) || c3x_refuse_link || return
   done
