@@ -27,6 +27,7 @@ import {
 import { buildApplyOperations, checkStep } from "../../resources/framework/step-lifecycle.ts";
 import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
 import type { Forecast } from "../../revision/forecast.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -229,10 +230,8 @@ function withPathRefusal(
     : [...checked, asDiagnostic(refusal)];
 }
 
-function runKindCheck(
-  { kind, session, object, found, stored, priorPrivate, changes, removals, run }: InspectedStep,
-  hasOtherChanges: boolean,
-): readonly Diagnostic[] {
+function runKindCheck(step: InspectedStep, hasOtherChanges: boolean): readonly Diagnostic[] {
+  const { kind, session, object, found, stored, priorPrivate, changes, removals, run } = step;
   const prior = stored && {
     prior: stored,
     ownership: getStoredOwnership(decodePrivate(kind.schema, priorPrivate)),
@@ -244,6 +243,8 @@ function runKindCheck(
     hasOtherChanges,
     ...run,
     mayBeTrusted: createTrustTest(session),
+    isConfigured: (name: string) => plainObject(step.config)[name] !== null,
+    hasDrifted: (name: string) => step.decision.drift.some(({ path }) => getRootName(path) === name),
   };
   return withholdContents(kind, checkStep(kind, { object, found, context }));
 }

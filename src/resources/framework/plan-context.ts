@@ -65,6 +65,10 @@ export interface PlanContext {
   readonly login?: RunLogin;
   /** Fails only for a user who is certainly untrusted. */
   readonly mayBeTrusted?: (user: string) => boolean;
+  /** Checks whether the configuration sets a setting. The planned value of an update may come from the host instead. */
+  readonly isConfigured?: (name: string) => boolean;
+  /** Checks whether an attribute has changed on the host since the last apply. */
+  readonly hasDrifted?: (name: string) => boolean;
 }
 
 /**

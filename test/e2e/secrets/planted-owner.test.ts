@@ -1,4 +1,6 @@
-/** Tests that a user who plants a file in their own directory does not receive its `secret_content`. */
+/** Tests that a user who plants a file in their own directory does not receive its private content unnoticed. */
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
@@ -57,5 +59,51 @@ describeLab("a planted file", () => {
     await host().must("chmod 644 /srv/q/a && echo >>/srv/q/a");
     await conn3xWithEnvironment(directory, ["apply", "-auto-approve"], {});
     await host().must("test $(stat -c %U:%a /srv/q/a) = plain:600");
+  });
+
+  test("causes a warning if a step with a private mode would keep its owner or group", async () => {
+    const files = {
+      source: 'source = "local/key"; mode = "0600"',
+      content: 'content = "hush"; mode = "u=rw,g=r,o="',
+      group: 'source = "local/key"; mode = "0640"; owner = "root"',
+      public: 'source = "local/key"; mode = "0644"',
+      named: 'source = "local/key"; mode = "0600"; owner = "plain"',
+    };
+    const trees = {
+      tree: 'file_mode = "0600"',
+      tree_group: 'file_mode = "0640"; owner = "root"',
+      tree_public: 'file_mode = "0644"',
+      tree_named: 'file_mode = "0600"; owner = "plain"',
+    };
+    const entries = [
+      ...Object.entries(files).map(([name, settings]) => [name, "file", `${name}/key`, settings] as const),
+      ...Object.entries(trees).map(
+        ([name, mode]) => [name, "tree", name, `source = "local"; ${mode}`] as const,
+      ),
+    ];
+    for (const [name] of entries)
+      await host().must(`install -d -o plain /srv/p/${name} && ${plant(`${name}/key`)}`);
+    const { directory, run } = createCircuitFixture(
+      lab,
+      entries
+        .map(([name, kind, path, rest]) => step(name, kind, `path = "/srv/p/${path}"; ${rest}`))
+        .join(""),
+    );
+    const apply = async (content: string, command = "apply -auto-approve") => {
+      mkdirSync(join(directory, "local"), { recursive: true });
+      writeFileSync(join(directory, "local/key"), content);
+      const warnings = (await run(command)).matchAll(/(\w+)\/key already exists and belongs to the (\w+)/g);
+      return Object.fromEntries([...warnings].map(([, name, reader]) => [name, reader]));
+    };
+    expect(await apply("first")).toEqual({
+      source: "user",
+      content: "user",
+      group: "group",
+      tree: "user",
+      tree_group: "group",
+    });
+    expect(await apply("second", "plan")).toEqual({});
+    await host().must(`${plant("source/key")} && ${plant("tree/key")}`);
+    expect(await apply("first", "plan")).toEqual({ source: "user", tree: "user" });
   });
 });

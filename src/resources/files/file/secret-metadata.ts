@@ -6,12 +6,15 @@
 import {
   type CheckRequest,
   type Diagnostic,
+  definiteValue,
   type FileFacts,
   isFile,
   type ModifyRequest,
   metadataSettingNames,
   observeMetadata,
   type PartialValues,
+  type PathFacts,
+  type PlanContext,
   type PlanRequest,
   resolveMode,
   setIdBits,
@@ -49,27 +52,50 @@ export function pinAdoptedMetadata({
   );
 }
 
-/** Warns before a new step writes a secret to a file that is world-readable or belongs to another user. */
+/** Warns before a step first writes a secret or private content to a file that other users can read. */
 export function warnOfAdoptedFile({
   planned,
   prior,
   facts,
   context,
 }: CheckRequest<FileSettings, FileFacts | null>): readonly Diagnostic[] {
-  if (prior && usesSecretForm(prior) && prior.path === planned.path) return [];
-  if (!usesSecretForm(planned) || facts?.kind !== "file" || !isFile(facts, planned)) return [];
-  const { path, owner, mode } = planned;
+  if (facts?.kind !== "file" || !isFile(facts, planned)) return [];
+  const { path, owner, group, mode } = planned;
+  const bits = typeof mode === "string" ? (resolveMode(mode) ?? 0) : facts.mode;
+  if (!usesSecretForm(planned)) {
+    const get = (name: "owner" | "group" | "mode") => (context?.isConfigured?.(name) ? planned[name] : null);
+    // A file that has the previous content is the one that Conn3x wrote, or comes from someone who could read that file.
+    const isIntact = prior?.path === path && !context?.hasDrifted?.("sha256");
+    if (get("mode") === null || bits & 0o004 || (isIntact && !(facts.mode & 0o004))) return [];
+    const named = { owner: get("owner"), group: get("group") };
+    return warnAboutKeptReader(path, facts, { ...named, bits }, context);
+  }
+  if (prior && usesSecretForm(prior) && prior.path === path) return [];
   const isNamed = typeof owner === "string";
   if (isNamed && facts.shared && observeMetadata(facts, { owner }).owner !== owner) return [];
   const advice =
     'The file already exists, so it keeps its world-readable mode. Set "mode", for example to "0600".';
-  // A user can rename a file that their group can read to the path. The owner's private group adds no reader.
-  const bits = typeof mode === "string" ? (resolveMode(mode) ?? 0) : facts.mode;
-  const keepsGroup = facts.shared && typeof planned.group !== "string" && facts.group !== facts.owner;
-  const group = keepsGroup && bits & 0o040 ? { uid: facts.gid, owner: facts.group } : undefined;
-  const ownerWarnings = isNamed ? [] : warnAboutSecretOwner(path, facts, "owner", context);
+  const named = { owner: isNamed ? facts.owner : null, group: definiteValue(group) ?? null };
   return [
-    ...(ownerWarnings.length > 0 ? ownerWarnings : warnAboutSecretOwner(path, group, "group", context)),
+    ...warnAboutKeptReader(path, facts, { ...named, bits }, context),
     ...(typeof mode === "string" ? [] : warnAboutReadableSecret(planned, path, { file: facts }, advice)),
   ];
+}
+
+/**
+ * Warns if an existing file keeps an untrusted owner or group that can read it.
+ *
+ * @param desired the permission bits, and the owner and group of the step, which are null if it does not set them
+ */
+export function warnAboutKeptReader(
+  path: string,
+  file: Pick<PathFacts, "uid" | "gid" | "owner" | "group" | "shared">,
+  desired: { readonly owner: unknown; readonly group: unknown; readonly bits: number },
+  context: PlanContext | undefined,
+): readonly Diagnostic[] {
+  const warnings = desired.owner === null ? warnAboutSecretOwner(path, file, "owner", context) : [];
+  // A user can rename a file that their group can read to the path. The owner's private group adds no reader.
+  const keepsGroup = file.shared && desired.group === null && file.group !== (desired.owner ?? file.owner);
+  if (warnings.length > 0 || !keepsGroup || !(desired.bits & 0o040)) return warnings;
+  return warnAboutSecretOwner(path, { uid: file.gid, owner: file.group }, "group", context);
 }

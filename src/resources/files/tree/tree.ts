@@ -40,8 +40,10 @@ import {
   getPlannedNames,
   warnAboutPurge,
 } from "../directory/entries-to-fix-or-purge.ts";
+import { warnAboutKeptReader } from "../file/secret-metadata.ts";
 import { claimTree } from "./claims.ts";
 import { describeChangedPaths, describeEntries, listExtraEntries, readValues } from "./compare.ts";
+import type { TreeEntry } from "./entry.ts";
 import { purgeFollowUp, type TreeFacts, treeQuery } from "./facts.ts";
 import { getStoredEntries, parseManifest, planFiles, settingsOutsideManifest } from "./manifest.ts";
 import { describeTreeRemoval, refuseUnreadable, removeTree, updateTree } from "./operations.ts";
@@ -173,7 +175,32 @@ function reportUnreadable({
   return canCheck(settings) ? [toPlanError(refusal)] : [];
 }
 
-function checkPlan({ planned, facts, prior }: CheckRequest<TreeSettings, TreeFacts | null>): Problems {
+/** Warns about the private files that keep another user's access, unless they are as the last apply left them. */
+function warnOfAdoptedFiles({
+  planned,
+  facts,
+  prior,
+  context,
+}: CheckRequest<TreeSettings, TreeFacts | null>) {
+  const getPrivateBits = (entry?: TreeEntry) =>
+    entry?.type === "file" && !((entry.bits ?? 0o004) & 0o004) ? entry.bits : undefined;
+  const warnings = new Map<string, readonly Diagnostic[]>();
+  parseManifest(planned).forEach((entry, name) => {
+    const [bits, found] = [getPrivateBits(entry), facts?.entries.get(name)];
+    if (bits === undefined || found?.kind !== "file" || found.link || facts?.isOverridden?.(name, "owner"))
+      return;
+    if (getPrivateBits(parseManifest(prior ?? {}).get(name)) !== undefined) return;
+    // One file stands for all that have the same owners.
+    const owners = `${found.uid}:${found.gid}`;
+    if (warnings.get(owners)?.length) return;
+    const file = context?.mayBeTrusted?.(found.owner) === false ? { ...found, shared: true as const } : found;
+    warnings.set(owners, warnAboutKeptReader(`${planned.path}/${name}`, file, { ...planned, bits }, context));
+  });
+  return [...warnings.values()].flat();
+}
+
+function checkPlan(request: CheckRequest<TreeSettings, TreeFacts | null>): Problems {
+  const { planned, facts, prior } = request;
   if (facts === null || !canCheck(planned)) return [];
   const [first] = updateTree(planned, facts, prior);
   const copied = getStoredEntries(prior ?? {});
@@ -181,6 +208,7 @@ function checkPlan({ planned, facts, prior }: CheckRequest<TreeSettings, TreeFac
   return [
     ...(first?.do === "refuse" ? [toPlanError(first)] : []),
     ...(extra.length > 0 ? warnAboutUnsafeEntry(facts) : []),
+    ...warnOfAdoptedFiles(request),
     ...warnAboutPurge(planned, extra.filter((name) => !copied.has(name)).sort(), "exclude"),
   ];
 }
