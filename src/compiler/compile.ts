@@ -25,6 +25,7 @@ import {
   findUndeclared,
   findUndeclaredDependencies,
 } from "./check/references.ts";
+import { createSkippedSecretChecks } from "./check/skipped-secrets.ts";
 import {
   findResultReferences,
   findUnavailableResults,
@@ -151,9 +152,12 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
     if (!reported.has(positionKey(problem))) report(problem);
   };
   const results = checkReferences(declared, skipped, options.kinds, { report, reportNew });
+  const withSecretChecks = createSkippedSecretChecks(results, declared);
   const addChecks = <T extends Pick<CompiledMembers, "resources">>(objects: T): T => ({
     ...objects,
-    resources: objects.resources.map((one) => withResultChecks(one, results, options.kinds)),
+    resources: objects.resources.map((one) =>
+      withResultChecks(withSecretChecks(one), results, options.kinds),
+    ),
   });
   const compiled = circuits.map(({ circuit }) => {
     const { moves } = found.circuits.find(({ name }) => name === circuit.name)!;

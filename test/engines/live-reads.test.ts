@@ -106,6 +106,55 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     },
   );
 
+  test.for(["embedded", "plain"] as const)(
+    "%s: fails in the plan if an enabled step uses the secret result of a skipped step",
+    async (runner) => {
+      const { apply, read, path, expectEmptyPlan } = openProject(engine, runner);
+      const secret = 'run = "echo hunter2"\nsensitive = true';
+      const token = "step.token.sensitive_stdout";
+      const stored = `${secret}\nstore_sensitive_stdout = true`;
+      const use = (name: string, settings: string, args = "") =>
+        step(name, "command", `${log(`${name}=$T`)}\n${settings}`, args);
+      const pass = (value: string) => `secret_environment = { T = ${value}, UNSET = null }`;
+      const text = (members: string) =>
+        circuit(
+          step("token", "command", stored, "when = false") +
+            step("query", "query", secret, "when = false") +
+            step("live", "command", stored.replace("echo", "touch ${local.root}/log; echo")) +
+            members,
+          'locals { env = { T = circuit.web.steps.token["a"].sensitive_stdout, OTHER = "other" } }',
+        );
+      const users = {
+        direct: pass(token),
+        stdin: `stdin = ${token}`,
+        read: pass("step.query.sensitive_stdout"),
+        chosen: pass(`host.name == "a" ? ${token} : null`),
+        merged: "secret_environment = merge(local.env, { U = step.live.sensitive_stdout })",
+        selected: pass("local.env.T"),
+      };
+      const failing = Object.entries(users).map(([name, settings]) => use(name, settings));
+      // Both engines evaluate the same conditions, so the slower one gets a sample.
+      for (const members of runner === "plain" ? failing.slice(-2, -1) : failing) {
+        const output = (await apply(text(members), 1)).replace(/\s+/g, " ");
+        expect(output).toMatch(/"sensitive_stdout" of web \/ (token|query) is null/);
+        // The step "live" would have written the log if the apply had begun.
+        expect(existsSync(path("log"))).toBe(false);
+      }
+      await apply(
+        text(
+          use("disabled", pass(token), "when = false") +
+            use("unchosen", pass(`host.name == "b" ? ${token} : null`)) +
+            use("tested", pass(`${token} != null ? ${token} : "tested"`)) +
+            use("default", pass(`coalesce(${token}, "default")`)) +
+            use("other", pass("local.env.OTHER")) +
+            use("ran", pass("step.live.sensitive_stdout"), "when = null"),
+        ),
+      );
+      expect(read("log")).toBe("unchosen=\ntested=tested\ndefault=default\nother=other\nran=hunter2\n");
+      await expectEmptyPlan();
+    },
+  );
+
   test("skips a step whose for_each is an unevaluated inventory value", async () => {
     const { workspace, apply, expectEmptyPlan } = openProject(engine, "embedded");
     workspace.write("hosts.yml", 'all: { hosts: { a: { later: "{{ from_a_role }}" } } }');
