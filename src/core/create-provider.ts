@@ -163,6 +163,7 @@ export function createProvider({
     const finish = (response: ApplyResponse): ApplyResponse => {
       // The step may have changed a source directory that a later step only plans during the apply.
       context.localTrees.clear();
+      secrets.register(schema, response.state);
       const advised = withBecomeAdvice(context.configured.now, request, response);
       return maskSecrets(
         { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },
@@ -211,7 +212,9 @@ export function createProvider({
       if (request.readInEngine !== undefined) return request.readInEngine();
       const source = dataSources.get(request.type)!;
       const requestSecrets = secrets.register(source.schema, request.config, request.sensitivePaths);
-      return maskSecrets(await readData(context, source, request), requestSecrets);
+      const response = await readData(context, source, request);
+      secrets.register(source.schema, response.state, response.sensitivePaths);
+      return maskSecrets(response, requestSecrets);
     },
     upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
     async readResource(request) {

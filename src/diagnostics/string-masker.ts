@@ -17,7 +17,14 @@ export interface StringMasker {
    * @param isTruncated whether the text was cut off. If so, a partial secret at the end of the text is masked too.
    */
   hide(text: string, isTruncated?: boolean): string;
+  /** Returns the parts of `text` that {@link hide} replaces. They may overlap. */
+  find(text: string, isTruncated?: boolean): readonly TextSpan[];
+  /** Returns the offset from which the rest of `text` is the start of a registered string, or the length of `text`. */
+  findPartialMatchAtEnd(text: string): number;
 }
+
+/** The offset of the first character of a part of a text, and the offset after its last character. */
+export type TextSpan = readonly [start: number, end: number];
 
 /**
  * The default minimum length of a secret to mask. Masking a shorter one would also blank out parts of ordinary words,
@@ -33,12 +40,13 @@ export const defaultMinMaskLength = 4;
 export function createStringMasker(mask: string, minLength = defaultMinMaskLength): StringMasker {
   const all = new Set<string>();
   const index = new StringSearchTrie(minLength);
-  /** A sorted copy of the strings to mask, for binary search. It is discarded whenever a string is added. */
-  let sorted: readonly string[] | undefined;
+  /** The strings to mask, for binary search. They are sorted again on the first search after an addition. */
+  const sorted: string[] = [];
+  let sortedCount = 0;
   let longest = 0;
 
   const findPartialMatchAtEnd = (text: string): number => {
-    sorted ??= [...all].sort(compareCodeUnits);
+    if (sortedCount < sorted.length) sortedCount = sorted.sort(compareCodeUnits).length;
     for (let at = Math.max(0, text.length - longest + 1); at < text.length; at++) {
       const rest = text.slice(at);
       if (sorted[lowerBound(sorted, rest)]?.startsWith(rest)) return at;
@@ -46,30 +54,39 @@ export function createStringMasker(mask: string, minLength = defaultMinMaskLengt
     return text.length;
   };
 
+  const find: StringMasker["find"] = (text, isTruncated = false) => {
+    if (all.size === 0) return [];
+    const end = isTruncated ? findPartialMatchAtEnd(text) : text.length;
+    const spans: TextSpan[] = end < text.length ? [[end, text.length]] : [];
+    for (let at = 0; at < end; at++)
+      for (const { length } of index.findAt(text, at) ?? []) spans.push([at, at + length]);
+    return spans;
+  };
+
   return {
     add(text) {
       if (text.length < minLength || all.has(text)) return;
       all.add(text);
-      sorted = undefined;
+      sorted.push(text);
       longest = Math.max(longest, text.length);
       index.add(text);
     },
-    hide(text, isTruncated = false) {
-      if (all.size === 0) return text;
-      const end = isTruncated ? findPartialMatchAtEnd(text) : text.length;
-      let shown = "";
-      /** The offset up to which the text has been copied or masked. */
-      let done = 0;
-      for (let at = 0; at < end; at++) {
-        const length = index.findAt(text, at)?.reduce((most, one) => Math.max(most, one.length), 0) ?? 0;
-        if (length === 0 || at + length <= done) continue;
-        if (at >= done) shown += text.slice(done, at) + mask;
-        done = at + length;
-      }
-      if (end === text.length) return shown + text.slice(done);
-      return done > end ? shown : `${shown}${text.slice(done, end)}${mask}`;
-    },
+    hide: (text, isTruncated) => maskSpans(text, find(text, isTruncated), mask),
+    find,
+    findPartialMatchAtEnd,
   };
+}
+
+/** Replaces parts of a text with `mask`. Overlapping parts are replaced by a single mask. */
+export function maskSpans(text: string, spans: readonly TextSpan[], mask: string): string {
+  let shown = "";
+  /** The offset up to which the text has been copied or masked. */
+  let done = 0;
+  for (const [start, end] of spans.toSorted(([a], [b]) => a - b)) {
+    if (start >= done) shown += text.slice(done, start) + mask;
+    done = Math.max(done, end);
+  }
+  return shown + text.slice(done);
 }
 
 const compareCodeUnits = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);

@@ -50,7 +50,7 @@ export const labelInvisibleCharacters = (text: string): string =>
     (character) => `‹U+${character.codePointAt(0)!.toString(16).toUpperCase().padStart(4, "0")}›`,
   );
 
-const controlSequences = {
+export const controlSequences = {
   /**
    * Matches the control sequences (CSI), command strings (OSC) and character set selections of ECMA-48 and ECMA-35. The
    * output may end in the middle of one.

@@ -9,7 +9,7 @@ import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
 import { evaluate } from "../lang/eval/evaluate.ts";
 import type { InstanceKey } from "../values/address.ts";
 import { getPath, isWhollyKnown } from "../values/nested-values.ts";
-import { collectStrings, markedStrings } from "../values/secrets/secret-registry.ts";
+import { collectStrings } from "../values/secrets/secret-registry.ts";
 import { isUnknown } from "../values/value.ts";
 import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
 import { addFailingHosts } from "./evaluate/add-hosts-to-errors.ts";
@@ -186,7 +186,6 @@ export function maskConfiguredSecrets(
   const { provider } = options;
   const problems = new DiagnosticCollector();
   const loaded = loadTolerantly({ ...options, decrypts: true }, problems);
-  provider.maskInMessages([...loaded.evalContext.variables.values()].flatMap(markedStrings));
   const values = new ResourceValueStore();
   const scopes = createScopeFactory(loaded.evalContext, values, (problem) => problems.report(problem));
   // The provider registers the settings that are sensitive in the schema when it validates an instance.

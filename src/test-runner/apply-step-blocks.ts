@@ -1,7 +1,6 @@
 /** @module Applies the `setup` and `read` blocks of a run, which are not part of the module's state. */
 import type { Scope } from "../lang/eval/scope.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
-import { findRegisteredSecrets } from "../values/secrets/secret-registry.ts";
 import { compileRoot, type Line, printBlock, printValue } from "./generated-root.ts";
 import { printHosts, type TestHost } from "./hosts/test-hosts.ts";
 import { throwIfFailed } from "./test-failure.ts";
@@ -35,18 +34,11 @@ export async function applyStepBlocks(
     throwIfFailed(root.relocate(root.configuration.diagnostics));
     const { instances, diagnostics } = await new TestState().execute("apply", root, connections);
     // The plan warns about a failing read, and the apply then reports the same problem as an error.
-    const errors = diagnostics.filter(({ severity }) => severity === "error");
-    throwIfFailed(errors.map((error) => ({ ...error, detail: maskSecrets(error.detail) })));
+    throwIfFailed(diagnostics.filter(({ severity }) => severity === "error"));
     results.push(...instances);
   }
   return results;
 }
-
-/** The provider masks only the secrets of the steps that it has seen, but these steps can print those of the module. */
-const maskSecrets = (text: string): string =>
-  [...findRegisteredSecrets([text])]
-    .sort((a, b) => b.length - a.length)
-    .reduce((masked, secret) => masked.replaceAll(secret, "(sensitive value)"), text);
 
 const printItems = (items: StepBlock["items"], scope: Scope): readonly Line[] =>
   items.flatMap((item): readonly Line[] => {

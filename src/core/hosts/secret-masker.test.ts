@@ -189,5 +189,5 @@ test.each(["\u001b", "␛"])("masks a secret that is split by colour codes that 
   const detail = `${esc}[01;31m${esc}[Kcorrect${esc}[m${esc}[K-horse-battery`;
   const error = { severity: "error", code: "operation-failed", summary: "Failed", detail } as const;
   const [masked] = createSecretMasker({}).hide([error], ["correct-horse-battery"]);
-  expect(masked!.detail).toBe("(sensitive value)");
+  expect(masked!.detail).toBe(`${esc}[01;31m${esc}[K(sensitive value)`);
 });

@@ -4,8 +4,8 @@
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
-import { stripControlSequences } from "../../diagnostics/terminal-text.ts";
-import { createRedactor, type SessionPool } from "../../host/ssh/index.ts";
+import { createRedactor, type Redactor } from "../../diagnostics/redactor.ts";
+import type { SessionPool } from "../../host/ssh/index.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
@@ -14,6 +14,7 @@ import type { BlockSchema } from "../../values/schema/schema.ts";
 import {
   collectStrings,
   findRegisteredSecrets,
+  globalSecretLength,
   registerSensitiveSettings,
 } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
@@ -53,12 +54,6 @@ const loginPath = at("ssh");
 export const mask = "(sensitive value)";
 
 /**
- * The minimum and maximum length of a secret that is masked in all diagnostics, not just those of its own resource.
- * Masking a short value such as `true` would garble ordinary text, and very long values are never quoted in full.
- */
-const globalSecretLength = { least: 8, most: 64 * 1024 };
-
-/**
  * Creates an empty secret masker.
  * @param lacksSensitivePaths set if the engine does not report which values are sensitive. Every setting is then
  *   scanned for known secrets.
@@ -67,45 +62,33 @@ export function createSecretMasker(
   { conceal, maskLogins = (text) => text }: Pick<SessionPool, "conceal" | "maskLogins">,
   lacksSensitivePaths = false,
 ): SecretMasker {
-  const globalRedactor = createRedactor(mask);
-  /** The secrets that are not in the redactor yet. They are added lazily because most runs produce no diagnostics. */
-  const learned = new Set<string>();
-  const addLearned = (): void => {
-    for (const text of learned) globalRedactor.add(text);
-    learned.clear();
-  };
+  const runRedactor = createRedactor(mask);
   const registerStrings = (texts: readonly string[]): void => {
     if (conceal !== undefined) for (const text of [...texts, ...findRegisteredSecrets(texts)]) conceal(text);
-    for (const text of texts) {
-      if (text.length >= globalSecretLength.least && text.length <= globalSecretLength.most)
-        learned.add(text);
-    }
+    for (const text of texts)
+      if (text.length >= globalSecretLength.min && text.length <= globalSecretLength.max)
+        runRedactor.add(text);
+  };
+  /** Adds the secrets of a request, which may be too short or too long to be masked in the whole run. */
+  const createRequestRedactor = (own: readonly string[]): Redactor => {
+    const redactor = createRedactor(mask, runRedactor);
+    for (const text of [...own, ...findRegisteredSecrets(own)]) redactor.add(text);
+    return redactor;
   };
   const createTextMask = (own: readonly string[]) => {
-    addLearned();
-    const requestRedactor = createRedactor(mask);
-    for (const text of [...own, ...findRegisteredSecrets(own)]) requestRedactor.add(text);
-    const conceal = (text: string): string => globalRedactor.conceal(requestRedactor.conceal(text));
-    return (text: string): string => {
-      // Programs such as `grep --color` insert escape sequences into a secret.
-      const masked = conceal(text);
-      const plain = stripControlSequences(masked, "message");
-      const hidden = plain === masked ? plain : conceal(plain);
-      return hidden === plain ? masked : hidden;
-    };
+    const redactor = createRequestRedactor(own);
+    return (text: string): string => redactor.conceal(text);
   };
   return {
     registerStrings,
     createTextMask,
     createOutputMask(own, output) {
-      addLearned();
-      const redactor = createRedactor(mask);
-      for (const text of own) redactor.add(text);
+      const redactor = createRequestRedactor(own);
       if (redactor.hasShortSecret()) return undefined;
       // A command may print a single line of a secret, such as a private key.
       for (const text of [...own, ...findRegisteredSecrets([...own, output])])
-        for (const part of new Set([text, ...text.split(/[\r\n]+/)])) redactor.add(part);
-      return (text, isCut) => maskLogins(globalRedactor.conceal(redactor.conceal(text, isCut), isCut));
+        for (const part of [text, ...text.split(/[\r\n]+/)]) redactor.add(part);
+      return (text, isCut) => maskLogins(redactor.conceal(text, isCut));
     },
     register(schema, object, paths = []) {
       const values: Value[] = [];

@@ -1,12 +1,11 @@
 /**
- * @module Redacts sensitive values from the provider's errors and warnings. The provider cannot do this itself, because
- * its inputs do not indicate which values are sensitive.
+ * @module Redacts the sensitive values of one object from the provider's errors and warnings. A validation request does
+ * not indicate which values are sensitive, so the provider masks only those that are already known in the whole run.
  */
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
-import { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
-import { secretVariants } from "../../diagnostics/secret-variants.ts";
-import { createStringMasker, defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
+import { createRedactor } from "../../diagnostics/redactor.ts";
+import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { removeSuggestions } from "../../diagnostics/suggestions.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { getPath } from "../../values/nested-values.ts";
@@ -26,11 +25,9 @@ export function withoutSecrets(
   marks: readonly ValuePathWithMarks[],
 ): readonly Diagnostic[] {
   if (marks.length === 0 || diagnostics.length === 0) return diagnostics;
-  const hidden = createStringMasker("(sensitive value)");
+  const { add, conceal: hide } = createRedactor("(sensitive value)");
   const secrets = marks.flatMap(({ path }) => stringsAtPath(object, path));
-  for (const text of [...secrets, ...findRegisteredSecrets(secrets)].flatMap(secretVariants))
-    listSecretEncodings(text).forEach(hidden.add);
-  const { hide } = hidden;
+  for (const text of [...secrets, ...findRegisteredSecrets(secrets)]) add(text);
   // Masking a very short secret would also mask parts of ordinary words, so replace the diagnostic's entire detail
   // instead.
   const hidesSetting = ({ attribute = [] }: Diagnostic): boolean =>
@@ -53,7 +50,8 @@ export function withoutSecrets(
     return {
       ...maskShortReason(diagnostic, hide),
       summary: hide(summary),
-      detail: reported === text ? text : removeSuggestions(reported),
+      // The provider may have masked the value already. A suggestion of a similar name would reveal it.
+      detail: reported.includes("(sensitive value)") ? removeSuggestions(reported) : reported,
     };
   });
 }

@@ -5,7 +5,7 @@
 import { hostname } from "node:os";
 import { version } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { createRedactor } from "../../host/ssh/index.ts";
+import { createRedactor } from "../../diagnostics/redactor.ts";
 import { getLocalUser } from "../../platform/process/local-user.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";

@@ -15,7 +15,6 @@ import { readState } from "../../engine/state/read-state.ts";
 import { MutableState } from "../../engine/state/state.ts";
 import type { StateStore } from "../../engine/state/store.ts";
 import { serializeState } from "../../engine/state/write-state.ts";
-import { markedStrings } from "../../values/secrets/secret-registry.ts";
 import { haveSameData } from "../../values/value-equality.ts";
 import { checkZones } from "./check-zones.ts";
 import { createResponseLookup } from "./recorded-responses.ts";
@@ -59,8 +58,6 @@ export async function replayShardPlan(
   if (options.zones !== undefined && !problems.failed)
     problems.reportAll(checkZones(loaded, options.hosts, options.zones, circuits));
   if (problems.failed) return undefined;
-  // The steps of other shards may have written these values to a machine that this shard visits.
-  planning.provider.maskInMessages([...loaded.evalContext.variables.values()].flatMap(markedStrings));
   const provider = replayResponses(
     planning.provider,
     createResponseLookup(planning.provider, recording.responses),

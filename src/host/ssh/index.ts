@@ -37,7 +37,6 @@ export type {
   HostLogEvent,
   HostTracingOptions,
 } from "./trace/host-event.ts";
-export { createRedactor } from "./trace/redactor.ts";
 export type { RunAttribution } from "./session.ts";
 export { createRunAttribution, formatLogLine } from "./system-log.ts";
 export { hiddenFromLog } from "./trace/traced-session.ts";

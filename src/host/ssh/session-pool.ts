@@ -1,6 +1,7 @@
 /** @module Creates, reuses and closes the SSH sessions for one Conn3x run. */
 
 import { createHash } from "node:crypto";
+import { createRedactor } from "../../diagnostics/redactor.ts";
 import { defaultMinMaskLength } from "../../diagnostics/string-masker.ts";
 import { findRegisteredSecrets, registerPublicAddress } from "../../values/secrets/secret-registry.ts";
 import {
@@ -18,7 +19,6 @@ import type { RunAttribution, SessionPool } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
 import { createRunAttribution } from "./system-log.ts";
 import { type HostLogEvent, type HostTracingOptions, mapEventStrings } from "./trace/host-event.ts";
-import { createRedactor } from "./trace/redactor.ts";
 import { tracedSession } from "./trace/traced-session.ts";
 import { tracedTransport } from "./trace/traced-transport.ts";
 import { createTransport } from "./transport/choose-transport.ts";

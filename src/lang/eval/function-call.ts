@@ -267,11 +267,10 @@ function callAndPropagateMarks(
   }
   const marked = withMarks(result, new Set([...(result.marks ?? []), ...marks]));
   const { data } = marked;
-  // If a function such as `format` or `join` embeds a secret in its result, register the secret so that it is masked in
-  // output. Skip functions such as `lookup`, which only select an element, because scanning a large map on every call
-  // would be slow.
+  // A function such as `format` or `jsonencode` embeds a secret in its result, and a program may print it on its own.
+  // Skip functions such as `lookup`, which only select an element, because scanning a large map on every call would be slow.
   if (marked.marks?.size && typeof data === "string" && !definition.params[0]?.allowMarked) {
-    registerSecrets(values.flatMap(markedStrings).filter((secret) => data.includes(secret)));
+    registerSecrets(values.flatMap(markedStrings));
     registerPublicHost(data, values);
   }
   return marked;

@@ -281,7 +281,7 @@ export {
 export { listSecretEncodings } from "../../diagnostics/secret-encodings.ts";
 export { isBinary } from "../../diagnostics/terminal-text.ts";
 export { wildcardRegExp } from "../../lang/regexp/glob.ts";
-export { type Difference, describeEach, excerpt } from "./drift-descriptions.ts";
+export { type Difference, describeEach, excerpt, truncate } from "./drift-descriptions.ts";
 export { hasAnyChange, driftList, listRevertedDrift, truncateDriftList } from "./drift-list.ts";
 export { compileFnmatch } from "../../lang/regexp/glob.ts";
 export {

@@ -2,8 +2,8 @@
  * @module Records the sensitive strings that this process has evaluated, so that they can be masked in output.
  *
  * OpenTofu marks all of `"connect --token=${var.token}"` as sensitive, but a program may print just the token, so the
- * evaluator registers the token here. Lookups return only secrets that occur in the given settings, so unrelated runs
- * are not affected. Secrets stay registered until the process exits, even across several runs started through the API.
+ * evaluator registers the token here, and every redactor masks it. Secrets stay registered until the process exits, even
+ * across several runs started through the API.
  */
 
 import { BigFloat } from "../big-float.ts";
@@ -13,10 +13,13 @@ import type { Value } from "../value.ts";
 import { StringSearchTrie } from "./string-search-trie.ts";
 
 /**
- * The minimum and maximum length of a secret, in characters. Shorter strings are not masked. Longer strings are assumed
- * to be file contents, which are masked line by line.
+ * The minimum and maximum length of a secret that is masked in all diagnostics, not just those of its own resource.
+ * Masking a short value such as `true` would garble ordinary text, and indexing a very long one would take seconds.
  */
-const length = { min: 4, max: 16 * 1024 };
+export const globalSecretLength = { min: 8, max: 1024 * 1024 };
+
+/** The minimum and maximum length of a registered secret, in characters. */
+const length = { min: 4, max: globalSecretLength.max };
 
 /**
  * With this many secrets or fewer, searching for each one directly is faster than using the trie index, especially in
@@ -25,6 +28,7 @@ const length = { min: 4, max: 16 * 1024 };
 const maxUnindexed = 50;
 
 const registered = new Set<string>();
+let inOrder: string[] = [];
 const publicAddresses = new Set<string>();
 let index = new StringSearchTrie(length.min);
 
@@ -37,9 +41,13 @@ export function registerSecrets(secrets: readonly string[]): void {
   for (const secret of secrets) {
     if (secret.length < length.min || secret.length > length.max || registered.has(secret)) continue;
     registered.add(secret);
+    inOrder.push(secret);
     index.add(secret);
   }
 }
+
+/** Returns all registered secrets. Later secrets are appended to the same array. */
+export const listRegisteredSecrets = (): readonly string[] => inOrder;
 
 /**
  * Registers the values of sensitive settings as secrets. A value that contains an already registered secret is skipped,
@@ -53,7 +61,7 @@ export const registerSensitiveSettings = (settings: readonly string[]): void =>
 /** Returns the registered secrets that occur in any of the strings. */
 export function findRegisteredSecrets(strings: readonly string[]): readonly string[] {
   if (registered.size <= maxUnindexed)
-    return [...registered].filter((secret) => strings.some((string) => string.includes(secret)));
+    return inOrder.filter((secret) => strings.some((string) => string.includes(secret)));
   const found = new Set<string>();
   for (const string of strings)
     for (let position = 0; position < string.length; position++)
@@ -87,6 +95,7 @@ export const isPublicAddress = (text: string): boolean =>
 /** Forgets all registered secrets, so that test files in the same process do not affect each other. */
 export function clearSecretRegistry(): void {
   registered.clear();
+  inOrder = [];
   publicAddresses.clear();
   index = new StringSearchTrie(length.min);
 }

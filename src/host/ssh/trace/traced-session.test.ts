@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { createRedactor } from "../../../diagnostics/redactor.ts";
 import { raw } from "../../shell/script.ts";
 import { HostError } from "../host-error.ts";
 import type { HostSession } from "../host-session.ts";
@@ -8,7 +9,6 @@ import { createSessionPool } from "../session-pool.ts";
 import { noAccess } from "../testing/no-access.ts";
 import type { Transport } from "../transport/transport.ts";
 import type { HostLogEvent } from "./host-event.ts";
-import { createRedactor } from "./redactor.ts";
 import { hiddenFromLog, tracedSession } from "./traced-session.ts";
 
 const login = resolveLogin({ address: "192.0.2.1", host: "web1" });

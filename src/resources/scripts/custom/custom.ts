@@ -27,6 +27,7 @@ import {
   requireAccounts,
   type Show,
   type Stored,
+  truncate,
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { buildInvocation } from "../command/invocation.ts";
@@ -223,5 +224,5 @@ function explainMismatch(
     "After the create or update script has run, the read script must exit with status 0 and print the desired state.";
   if (after.state !== "present" || after.facts === null || settings.want === null) return rule;
   const printed = observe(after.facts, settings).want ?? settings.want;
-  return `${rule}${show(` It printed ${quoted(printed.slice(0, 500))}.`)}`;
+  return `${rule}${show(` It printed ${quoted(truncate(printed, 500))}.`)}`;
 }

@@ -27,6 +27,7 @@ import {
   reportReadFailure,
   type Show,
   type Stored,
+  truncate,
   tryParseJson,
   type ValidateRequest,
 } from "../../framework/index.ts";
@@ -206,6 +207,6 @@ function explainMismatch(
 ): string {
   if (after.state !== "present" || after.facts === null)
     return "Check that a GET request to the configured URL returns the object.";
-  const returned = quoted(observedBody(after.facts.body, settings).slice(0, 500));
+  const returned = quoted(truncate(observedBody(after.facts.body, settings), 500));
   return `If the server rewrites or omits some values, list their paths in "ignore". If the object is nested inside the response, set "select" to its path.${show(` The server returned ${returned}.`)}`;
 }

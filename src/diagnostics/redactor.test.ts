@@ -1,6 +1,7 @@
 import fc from "fast-check";
-import { describe, expect, test } from "vitest";
-import { quote } from "../../shell/script.ts";
+import { afterEach, describe, expect, test } from "vitest";
+import { quote } from "../host/shell/script.ts";
+import { clearSecretRegistry, registerSecrets } from "../values/secrets/secret-registry.ts";
 import { createRedactor } from "./redactor.ts";
 
 const redactorWith = (...secrets: string[]) => {
@@ -47,6 +48,32 @@ describe("conceal", () => {
         }
       }),
     );
+  });
+});
+
+describe("with secrets in the registry", () => {
+  afterEach(clearSecretRegistry);
+
+  test.each([
+    ["masks a secret that was not added", "a correct-horse b", "a (secret) b"],
+    ["masks an encoded secret", Buffer.from("correct-horse").toString("hex"), "(secret)"],
+    ["masks a wrapped secret", "a\n  corr\r\n  ect-ho\n  rse b\nc", "a\n  (secret) b\nc"],
+    ["masks a shortened secret", "a... correct-h... b correct-ho…", "a... (secret)... b (secret)…"],
+    ["masks a secret that overlaps an added one", "a correct-horse-shoe b", "a (secret) b"],
+    ["keeps a short value", "root is correct...", "root is correct..."],
+  ])("%s", (_, text, expected) => {
+    const { conceal } = redactorWith("horse-shoe");
+    // The index must take up secrets that are registered after its first use.
+    conceal("...");
+    registerSecrets(["correct-horse", "root"]);
+    expect(conceal(text)).toBe(expected);
+  });
+
+  test("indexes thousands of secrets once for all redactors", () => {
+    const secrets = Array.from({ length: 2000 }, (_, index) => `Token/${index}/of-a-host`);
+    registerSecrets(secrets);
+    for (const secret of secrets)
+      expect(createRedactor().conceal(`a ${secret}\nb...`)).toBe("a (secret)\nb...");
   });
 });
 
