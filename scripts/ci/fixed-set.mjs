@@ -43,6 +43,7 @@ export const fixedSet = findTestFiles([
   // Leaked secrets
   "test/contract/secrets",
   "test/contract/write-only",
+  "test/e2e/secrets/failure-output",
   "test/e2e/secrets/planted-secrets",
 
   // Attacks
