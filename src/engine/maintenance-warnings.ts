@@ -2,7 +2,7 @@
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { isIdle } from "../revision/forecast.ts";
-import { getActionPhase, runsBeforeAction } from "../revision/maintenance-change.ts";
+import { getActionPhase, runsBeforeAction } from "../revision/handlers/maintenance-change.ts";
 import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
 import { groupBy } from "../values/group-by.ts";

@@ -2,8 +2,8 @@
 
 import { compareText } from "../values/set-order.ts";
 import type { Value } from "../values/value.ts";
-import { isMarkedAsPending } from "./handler-triggers.ts";
-import { getMaintenancePhase } from "./maintenance-action.ts";
+import { getMaintenancePhase } from "./handlers/maintenance-action.ts";
+import { isMarkedAsPending } from "./handlers/markers.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
 import { getFields } from "./proposed-new-state.ts";
 

@@ -11,9 +11,6 @@ import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } fro
 import { valuesEqual } from "../values/value-equality.ts";
 import { getFields, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
-/** The revision of every step with an object that an external engine creates as skipped. It stands for no object. */
-export const skippedRevision = "0000000000000000";
-
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
 export function isSkippedByCondition(config: ResourceAttributesAndBlocks): boolean | undefined {
   const when = config.get("when");

@@ -6,7 +6,7 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { ApplyOutcome, FailedInstance, Plan, PlannedChange } from "../../engine/index.ts";
 import { type AppliedChangeResult, classifyEffect } from "../../engine/json/index.ts";
-import { getActionPhase } from "../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";

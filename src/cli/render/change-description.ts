@@ -5,7 +5,7 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { changesHost, classifyEffect, explainReasons } from "../../engine/json/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { hasFinalRun, type KeepOnHostReason, type Reason } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { formatPath, type Path } from "../../values/path.ts";

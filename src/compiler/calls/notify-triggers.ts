@@ -6,7 +6,7 @@
 
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
-import { skippedRevision } from "../../resources/framework/triggers.ts";
+import { skippedRevision } from "../../revision/handlers/markers.ts";
 import type { CircuitDeclaration, ModuleCallDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import { buildInstancesOnHost } from "../lower/step-instances.ts";

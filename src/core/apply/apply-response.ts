@@ -3,7 +3,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { toOnboardedRevision } from "../../revision/onboarded-revision.ts";
+import { toOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { setPath } from "../../values/nested-values.ts";

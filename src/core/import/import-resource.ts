@@ -7,7 +7,7 @@ import { withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
-import { toOnboardedRevision } from "../../revision/onboarded-revision.ts";
+import { toOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { convert } from "../../values/convert.ts";

@@ -8,7 +8,7 @@
  */
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getMaintenanceField, getMaintenancePhase } from "../../revision/maintenance-action.ts";
+import { getMaintenanceField, getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";

@@ -1,7 +1,7 @@
 /** @module Describes what a handler or a reboot does, which the action on its instance does not convey. */
 import { toDisplayed } from "../../resources/framework/hook-requests.ts";
 import { kinds, maintenanceRecordType } from "../../resources/index.ts";
-import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { getActionPhase, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { toPlain } from "../../values/plain-data.ts";

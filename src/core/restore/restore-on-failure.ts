@@ -13,9 +13,9 @@ import {
 import type { Script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
-import { listTriggers, pendingTrigger } from "../../revision/handler-triggers.ts";
+import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { hasFinalRun } from "../../revision/plan-decision.ts";
-import { skippedRevision } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";

@@ -3,7 +3,8 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
-import { isMarkedAsPending, listTriggers } from "../../revision/handler-triggers.ts";
+import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { appliesObject, findHost } from "../forecast/instance-transition.ts";

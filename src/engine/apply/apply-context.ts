@@ -4,7 +4,7 @@
 
 import { type ApplyResponse, failureReason, isConnectionFailure, type Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { isOnboardedRevision } from "../../revision/onboarded-revision.ts";
+import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, isSkipped, wasSkipped } from "../../revision/skipped-instances.ts";

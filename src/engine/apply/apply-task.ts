@@ -2,7 +2,7 @@
 
 import type { StepBatchProviderMethods } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { getActionPhase } from "../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";

@@ -1,4 +1,4 @@
-import { isOnboardedRevision } from "../../revision/onboarded-revision.ts";
+import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { confirmOutcome } from "../../revision/onboarding-decision.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getRevision } from "../plan/idle-revisions.ts";

@@ -6,7 +6,7 @@ import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { hasFinalRun, isCertainlyKept, recreatesObject } from "../../revision/plan-decision.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";

@@ -7,7 +7,7 @@
 
 import { hasLaterEdits } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { markAsPending, pendingTrigger } from "../../revision/handler-triggers.ts";
+import { markAsPending, pendingTrigger } from "../../revision/handlers/markers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";

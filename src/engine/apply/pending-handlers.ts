@@ -7,8 +7,8 @@
 import { maintenanceRecordType } from "../../compiler/index.ts";
 import { isHostLevelDiagnostic, meetsHandlerNeed } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { isMarkedAsPending } from "../../revision/handler-triggers.ts";
-import { getActionPhase } from "../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
+import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";

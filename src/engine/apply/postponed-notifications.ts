@@ -4,7 +4,7 @@
  * if that step were removed before the handler runs.
  */
 import type { ApplyResponse } from "../../core/index.ts";
-import { markAsPending } from "../../revision/handler-triggers.ts";
+import { markAsPending } from "../../revision/handlers/markers.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { boolValue, isNull } from "../../values/value.ts";

@@ -6,7 +6,7 @@
  */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isMarkedAsPending } from "../../revision/handler-triggers.ts";
+import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";

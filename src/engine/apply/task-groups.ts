@@ -3,7 +3,7 @@
  * follow, ordered by step, by host batch or by host. Deposed objects are deleted last.
  */
 
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";

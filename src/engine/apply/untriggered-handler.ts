@@ -6,7 +6,7 @@
 import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
-import { getActionPhase } from "../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";

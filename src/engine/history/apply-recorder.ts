@@ -1,7 +1,7 @@
 /** @module Records the apply of a plan, with any engine. */
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";

@@ -1,7 +1,7 @@
 /** @module Determines the result of each planned change from the events of an apply. */
 
 import { unmarkIdle } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Event } from "../event.ts";

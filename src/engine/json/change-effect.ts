@@ -4,7 +4,7 @@ import { declaresAbsence, isCheck } from "../../core/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";

@@ -4,8 +4,8 @@
  */
 
 import { maintenanceRecordType } from "../../compiler/index.ts";
-import { getMaintenancePhase } from "../../revision/maintenance-action.ts";
-import { type ActionChange, getActionPhase } from "../../revision/maintenance-change.ts";
+import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
+import { type ActionChange, getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { StepIdentity } from "../../values/step-name.ts";

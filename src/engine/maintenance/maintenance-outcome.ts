@@ -1,6 +1,6 @@
 /** @module Adds the hosts that an apply has left in maintenance to its outcome. */
 
-import { getActionPhase, runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { getActionPhase, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
 import { drainsRemovedHost } from "./actions.ts";

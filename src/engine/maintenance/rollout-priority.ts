@@ -2,7 +2,7 @@
 
 import { maintenanceRecordType } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
-import { runsBeforeAction } from "../../revision/maintenance-change.ts";
+import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";

@@ -6,7 +6,7 @@
 import { decodePrivate } from "../../core/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
-import { listTriggers } from "../../revision/handler-triggers.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import type { Value } from "../../values/value.ts";

@@ -2,7 +2,7 @@
 
 import type { DeferredError, PlanResponse, RealNames } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ActionChange } from "../../revision/maintenance-change.ts";
+import type { ActionChange } from "../../revision/handlers/maintenance-change.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
 import { markPaths, type ValuePathWithMarks, withMarks } from "../../values/marks.ts";

@@ -1,8 +1,8 @@
 /** @module Handles dependencies on instances that a targeted run excludes. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { listTriggers } from "../../revision/handler-triggers.ts";
-import { getMaintenancePhase } from "../../revision/maintenance-action.ts";
+import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, planSkippedFields } from "../../revision/skipped-instances.ts";
 import { getPath } from "../../values/nested-values.ts";

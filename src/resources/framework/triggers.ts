@@ -3,15 +3,15 @@
  * C9, C13).
  */
 
+import {
+  areTriggersEquivalent,
+  hasDisabledStep,
+  runsInPlace,
+} from "../../revision/handlers/compare-triggers.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
-import { skippedRevision } from "../../revision/skipped-instances.ts";
-import { splitHostKey } from "../../values/address.ts";
-import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
+import { isPlainObject } from "../../values/plain-data.ts";
 import { bool, dynamic, stringMap } from "../../values/schema/schema.ts";
-import { Unknown } from "../../values/value.ts";
 import type { ModifyRequest } from "./step-definition.ts";
-
-export { skippedRevision };
 
 /**
  * The schema of a handler's `triggers` setting. The compiler generates its value from the `notify` lists of the steps.
@@ -74,89 +74,4 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   ) {
     diff.setNewComputed("revision");
   }
-}
-
-/** Checks whether a handler must run one final time because the last step that notified it has been removed. */
-const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
-  after.when === false &&
-  mayRun(before, after) &&
-  hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
-
-/** The handler of a disabled module is left to rule C22. */
-const mayRun = (before: PlainObject, after: PlainObject): boolean =>
-  after.suppressed !== true &&
-  (after.when !== false || (before.skipped !== true && after.disable_in_place !== true));
-
-/** Checks whether any trigger entry in `before`, including entries of nested maps, is missing from `after`. */
-function hasRemovedTrigger(before: Plain, after: Plain): boolean {
-  if (before === null || after instanceof Unknown) return false;
-  if (Array.isArray(before)) {
-    if (!Array.isArray(after) || after.length < before.length) return true;
-    return before.some((entry, i) => hasRemovedTrigger(entry, after[i]!));
-  }
-  if (!isPlainObject(before)) return after === null;
-  if (!isPlainObject(after)) return true;
-  const now = withoutHosts(after);
-  return [...withoutHosts(before)].some(([key, value]) => hasRemovedTrigger(value, now.get(key) ?? null));
-}
-
-/** Checks whether the update of a handler runs it. */
-export function runsInPlace(before: PlainObject, after: PlainObject): boolean {
-  const [stored, now] = [before.triggers ?? null, after.triggers ?? null];
-  if (areTriggersEquivalent(stored, now)) return false;
-  return needsFinalRun(before, after) || (mayRun(before, after) && hasDisabledStep(stored, now));
-}
-
-/**
- * Checks whether an external engine replaces a notifying step by a skipped instance (rule L5). The handler must then stay
- * in the state, because a failure between the two halves loses the step's `applied`, on which the handler's `when` rests.
- */
-const hasDisabledStep = (before: Plain, after: Plain): boolean => countSkipped(after) > countSkipped(before);
-
-const countSkipped = (entry: Plain): number =>
-  Array.isArray(entry) || isPlainObject(entry)
-    ? Object.values(entry).reduce((sum: number, one) => sum + countSkipped(one), 0)
-    : Number(entry === skippedRevision);
-
-/**
- * Checks whether two `triggers` values are equivalent. Map keys have the form `HOST/KEY`, and the host part is ignored
- * so that renaming a host does not run the handler. Null entries and `skippedRevision` are ignored because their
- * steps have no object.
- */
-export function areTriggersEquivalent(before: Plain, after: Plain): boolean {
-  if (before instanceof Unknown || after instanceof Unknown) return false;
-  if (Array.isArray(before) && Array.isArray(after)) {
-    const [old, now] = [before.filter(hasRevision), after.filter(hasRevision)];
-    return old.length === now.length && old.every((entry, i) => areTriggersEquivalent(entry, now[i]!));
-  }
-  if (isPlainObject(before) && isPlainObject(after)) {
-    const old = withoutHosts(before);
-    const now = withoutHosts(after);
-    return (
-      old.size === now.size &&
-      [...old].every(([key, value]) => now.has(key) && areTriggersEquivalent(value, now.get(key)!))
-    );
-  }
-  return before === after;
-}
-
-const hasRevision = (entry: Plain): boolean =>
-  Array.isArray(entry) || isPlainObject(entry)
-    ? Object.values(entry).some(hasRevision)
-    : entry !== null && entry !== skippedRevision;
-
-const withoutHosts = (map: PlainObject): ReadonlyMap<string, Plain> =>
-  new Map(
-    Object.entries(map).flatMap(([key, value]) =>
-      hasRevision(value) ? [[parseInstanceKey(key), value]] : [],
-    ),
-  );
-
-/**
- * Extracts the `for_each` key from a trigger key of the form `HOST/KEY`. Returns the host name if there is no
- * `for_each` key.
- */
-function parseInstanceKey(key: string): string {
-  const { host, own } = splitHostKey(key);
-  return own ?? host;
 }

@@ -10,7 +10,7 @@ import type { PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, changesHost, classifyEffect, leavesAccess } from "../../../engine/json/index.ts";
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
-import { getActionPhase } from "../../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { listKindDetails } from "./row-diff-lines.ts";
 import { toRedactedObject } from "./step-title.ts";

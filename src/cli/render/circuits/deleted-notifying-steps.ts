@@ -4,7 +4,7 @@
  * attribute of each notifying step.
  */
 import type { PlannedChange } from "../../../engine/index.ts";
-import { listTriggers } from "../../../revision/handler-triggers.ts";
+import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { getPath } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";

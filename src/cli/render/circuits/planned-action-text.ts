@@ -11,7 +11,7 @@ import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
-import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
+import { getActionPhase, runsBeforeAction } from "../../../revision/handlers/maintenance-change.ts";
 import { hasFinalRun, type Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";

@@ -6,7 +6,7 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { classifyEffect, isBookkeeping } from "../../../engine/json/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
-import { getActionPhase, runsBeforeAction } from "../../../revision/maintenance-change.ts";
+import { getActionPhase, runsBeforeAction } from "../../../revision/handlers/maintenance-change.ts";
 import { parseAddress, withKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";

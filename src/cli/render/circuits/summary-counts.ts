@@ -9,7 +9,7 @@ import { wrap } from "../../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
-import { getActionPhase } from "../../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";

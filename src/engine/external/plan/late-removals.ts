@@ -5,7 +5,7 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
-import { listTriggers } from "../../../revision/handler-triggers.ts";
+import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { getScheduledAction } from "../../../revision/plan-decision.ts";
 import { withoutModuleKeys } from "../../../values/address.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";

@@ -12,7 +12,7 @@ import {
   plansAdoption,
   type StepProgress,
 } from "../../../core/index.ts";
-import { isOnboardedRevision } from "../../../revision/onboarded-revision.ts";
+import { isOnboardedRevision } from "../../../revision/handlers/markers.ts";
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
 import { type Decision, type HandlerSkip, withSkip } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";

@@ -8,7 +8,7 @@ import { providerSchema } from "../../../core/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { getActionPhase } from "../../../revision/maintenance-change.ts";
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";

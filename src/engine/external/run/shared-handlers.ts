@@ -1,6 +1,7 @@
 /** @module Adds shared handlers to the host batches of a rollout under OpenTofu or Terraform (rule C6). */
 
-import { isMarkedAsPending, listRevisions } from "../../../revision/handler-triggers.ts";
+import { isMarkedAsPending } from "../../../revision/handlers/markers.ts";
+import { listRevisions } from "../../../revision/handlers/triggers.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getRevision } from "../../plan/idle-revisions.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Provider } from "../../../core/index.ts";
-import { listTriggers } from "../../../revision/handler-triggers.ts";
+import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { type InstanceKey, splitResourceAddress } from "../../../values/address.ts";

@@ -3,8 +3,8 @@
  * into a module that has its own handler (rule C21). Neither handler has to run for such a step.
  */
 
-import { listTriggers } from "../../../revision/handler-triggers.ts";
-import { getMaintenancePhase } from "../../../revision/maintenance-action.ts";
+import { getMaintenancePhase } from "../../../revision/handlers/maintenance-action.ts";
+import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { once } from "../../../values/memoize.ts";

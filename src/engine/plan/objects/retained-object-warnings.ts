@@ -7,7 +7,7 @@ import { type Change, type PlanReview, providerSchema } from "../../../core/inde
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
-import { listTriggers } from "../../../revision/handler-triggers.ts";
+import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";

@@ -6,8 +6,8 @@
 import { getOnboardingRole, getPathTraits, providerSchema, runsOnce } from "../../../core/index.ts";
 import { mayCause } from "../../../revision/changes-caused-by-dependencies.ts";
 import { isUpToDate } from "../../../revision/forecast.ts";
-import { getActionPhase } from "../../../revision/maintenance-change.ts";
-import { hasOnlyOnboardedRevisions, isOnboardedRevision } from "../../../revision/onboarded-revision.ts";
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
+import { hasOnlyOnboardedRevisions, isOnboardedRevision } from "../../../revision/handlers/markers.ts";
 import type { OnboardingDecision, OnboardingObstacle } from "../../../revision/onboarding-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";

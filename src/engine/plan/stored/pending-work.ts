@@ -2,7 +2,7 @@
 
 import { decodePrivate, isLiveReadType } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
-import { listRevisions } from "../../../revision/handler-triggers.ts";
+import { listRevisions } from "../../../revision/handlers/triggers.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isRevision } from "../../../revision/revision.ts";

@@ -1,8 +1,8 @@
 /** @module Reads the `maintenance` setting, which marks the instance of a handler kind as a maintenance action. */
 
-import { getStringAt } from "../values/nested-values.ts";
-import { at } from "../values/path.ts";
-import type { Value } from "../values/value.ts";
+import { getStringAt } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { Value } from "../../values/value.ts";
 
 /** A `before` action runs when its instance is deleted, and an `after` action when its instance is created (rule C16). */
 export type MaintenancePhase = "before" | "after";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { Unknown } from "../../values/value.ts";
-import { areTriggersEquivalent } from "./triggers.ts";
+import { areTriggersEquivalent } from "./compare-triggers.ts";
 
 describe("areTriggersEquivalent", () => {
   test.each([
