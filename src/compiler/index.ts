@@ -124,7 +124,6 @@ export { parseJson } from "./json/parse.ts";
 export { checkRequiredVersion } from "./source/required-version.ts";
 export { getShadowedName, isOverride, selectSourceNames } from "./source/configuration-files.ts";
 export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
-export { maintenanceRecordType } from "../resources/index.ts";
 export { mayDecryptFiles } from "./emit/decryption-calls.ts";
 export type { EphemeralResource } from "./ephemeral-model.ts";
 export { convertLoginToArgument } from "./emit/share-logins.ts";

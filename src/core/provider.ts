@@ -306,7 +306,7 @@ export interface ApplyResponse {
   readonly kept?: boolean;
   /** Set if a successful apply has left the host as it was. */
   readonly idle?: IdleReason | undefined;
-  /** Why a handler was not needed, unless it is the reason in `Decision.skip`. The clause can follow "because". */
+  /** Why a handler was not needed, unless it is the obstacle that the plan has found. The clause can follow "because". */
   readonly skipReason?: string;
   /** Whether a failed create may have brought the object up to date or must be resumed, although it returns no object. */
   readonly mayBeComplete?: true;

@@ -65,7 +65,7 @@ export type Event =
       readonly unchanged?: boolean;
       /** Set if the `when` condition of a step was unknown in the plan and has turned out to be false. */
       readonly skipped?: true;
-      /** The unmet need because of which a handler did not run. See `HandlerSkip.reason`. */
+      /** The unmet need because of which a handler did not run. See `RunObstacle.reason`. */
       readonly skipReason?: string;
       /**
        * Whether a handler ran its action, such as restarting a service. If this field is omitted, the handler ran only

@@ -297,7 +297,6 @@ export {
 export { factsData, factsKind, customFactsKind, templateStep };
 export { parseFacts } from "./data/facts/parse.ts";
 export { describeSampleHost, sampleSystems } from "./data/facts/sample-systems.ts";
-export const maintenanceRecordType = "conn3x_maintenance_action";
 
 // A survey reads and names objects as their kinds do.
 export { getKeyFileKey } from "./access/authorized_key/key-tracking.ts";

@@ -480,7 +480,7 @@ describe("actions", () => {
     const input = { config: value(config), prior, lastApplied: prior, elsewhere: true };
     const { decision, planned } = decide(action, input);
     expect(decision.action).toBe(expected);
-    expect(decision.runs).toBeUndefined();
+    expect(decision.runEvidence).toBeUndefined();
     const revision = (planned.data as ReadonlyMap<string, Value>).get("revision")!;
     expect(isUnknown(revision)).toBe(expected === "replace");
   });

@@ -272,7 +272,7 @@ function decideExisting(
       edits: comparison.edits,
       drift: comparison.drift,
       requiresReplace,
-      ...(runsInPlace ? { runs: true as const } : {}),
+      ...(runsInPlace && { runEvidence: { cause: "lost_step" } }),
     },
   };
 }

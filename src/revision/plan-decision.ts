@@ -9,6 +9,7 @@ import type { Path } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
 import type { FileDiff } from "./file-diff.ts";
 import type { Forecast } from "./forecast.ts";
+import type { RunEvidence } from "./handlers/run-evidence.ts";
 import type { OnboardingDecision } from "./onboarding-decision.ts";
 
 /**
@@ -141,27 +142,6 @@ export interface ContentChange {
 
 export const unrestorableNote = "cannot be restored if its handler fails";
 
-/** The unmet need of a handler. */
-export interface HandlerSkip {
-  /** A clause that can follow "because" or "if". */
-  readonly reason: string;
-  /** If it is false, the apply reads the host, and runs the handler unless the reason holds. */
-  readonly isCertain: boolean;
-  /** Set if a removal notifies a handler that is deleted or disabled. Unless it is skipped, it has a final run (rule C22). */
-  readonly isFinal?: true;
-}
-
-/** Checks whether a deleted or disabled handler runs once more, provided that the host meets its need. */
-export const hasFinalRun = ({ skip }: Pick<Decision, "skip"> = {}): boolean =>
-  skip?.isFinal === true && !skip.isCertain;
-
-/** Returns the decision for a handler with the result of the review. */
-export const withSkip = (decision: Decision, skip: HandlerSkip): Decision => ({
-  ...decision,
-  skip,
-  ...(hasFinalRun({ skip }) && { runs: true }),
-});
-
 /** The planned action for one instance, with its reasons and the details that the plan displays. */
 export interface Decision {
   readonly action: InstancePlanAction;
@@ -210,8 +190,8 @@ export interface Decision {
   readonly isIsolated?: true;
   /** Set if the last change of the step was restored after its handler failed (rule C24). That explains its drift. */
   readonly isRestored?: true;
-  /** Set if a handler counts as done without running (rule C20). Only the review of a whole plan sets it. */
-  readonly skip?: HandlerSkip | undefined;
+  /** The findings on whether a handler runs. Read them with `decideHandlerRun`. */
+  readonly runEvidence?: RunEvidence | undefined;
   /** Set if the change may have nothing to do. Read it with the functions in `forecast.ts`. */
   readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
@@ -233,12 +213,6 @@ export interface Decision {
   readonly deletesData?: true;
   /** Set if the change keeps the data that it would delete, because another step manages a path in that directory. */
   readonly keepsData?: true;
-  /**
-   * True if a handler runs as an in-place update. Handlers normally run by being replaced, but that is not possible
-   * once all the steps that notify them have been removed. It is also true if `-replace` runs a handler that no step
-   * notifies.
-   */
-  readonly runs?: true;
   /**
    * The reason why the resource is left on the host even though it is destroyed, replaced or disabled with
    * `when = false`. Undefined if it is deleted from the host.

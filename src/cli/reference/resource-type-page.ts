@@ -1,8 +1,8 @@
 /** @module Renders the Markdown reference page for a step or handler type, such as `file` or `service`. */
 
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { maintenanceRecordType } from "../../resources/index.ts";
 import { generatedSettings } from "../../revision/generated-settings.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { kindLimits } from "./kind-limits.ts";
 import { code, codeBlock, page } from "./markdown.ts";

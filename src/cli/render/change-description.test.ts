@@ -187,14 +187,14 @@ describe("X8: describeChange", () => {
 
   it("explains when no step notifies a handler, or a notifying step was removed", () => {
     const after = { skipped: boolValue(true) };
-    const handler = (decision: Pick<Decision, "action" | "reasons" | "runs">) =>
+    const handler = (decision: Pick<Decision, "action" | "reasons" | "runEvidence">) =>
       describeChange(change({ kind: "service_action", after, decision }), names);
     expect(handler({ action: "create", reasons: [] })).toBe(
       "will be skipped because no step notifies it on this host",
     );
-    expect(handler({ action: "update", reasons: [{ kind: "triggers" }], runs: true })).toBe(
-      "will run because a step that notified it was removed",
-    );
+    expect(
+      handler({ action: "update", reasons: [{ kind: "triggers" }], runEvidence: { cause: "lost_step" } }),
+    ).toBe("will run because a step that notified it was removed");
   });
 
   it("does not mention a kept object if the instance has no object on the host", () => {

@@ -5,8 +5,8 @@ import { formatNameList } from "../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../engine/index.ts";
 import { changesHost, classifyEffect, explainReasons } from "../../engine/json/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
-import { hasFinalRun, type KeepOnHostReason, type Reason } from "../../revision/plan-decision.ts";
+import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
+import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { describeCreationDoubt } from "./creation-doubt.ts";
@@ -31,16 +31,19 @@ interface ChangeReasonContext extends ChangeReasonLookups {
 /** Returns the phrase that follows an instance's address, such as `will be created`. */
 export function describeChange(change: PlannedChange, names: ChangeReasonLookups): string {
   const [{ action }, reasons] = [change.decision, explainReasons(change)];
-  if (change.role === "handler" && isIdle(change.decision))
-    return "will not run because the steps that notify it do not change the host";
-  if (change.decision.skip?.isCertain) return `will be skipped because ${change.decision.skip.reason}`;
+  const run = change.role === "handler" ? decideHandlerRun(change) : undefined;
+  const skip = change.decision.runEvidence?.obstacle;
+  if (run?.cause === "idle") return "will not run because the steps that notify it do not change the host";
+  if (skip?.isCertain) return `will be skipped because ${skip.reason}`;
   const recording = describeRecording(change, "will be", names.name);
   if (recording !== undefined) return recording;
   const obstacle = classifyEffect(change) === "runs" ? describeOnboardingObstacle(change, names.name) : "";
-  const skipping = change.decision.runs ? undefined : describeSkipping(change, names);
+  const skipping =
+    run?.moment && (isSkipped(change.after) || action === "update")
+      ? undefined
+      : describeSkipping(change, names);
   if (skipping !== undefined) return skipping;
-  if (change.role === "handler")
-    return describeHandler(change, names) + obstacle + describePossibleSkip(change);
+  if (run) return describeHandler(change, run, names) + obstacle + describePossibleSkip(change);
   if (action !== "delete" && classifyEffect(change) === "removed")
     return withReasons(
       `will remove its object from the host${describeCreationDoubt(change)}`,
@@ -86,8 +89,8 @@ export function describeSkippedRerun({ type, decision }: PlannedChange, conditio
 }
 
 /** Returns the clause for a handler that the apply may skip, or an empty string. */
-export const describePossibleSkip = ({ decision: { skip } }: PlannedChange): string =>
-  skip ? `; it is skipped if ${skip.reason}` : "";
+export const describePossibleSkip = ({ decision: { runEvidence } }: PlannedChange): string =>
+  runEvidence?.obstacle ? `; it is skipped if ${runEvidence.obstacle.reason}` : "";
 
 export const whenFalseReason = 'its "when" condition is false';
 
@@ -177,32 +180,24 @@ function describeRemoval(change: PlannedChange): string {
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";
 }
 
-/**
- * Describes the planned change to a handler. The handler will run if its resource is created or replaced (rule C9), or
- * if `decision.runs` is set.
- */
-function describeHandler(change: PlannedChange, names: ChangeReasonLookups): string {
-  const { action, reasons, runs } = change.decision;
-  if (runsBeforeAction(change)) return withReasons("will run first", reasons, names);
-  if (action !== "update" && classifyEffect(change) === "recorded")
-    return "will be recorded in the state without running";
-  if (hasFinalRun(change.decision) || (runs && action === "update"))
+function describeHandler(
+  { decision: { action, reasons } }: PlannedChange,
+  { outcome, cause, moment }: HandlerRun,
+  names: ChangeReasonLookups,
+): string {
+  if (cause === "unchanged") return actionPhrases.none;
+  if (cause === "final_run" || moment === "update")
     return "will run because a step that notified it was removed";
-  switch (action) {
-    case "create":
-      return withReasons(isFirstRun(reasons) ? "will run for the first time" : "will run", reasons, names);
-    case "replace":
-      return withReasons("will run", reasons, names);
-    case "update":
-      return withReasons("will be updated without running", reasons, names);
-    case "delete":
-      return withReasons("will be removed from the state without running", reasons, names);
-    case "none":
-      return actionPhrases.none;
-  }
+  if (outcome !== "skipped") return withReasons(runPhrases[cause] ?? "will run", reasons, names);
+  if (action === "create" || action === "replace") return "will be recorded in the state without running";
+  const stateChange = action === "delete" ? "removed from the state" : "updated";
+  return withReasons(`will be ${stateChange} without running`, reasons, names);
 }
 
-const isFirstRun = (reasons: readonly Reason[]): boolean => reasons.every(({ kind }) => kind === "create");
+const runPhrases: Partial<Record<HandlerRun["cause"], string>> = {
+  maintenance: "will run first",
+  first_run: "will run for the first time",
+};
 
 function withReasons(outcome: string, reasons: readonly Reason[], names: ChangeReasonContext): string {
   const describeTriggers = (dependencies: readonly string[]): string =>

@@ -2,7 +2,9 @@
  * @module Lists the operations that make up a resource replacement, in execution order: deleting the old object,
  * creating the new one and updating dependent resources (rule U2).
  */
+
 import type { PlannedChange } from "../../engine/index.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 
 /**
  * Returns the steps of a replacement, such as `create the new object` and `update conn3x_file.web__b["web1"]`. The list
@@ -33,7 +35,9 @@ export function listReplacementSteps(
 
 const isReplaced = ({ decision }: PlannedChange): boolean => decision.action === "replace";
 
-function getActionVerb({ role, decision: { action, runs } }: PlannedChange): string {
-  if (role === "handler") return action === "update" && !runs ? "update (without running)" : "run";
+function getActionVerb(change: PlannedChange): string {
+  const { action } = change.decision;
+  if (change.role === "handler")
+    return decideHandlerRun(change).outcome === "skipped" ? "update (without running)" : "run";
   return action === "replace" ? "create the new object of" : action;
 }

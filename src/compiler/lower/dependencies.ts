@@ -5,7 +5,7 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
-import { maintenanceRecordType } from "../../resources/index.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import type { CircuitDeclaration, HandlerDeclaration, StepOrModuleCall } from "../declare/declaration.ts";
 import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../generated-names.ts";

@@ -8,7 +8,7 @@
  */
 
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
-import { maintenanceRecordType } from "../../resources/index.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import {
   type KindRegistry,
   listStepsAndCalls,

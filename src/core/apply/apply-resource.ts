@@ -6,9 +6,12 @@ import { includesKey } from "../../model/key.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
+import { noChangeDecision } from "../../revision/decide-instance-action.ts";
 import { runsInPlace } from "../../revision/handlers/compare-triggers.ts";
+import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { hasOnlyOnboardedRevisions } from "../../revision/handlers/markers.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
+import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -68,44 +71,54 @@ const stoppedDiagnostic = errorDiagnostic(
   "The run was interrupted before this change started. Run apply again to continue.",
 );
 
-/**
- * Applies the resource that a handler compiles to.
- * Creating the resource runs the handler (rule C9). An update or delete only changes the state, except that an update
- * for which `runsInPlace` is true and a final run (rule C22) also run the handler. A failed run is not recorded, so
- * the next apply retries it.
- */
+/** Applies the resource that a handler compiles to. A failed run is not recorded, so the next apply retries it. */
 async function applyAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
-  const { prior, planned } = request;
-  await discardAbandonedFiles(context, request);
-  if (hasFinalRun(request.decision)) return applyFinalRun(context, kind, request);
+  const { planned, decision } = request;
+  const isFinal = decideAtApply(request, decision?.runEvidence).cause === "final_run";
+  await discardAbandonedFiles(context, request, isFinal);
+  if (isFinal) return applyFinalRun(context, kind, request);
   if (isNull(planned)) return deleteAction(context, kind, request);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   try {
-    const plain = plainObject(planned);
-    const hasToRun = isNull(prior)
-      ? request.decision?.runs === true || !wasSkipped(getFields(planned))
-      : runsInPlace(plainObject(prior), plain);
-    // A step that has changed the host contrary to the plan still notifies its handlers.
-    const isRecorded =
-      request.decision?.onboarding?.outcome === "recorded" &&
-      hasOnlyOnboardedRevisions(getFields(planned)!.get("triggers")!);
-    const isPending = hasToRun && !isRecorded && !isBeforeAction(planned);
-    const settings = withWriteOnly(kind.schema, plain, request.config);
-    const skip = !isPending
-      ? undefined
-      : (await hasUnmetNeed(context, kind, request))
-        ? notNeeded
+    const notified = decideAtApply(request);
+    const isPending = notified.outcome !== "skipped";
+    const run = isPending ? decideAtApply(request, await confirmObstacle(context, kind, request)) : notified;
+    const settings = withWriteOnly(kind.schema, plainObject(planned), request.config);
+    const skip =
+      run.outcome === "skipped"
+        ? isPending && notNeeded
         : await runAction(context, kind, request, { settings, login: getSshBlock(planned) }, progress);
     await discardSavedFiles(context, request, isPending);
-    const recorded = await recordAction(context, kind, request, isRecorded || !hasToRun);
+    const recorded = await recordAction(context, kind, request, !isPending);
     return { ...recorded, diagnostics: progress.warnings, ...skip };
   } catch (error) {
     return prependDiagnostics(progress.warnings, failureResponse(request, toDiagnostic(error)));
   }
+}
+
+/**
+ * Repeats the decision of the plan with the final triggers. A replacement arrives as a deletion and a creation, and plain
+ * OpenTofu and Terraform send no decision.
+ */
+function decideAtApply(request: ApplyRequest, found?: RunEvidence): HandlerRun {
+  const { type, prior: before, planned: after, decision: planned } = request;
+  const action = isNull(after) ? "delete" : isNull(before) ? "create" : "update";
+  const hasLostStep =
+    action === "update" && !isBeforeAction(after) && runsInPlace(plainObject(before), plainObject(after));
+  const cause = hasLostStep ? "lost_step" : action === "create" ? planned?.runEvidence?.cause : undefined;
+  // A step that has changed the host contrary to the plan still notifies its handlers.
+  const onboarding =
+    action === "create" &&
+    planned?.onboarding?.outcome === "recorded" &&
+    hasOnlyOnboardedRevisions(getFields(after)!.get("triggers")!)
+      ? { onboarding: planned.onboarding }
+      : {};
+  const decision: Decision = { ...noChangeDecision, ...onboarding, action, runEvidence: { ...found, cause } };
+  return decideHandlerRun({ type, before, after, decision });
 }
 
 async function recordAction(
@@ -139,7 +152,9 @@ async function applyFinalRun(
   try {
     const settings = plainObject(object);
     const idle = await reportsProblem(context, login, getFinalRunNeed({ type, before, after })!.check!);
-    const skip = idle ? notNeeded : await runAction(context, kind, request, { settings, login }, progress);
+    const skip = idle
+      ? notNeeded
+      : await runAction(context, kind, request, { settings, login, isFinal: true }, progress);
     const recorded = isNull(after)
       ? deletedResponse(request)
       : await recordAction(context, kind, request, idle);
@@ -152,18 +167,17 @@ async function applyFinalRun(
   }
 }
 
-/** Checks whether the reason holds for which the plan expects to skip a handler (rule C20). */
-async function hasUnmetNeed(
+/** Returns the obstacle of the plan with its certainty now. For an unmet need with a check, the host decides (rule C20). */
+async function confirmObstacle(
   context: ProviderContext,
   kind: ActionKind,
   { decision, planned }: ApplyRequest,
-): Promise<boolean> {
-  const skip = decision?.skip;
-  if (skip === undefined) return false;
-  const check = kind
-    .needs?.(toConfigRequest(kind, plainObject(planned)))
-    .find(({ reason }) => reason === skip.reason)?.check;
-  return check === undefined ? skip.isCertain : reportsProblem(context, getSshBlock(planned), check);
+): Promise<RunEvidence> {
+  const obstacle = decision?.runEvidence?.obstacle;
+  if (obstacle?.need === undefined) return obstacle ? { obstacle } : {};
+  const check = kind.needs!(toConfigRequest(kind, plainObject(planned)))[obstacle.need]?.check;
+  const isCertain = check ? await reportsProblem(context, getSshBlock(planned), check) : obstacle.isCertain;
+  return { obstacle: { ...obstacle, isCertain } };
 }
 
 async function reportsProblem(

@@ -5,13 +5,12 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
 import type { ChangeProgress } from "../change/host-change.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
-import { isSkippedInImage } from "../hosts/image-hosts.ts";
+import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
@@ -25,6 +24,13 @@ import { assertWritesAllowed } from "./preflight-check.ts";
 /** The part of the response of a handler whose action did not have to run. */
 export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
 
+interface ActionRun {
+  readonly settings: PlainObject;
+  readonly login: Value | undefined;
+  /** Whether this is a final run, which is neither verified nor restored (rule C22). */
+  readonly isFinal?: boolean;
+}
+
 const skipped = (skipReason: string): SkippedAction => ({ idle: "not_needed", skipReason });
 
 /**
@@ -37,15 +43,14 @@ export async function runAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
-  { settings, login }: { readonly settings: PlainObject; readonly login: Value | undefined },
+  { settings, login, isFinal = false }: ActionRun,
   progress: ChangeProgress,
 ): Promise<SkippedAction | undefined> {
-  if (isSkippedInImage(kind, settings)) return skipped("the host is an image");
+  if (isSkippedInImage(kind, settings)) return skipped(imageObstacle.reason);
   const { restarts, writes } = context;
   const session = getSession(context, login);
   const host = getHostIdentity(session);
   assertWritesAllowed(writes.refusal(host));
-  const isFinal = hasFinalRun(request.decision);
   const name = isFinal ? undefined : getRestoreName(settings);
   const saved = name === undefined ? undefined : new SavedFiles(context, session, name);
   const checks = kind.listChecks?.(settings, "check") ?? [];

@@ -10,6 +10,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import { reachPaths } from "../../resources/framework/reach.ts";
 import { kinds } from "../../resources/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -152,7 +153,9 @@ const isCertainlyRecorded = ({ onboarding }: Change["decision"]): boolean =>
 export function appliesObject(change: PlannedObjectChange): boolean {
   const { decision, after } = change;
   if (decision.action === "none" || isNull(after) || isCertainlyRecorded(decision)) return false;
-  return wasSkipped(getFields(after)) ? decision.runs === true : renewsRevision(change);
+  if (!wasSkipped(getFields(after))) return renewsRevision(change);
+  const { moment } = decideHandlerRun(change);
+  return moment === "create" || moment === "update";
 }
 
 /** Checks whether the plan gives an instance a new revision. A resource of another provider always counts. */

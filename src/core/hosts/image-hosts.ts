@@ -3,11 +3,11 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isInImage } from "../../resources/framework/image.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { HandlerSkip } from "../../revision/plan-decision.ts";
+import type { RunObstacle } from "../../revision/handlers/run-evidence.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The reason that plans show for an instance that is skipped in an image. */
-export const imageSkip: HandlerSkip = { reason: "the host is an image", isCertain: true };
+export const imageObstacle: RunObstacle = { cause: "image", reason: "the host is an image", isCertain: true };
 
 /** Checks whether an instance is recorded without running, because its host is an image. */
 export const isSkippedInImage = (kind: Kind, object: PlainObject): boolean =>

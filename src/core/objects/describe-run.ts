@@ -1,9 +1,10 @@
 /** @module Describes what a handler or a reboot does, which the action on its instance does not convey. */
+
 import { toDisplayed } from "../../resources/framework/hook-requests.ts";
-import { kinds, maintenanceRecordType } from "../../resources/index.ts";
-import { getActionPhase, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import { kinds } from "../../resources/index.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { isUnknown } from "../../values/value.ts";
 import { isReboot, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
@@ -24,10 +25,10 @@ interface RunEffect {
 export function describeRun(change: PlannedObjectChange): RunEffect | undefined {
   const { type, before, after } = change;
   const kind = kinds.get(type);
-  if (kind === undefined || !(kind.role === "action" ? runsHandler(change) : reboots(change)))
-    return undefined;
-  const fields = getFields(runsBeforeAction(change) ? before : after)!;
-  if (wasSkipped(fields)) return undefined;
+  if (kind === undefined || leavesHostUnchanged(type)) return undefined;
+  const moment = kind.role === "action" ? decideHandlerRun(change).moment : undefined;
+  if (moment === undefined && !reboots(change)) return undefined;
+  const fields = getFields(moment === "before_steps" || moment === "after_steps" ? before : after)!;
   const entries = [...fields].map(([name, value]) => [
     name,
     isUnknown(value) ? "(known after apply)" : toPlain(value),
@@ -41,14 +42,9 @@ export function describeRun(change: PlannedObjectChange): RunEffect | undefined 
   return { phrase: `${action ?? `executes a ${kind.name} handler`} on`, condition };
 }
 
-/** Applies rules C9 and C16. */
-function runsHandler(change: PlannedObjectChange): boolean {
-  const { type, decision } = change;
-  if (leavesHostUnchanged(type) || type === maintenanceRecordType) return false;
-  if (getActionPhase(change) === "before") return runsBeforeAction(change);
-  return decision.runs === true || decision.action === "create" || decision.action === "replace";
-}
-
 /** A change that keeps the revision only updates the state (rule C3). */
 const reboots = ({ type, decision, after }: PlannedObjectChange): boolean =>
-  isReboot(type) && decision.action !== "delete" && isUnknown(getFields(after)!.get("revision")!);
+  isReboot(type) &&
+  decision.action !== "delete" &&
+  !isSkipped(after) &&
+  isUnknown(getFields(after)!.get("revision")!);

@@ -15,7 +15,6 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
 import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getSshBlock } from "../apply/apply-response.ts";
@@ -181,12 +180,16 @@ export async function discardSavedFiles(
  * Deletes the old versions of a handler that is deleted, renamed or loses `restore_on_failure` while it is pending. The
  * host is contacted only if this run has seen them there, and a failure is harmless.
  */
-export async function discardAbandonedFiles(context: ProviderContext, request: ApplyRequest): Promise<void> {
+export async function discardAbandonedFiles(
+  context: ProviderContext,
+  request: ApplyRequest,
+  isFinalRun: boolean,
+): Promise<void> {
   const { planned, decision, lastRun: stored = request.prior } = request;
   if (isNull(stored)) return;
   const name = getRestoreName(plainObject(stored));
   // Any other deletion may be part of a replacement, whose creation needs the files.
-  const isGone = hasFinalRun(decision) || decision?.action === "delete";
+  const isGone = isFinalRun || decision?.action === "delete";
   const isRenamed = !isNull(planned) && name !== getRestoreName(plainObject(planned));
   if (name === undefined || !(isGone || isRenamed)) return;
   const session = findSession(context, request.login ?? getSshBlock(stored));

@@ -1,5 +1,5 @@
 /**
- * @module Decides whether a handler runs for a removal although the handler itself is deleted or disabled (rule C22).
+ * @module Finds the handlers that a removal notifies although they are themselves deleted or disabled (rule C22).
  * Such a final run uses the stored settings, so only a kind whose action is harmless without a configuration has one.
  */
 
@@ -9,10 +9,12 @@ import { isWithdrawn } from "../../model/needs.ts";
 import type { HandlerNeed } from "../../resources/framework/action-definition.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
+import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
-import type { ChangeReasonKind, HandlerSkip } from "../../revision/plan-decision.ts";
+import type { ChangeReasonKind } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -90,30 +92,32 @@ export interface HostSteps {
 }
 
 /**
- * Returns the condition for the final run of a notified handler, or the reason why it has none. The result is undefined
+ * Returns the evidence for the final run of a notified handler, with its condition or its obstacle. The result is undefined
  * if the plan has nothing to add.
  */
-export function decideFinalRun(
+export function findFinalRunEvidence(
   handler: Change,
   { steps, withdrawn, deleted }: HostSteps,
-): HandlerSkip | undefined {
+): RunEvidence | undefined {
   const { decision, after } = handler;
   const need = getFinalRunNeed(handler);
+  // A handler that only loses its last step is still enabled, and runs without this rule.
+  const runs = decideHandlerRun(handler).outcome !== "skipped";
   const cause = isSuppressed(after)
     ? 'its "when" condition is false'
     : decision.reasons.map(({ kind }) => causesWithoutRun[kind]).find(Boolean);
   if (need === undefined) {
-    // A handler that only loses its last step is still enabled, and runs (see `runsInPlace`).
-    if (cause !== undefined || decision.runs || isNull(handler.before)) return undefined;
-    const reason = isNull(after) ? "it is no longer in the configuration" : "its module is disabled";
-    return { reason, isCertain: true, isFinal: true };
+    if (cause !== undefined || runs || isNull(handler.before)) return undefined;
+    return missesRemoval(isNull(after) ? "it is no longer in the configuration" : "its module is disabled");
   }
   if (isWithdrawn(steps, deleted, need.claims))
-    return decision.runs && { reason: "the service is removed", isCertain: true };
+    return runs
+      ? { obstacle: { cause: "unmet_need", reason: "the service is removed", isCertain: true } }
+      : undefined;
   if (cause !== undefined) return skipFinalRun(cause);
   if (isWithdrawn(steps, withdrawn, need.claims))
     return skipFinalRun("no step manages the service any longer");
-  return { reason: need.reason, isCertain: false, isFinal: true };
+  return { isFinal: true, obstacle: { cause: "unmet_need", reason: need.reason, isCertain: false } };
 }
 
 const causesWithoutRun: Partial<Record<ChangeReasonKind, string>> = {
@@ -121,12 +125,14 @@ const causesWithoutRun: Partial<Record<ChangeReasonKind, string>> = {
   host_removed: "its host is removed",
 };
 
-/** Returns the decision for a service handler that misses a removal. */
-export const skipFinalRun = (cause: string): HandlerSkip => ({
-  reason: `${cause}; if the service is running, it keeps its old configuration`,
-  isCertain: true,
+const missesRemoval = (reason: string): RunEvidence => ({
   isFinal: true,
+  obstacle: { cause: "missed_removal", reason, isCertain: true },
 });
+
+/** Returns the evidence for a service handler that misses a removal. */
+export const skipFinalRun = (cause: string): RunEvidence =>
+  missesRemoval(`${cause}; if the service is running, it keeps its old configuration`);
 
 /** Returns the condition for the final run of a handler, or undefined if its kind has no final run. */
 export function getFinalRunNeed(handler: Pick<Change, "type" | "before" | "after">): HandlerNeed | undefined {

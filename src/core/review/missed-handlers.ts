@@ -3,9 +3,9 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { appliesObject, findHost } from "../forecast/instance-transition.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
@@ -32,7 +32,7 @@ export function withdrawFinalRuns(
   verdicts: Map<Change, Verdict>,
 ): readonly Diagnostic[] {
   const deleted = [...verdicts].filter(
-    ([, { decision }]) => hasFinalRun(decision) && decision.action === "delete",
+    ([change, { decision }]) => decideHandlerRun({ ...change, decision }).moment === "after_steps",
   );
   if (deleted.length === 0) return [];
   const running = groupBy(
@@ -43,8 +43,8 @@ export function withdrawFinalRuns(
     const isCovered = running
       .get(getServiceOnHost(handler))
       ?.some((other) => getRestart(other)!.isRestart || !getRestart(handler)!.isRestart);
-    const skip = skipFinalRun("this engine deletes it before its steps");
-    verdicts.set(handler, { decision: { ...handler.decision, ...(!isCovered && { skip }) } });
+    const runEvidence = isCovered ? undefined : skipFinalRun("this engine deletes it before its steps");
+    verdicts.set(handler, { decision: { ...handler.decision, runEvidence } });
     const remedy =
       "Instead of applying this plan, apply without -engine, or keep the handler for one more apply in which you remove its steps or disable its module. Otherwise, perform the action yourself after the apply.";
     return isCovered ? [] : missedHandlerWarning(handler, remedy);
@@ -73,7 +73,7 @@ export function createMissedHandlerCheck(): (change: Change) => readonly Diagnos
     }
     if (
       !endsHandler(change) ||
-      change.decision.runs ||
+      decideHandlerRun(change).outcome !== "skipped" ||
       isSuppressed(change.after) ||
       !getFinalRunNeed(change)
     )

@@ -2,7 +2,7 @@
 
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { markIdle } from "../../revision/forecast.ts";
-import { withSkip } from "../../revision/plan-decision.ts";
+import { withRunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { displayName } from "../../values/step-name.ts";
 import { findConflicts } from "../conflicts/find-conflicts.ts";
 import { findStepBelow, unmountRefusedError } from "../covers/unmount-in-place.ts";
@@ -10,7 +10,7 @@ import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import { type Change, isCompared } from "./change.ts";
-import { findSkippedHandlers } from "./find-skipped-handlers.ts";
+import { findRunEvidence } from "./find-run-evidence.ts";
 import { findUnmetNeeds } from "./find-unmet-needs.ts";
 import { withdrawFinalRuns } from "./missed-handlers.ts";
 import { PartialView } from "./partial-view.ts";
@@ -89,8 +89,8 @@ function addForecasts(changes: readonly Change[], view: PlanView): Map<Change, V
   for (const [{ change }, added] of reviewRestores(sequence, view === "complete"))
     revise(change, ({ decision }) => ({ decision: { ...decision, ...added } }));
   // The plan checks of a handler do not apply if it is skipped.
-  for (const [{ change }, skip] of findSkippedHandlers(sequence, changes))
-    revise(change, ({ decision }) => ({ decision: withSkip(decision, skip), errors: undefined }));
+  for (const [{ change }, evidence] of findRunEvidence(sequence, changes))
+    revise(change, ({ decision }) => ({ decision: withRunEvidence(decision, evidence), errors: undefined }));
   for (const [{ change }, fileDiffs] of diffEditsInSequence(sequence))
     revise(change, ({ decision }) => ({ decision: { ...decision, fileDiffs } }));
   return verdicts;

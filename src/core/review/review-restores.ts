@@ -1,6 +1,8 @@
 /** @module Derives the consequences of `restore_on_failure` that depend on both a handler and its steps (rule C24). */
+
 import { kinds } from "../../resources/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
+import type { RunObstacle } from "../../revision/handlers/run-evidence.ts";
 import { unrestorableNote } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -10,12 +12,16 @@ import { removesObject } from "../objects/object-removal.ts";
 import { listRestoringHandlers } from "../restore/restorable-step.ts";
 import type { Change } from "./change.ts";
 
-const skip = { reason: "the service already runs with the restored files", isCertain: false };
+const obstacle: RunObstacle = {
+  cause: "restored",
+  reason: "the service already runs with the restored files",
+  isCertain: false,
+};
 
 const markUnrestorable = <C extends Change>(step: C) =>
   [step, { besides: [...new Set(step.decision.besides).add(unrestorableNote)] }] as const;
 
-/** Yields additions to decisions: a note for a removal or a step without `restored_by`, and a handler's skip after a revert. */
+/** Yields additions to decisions: a note for a removal or a step without `restored_by`, and a handler's obstacle after a revert. */
 export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip: boolean) {
   const applied = changes.filter(appliesObject);
   const allSteps = applied.filter(({ type }) => kinds.get(type)?.role === "step" && !isCheck(type));
@@ -36,6 +42,6 @@ export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip
     const isReverted =
       steps.length > 0 && steps.every((one) => one.decision.isRestored && isUpToDate(one.decision));
     if (canSkip && isReverted && !decision.reasons.some(({ kind }) => kind === "requested"))
-      yield [handler, { skip }] as const;
+      yield [handler, { runEvidence: { ...decision.runEvidence, obstacle } }] as const;
   }
 }

@@ -7,7 +7,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
-import { hasUnknownCondition, isSkipped, wasSkipped } from "../../revision/skipped-instances.ts";
+import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
@@ -20,7 +20,7 @@ import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
 import { type Event, type EventSink, now } from "../event.ts";
 import { getEventId } from "../event-object-id.ts";
-import { getMaintenanceRunsField } from "../maintenance/actions.ts";
+import { getHandlerRunsField } from "../event-runs-field.ts";
 import { withInstanceLocation } from "../plan/instance-diagnostics.ts";
 import { explainCircuitOrder } from "../plan/objects/explain-circuit-order.ts";
 import { markedObject, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
@@ -242,7 +242,13 @@ export function emitApplyStart(
     ...getRunsField(instance, action, instance.planned),
   });
   return (kind: "apply_complete" | "apply_errored", details: ApplyCompletionDetails = {}): void => {
-    const { kept = false, unchanged, as = action, object, skipReason = decision.skip?.reason } = details;
+    const {
+      kept = false,
+      unchanged,
+      as = action,
+      object,
+      skipReason = decision.runEvidence?.obstacle?.reason,
+    } = details;
     shard?.track(instance, phase, "ended");
     const end = now();
     const eventFields = { subject, action: as, at: end, elapsed: end - at, ...old };
@@ -265,25 +271,15 @@ export function emitApplyStart(
   };
 }
 
-/**
- * Returns the `runs` field of a progress event, which indicates whether a handler executes. By default, creating a
- * handler resource executes it and updating it does not, so the field is only set when that default is wrong.
- */
+/** Returns the `runs` field of a progress event for a handler, or for a command that `-adopt` planned to record. */
 function getRunsField(instance: PlannedInstance, action: ApplyEventAction, object: Value | undefined) {
-  const { subject, decision } = instance;
-  const runs =
-    subject.role === "handler" ? getMaintenanceRunsField(toActionChange(instance), action) : undefined;
-  if (runs !== undefined) return { runs };
-  if (action === "create" && isRecordedWithoutRunning(decision)) {
-    const revision = object && getPath(object, at("revision"))?.data;
-    return { runs: typeof revision === "string" && !isOnboardedRevision(revision) };
-  }
-  if (subject.role !== "handler") return {};
-  if (action !== "delete" && decision.skip?.isCertain) return { runs: false };
-  if (action === "update" || decision.action === "delete") return decision.runs ? { runs: true } : {};
-  return action === "create" && !decision.runs && object !== undefined && isSkipped(object)
-    ? { runs: false }
-    : {};
+  const revision = object && getPath(object, at("revision"))?.data;
+  const wasAdopted = typeof revision !== "string" || isOnboardedRevision(revision);
+  if (instance.subject.role !== "handler")
+    return action === "create" && isRecordedWithoutRunning(instance.decision) ? { runs: !wasAdopted } : {};
+  const change = { ...toActionChange(instance), ...(action === "create" && object && { after: object }) };
+  const runs = getHandlerRunsField(change, action, wasAdopted);
+  return runs === undefined ? {} : { runs };
 }
 
 /** Checks whether a failure leaves the other steps of its host unaffected (rule X6). */

@@ -210,7 +210,8 @@ export function handleApplyResponse(
       !isWhollyKnown(instance.config) &&
       isObservable(type.schema),
     idle:
-      response.idle === "not_needed" || (isSkippedHandler === true && (updates || decision.runs === true)),
+      response.idle === "not_needed" ||
+      (isSkippedHandler === true && (updates || decision.runEvidence?.cause !== undefined)),
     isUnplannedRun:
       updates && runsOnce(type.name) && isIdle(decision) && !performedNoOperation(response.idle),
     ...(isSkippedHandler && { as: "update" }),

@@ -1,7 +1,7 @@
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import { withMaintenanceOutcome } from "../maintenance/maintenance-outcome.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { isFinalRun } from "../plan/planned-instance.ts";
 import { outputValues } from "../state/stored-object.ts";
 import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context.ts";
 import { createApplyContext, hostBatchKey } from "./create-apply-context.ts";
@@ -75,7 +75,7 @@ export function findUnrecordedHandlers({
 }: Pick<ApplyContext, "decided" | "store" | "failureTracker">): Pick<ApplyOutcome, "unrecordedHandlers"> {
   const isPending = (handler: PlannedInstance): boolean => {
     const stored = store.state.get(handler.resource, handler.key);
-    if (hasFinalRun(handler.decision)) return failureTracker.isFailedOrSkipped(handler);
+    if (isFinalRun(handler)) return failureTracker.isFailedOrSkipped(handler);
     return (
       !["none", "delete"].includes(handler.decision.action) &&
       (stored === undefined || isStoredAsPending(stored))

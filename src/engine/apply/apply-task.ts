@@ -3,10 +3,10 @@
 import type { StepBatchProviderMethods } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import {
+  isFinalRun,
   type PlannedDataSourceRead,
   type PlannedInstance,
   toActionChange,
@@ -76,7 +76,7 @@ export const listEarlyDeletions = ({
   others,
   loaded,
 }: Omit<TaskGraphInput, "hostSchedules">): readonly PlannedInstance[] => [
-  ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded) && !hasFinalRun(instance.decision)),
+  ...deletes.filter((instance) => !isLeftoverDeposed(instance, loaded) && !isFinalRun(instance)),
   ...others.filter((one) => one.decision.removesFirst || (isDeletedFirst(one) && !isDeletedLate(one))),
 ];
 

@@ -7,12 +7,12 @@ import { ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
-import { hasFinalRun, isCertainlyKept, recreatesObject } from "../../revision/plan-decision.ts";
+import { isCertainlyKept, recreatesObject } from "../../revision/plan-decision.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter } from "../event.ts";
 import { drainsRemovedHost } from "../maintenance/actions.ts";
-import { objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
+import { isFinalRun, objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
 import {
   type ApplyContext,
@@ -84,7 +84,7 @@ export async function destroyObject(
   if (subject.role === "handler") await store.durable();
   if (hasErrors(response.diagnostics)) {
     const change = toActionChange(instance);
-    const because = `${subject.address} ${runsBeforeAction(change) || hasFinalRun(decision) ? "failed" : "could not be destroyed"}`;
+    const because = `${subject.address} ${runsBeforeAction(change) || isFinalRun(instance) ? "failed" : "could not be destroyed"}`;
     if (!failsAlone(instance, problems)) failureTracker.recordFailure(instance, because);
     // A retry needs the other circuits as they were, for example a load balancer that still lists the host.
     if (drainsRemovedHost(change)) failureTracker.blockOtherCircuits(instance, because);

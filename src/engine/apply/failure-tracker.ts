@@ -4,13 +4,14 @@
  * a `run_once` step of that host.
  */
 
-import { getScheduledAction, hasFinalRun } from "../../revision/plan-decision.ts";
+import { getScheduledAction } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { isApplied } from "../maintenance/rollout-priority.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { isFinalRun } from "../plan/planned-instance.ts";
 import type { TrackedInstance } from "./failed-instance-lookup.ts";
 import { FailedInstanceLookup, type InstanceFailureRecord } from "./failed-instance-lookup.ts";
 
@@ -237,10 +238,11 @@ export class FailureTracker {
    * Returns the reason for a failure in an earlier circuit of the host. Deletions run in reverse, so only a deletion in a
    * later circuit blocks them. Otherwise, a user that cannot be deleted would forever block the removal of its service.
    */
-  #inOtherCircuit({ subject, decision, loaded }: PlannedInstance): string | undefined {
+  #inOtherCircuit(instance: PlannedInstance): string | undefined {
+    const { subject, decision, loaded } = instance;
     const rank = getCircuitRank(this.#ranks, subject);
     if (rank === undefined || loaded?.resource.origin?.sharesFacts) return undefined;
-    if (getScheduledAction(decision) === "delete" && !hasFinalRun(decision)) {
+    if (getScheduledAction(decision) === "delete" && !isFinalRun(instance)) {
       const later = subject.role === "step" ? this.#lastDeletions.get(subject.host) : undefined;
       return later && later.rank > rank ? later.because : undefined;
     }

@@ -3,9 +3,9 @@
  * of their circuit, and precede the end of its maintenance.
  */
 
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { isFinalRun } from "../plan/planned-instance.ts";
 import type { ApplyTaskGroup, TaskGraphInput } from "./apply-task.ts";
 import { appliedBarrierName, getCircuitFleet, getPartition } from "./instance-scheduling-groups.ts";
 
@@ -22,7 +22,7 @@ export function withFinalRuns(
 ): readonly ApplyTaskGroup[] {
   const getBatch = (instance: PlannedInstance): number =>
     getPartition(instance, getCircuitFleet(work, instance.subject.circuit)).batch;
-  const handlers = work.deletes.filter(({ decision }) => hasFinalRun(decision)).reverse();
+  const handlers = work.deletes.filter(isFinalRun).reverse();
   if (handlers.length === 0) return applyGroups;
   const latest = new Map<string, string>();
   const groups = [...groupBy(handlers, (one) => `final ${one.resource} ${getBatch(one)}`)].map(

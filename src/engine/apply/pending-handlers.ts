@@ -4,9 +4,9 @@
  * `depends_on`. Likewise, a service that cannot start blocks the later step that corrects its configuration.
  */
 
-import { maintenanceRecordType } from "../../compiler/index.ts";
 import { isHostLevelDiagnostic, meetsHandlerNeed } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";

@@ -4,13 +4,12 @@
  */
 
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import { drainsRemovedHost } from "../maintenance/actions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
-import { toActionChange } from "../plan/planned-instance.ts";
+import { isFinalRun, toActionChange } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
   type ApplyTask,
@@ -131,7 +130,7 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
 /** Returns the circuits that have tasks after their deletions. */
 function listApplyingCircuits(work: TaskGraphInput): ReadonlySet<string | undefined> {
   const changing = work.others.filter(({ decision }) => decision.action !== "none");
-  const finalRuns = work.deletes.filter(({ decision }) => hasFinalRun(decision));
+  const finalRuns = work.deletes.filter(isFinalRun);
   return new Set(
     [...changing, ...finalRuns, ...listDeposedDeletions(work)].map(({ subject }) => subject.circuit),
   );

@@ -7,6 +7,7 @@ import type { ApplyResponse } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
+import { withRunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -57,7 +58,7 @@ export async function skipUntriggeredHandler(
   });
   if (hasErrors(response.diagnostics) || requiresReplace.length > 0) return undefined;
   // The final run of a handler that has lost its last trigger is an update, which does not force replacement.
-  if (decision.runs && response.decision.runs) return undefined;
+  if (decision.runEvidence?.cause && response.decision.runEvidence?.cause) return undefined;
   if (valuesEqual(planned, prior)) return { state: prior, private: priorPrivate, diagnostics: [] };
   return provider.applyResource({
     type: type.name,
@@ -83,7 +84,9 @@ async function recordWithoutRunning(
     config,
     planned,
     plannedPrivate,
-    decision: { ...decision, skip: { reason: "another handler has already run", isCertain: true } },
+    decision: withRunEvidence(decision, {
+      obstacle: { cause: "inherited", reason: "another handler has already run", isCertain: true },
+    }),
   });
   idleRevisions.add(getRevision(response.state)?.data);
   return response;

@@ -115,7 +115,7 @@ export function* listAppliedChanges(
     const effect = statuses?.[position]?.effect ?? "none";
     const planned = isRecordedWithoutRunning(change.decision) ? "adopted" : classifyEffect(change);
     const action = actions[effect === "runs" ? effect : planned] ?? (change.condition && actions[effect]);
-    if (action === undefined || (change.decision.skip && effect === "recorded")) continue;
+    if (action === undefined || (change.decision.runEvidence?.obstacle && effect === "recorded")) continue;
     const status = statuses === undefined ? events.statusSoFar(change) : statuses[position]!.status;
     // A `before` action runs when its instance is deleted, even if a failure then prevents the new instance.
     const hasRun = runsBeforeAction(change) && events.statusSoFar(change) === "done";

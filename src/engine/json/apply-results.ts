@@ -101,7 +101,7 @@ function toFinishedResult(change: PlannedChange, last: Completion | undefined): 
   // A false condition removes an object that was applied before, so only the other steps are merely skipped.
   if (change.condition === undefined && last?.skipped && effect !== "updated" && effect !== "replaced")
     return { change, status: "done", effect: "left_out" };
-  if (last?.skipReason !== undefined && change.decision.skip !== undefined)
+  if (last?.skipReason !== undefined && change.decision.runEvidence?.obstacle !== undefined)
     return { change, status: "done", effect: "recorded" };
   const isUnplannedRun = isRecordedWithoutRunning(change.decision) || change.role === "step";
   if (isUnplannedRun && last?.runs === true) return { change, status: "done", effect: "runs" };

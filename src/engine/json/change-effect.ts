@@ -4,14 +4,12 @@ import { declaresAbsence, isCheck } from "../../core/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
-import { hasFinalRun } from "../../revision/plan-decision.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { isCreatedWithoutRunning } from "../maintenance/actions.ts";
 import type { PlannedChange } from "../plan.ts";
 
 /**
@@ -53,22 +51,28 @@ export function classifyEffect(change: PlannedChange): ChangeEffect {
   if (change.importing !== undefined && (action === "none" || action === "update"))
     return classifyImport(change);
   if (action === "none") return change.movedFrom === undefined ? "none" : "recorded";
-  if (runsBeforeAction(change) || hasFinalRun(decision)) return "runs";
+  if (role === "handler") return classifyHandler(change);
   // A sharded run decodes the objects of unchanged steps only if they are read.
   const { before, after } = change;
   // A step that was skipped by its `when` condition never created anything, so it is only removed from the state.
   if (action === "delete") return isSkipped(before) ? "forgotten" : classifyRemoval(change);
-  if (isIdle(decision) && role === "handler") return "left_out";
-  if (decision.skip?.isCertain) return "recorded";
-  if (decision.runs) return "runs";
-  if (isRecordedWithoutRunning(decision)) return "recorded";
+  if (decision.runEvidence?.obstacle || isRecordedWithoutRunning(decision)) return "recorded";
   if (isSkipped(after))
     return action === "update" && !isSkipped(before) ? classifyRemoval(change) : "left_out";
-  if (role === "handler") return action === "update" || isCreatedWithoutRunning(change) ? "recorded" : "runs";
   if (action === "update" && (!changesRevision(change) || (isIdle(decision) && !isSkipped(before))))
     return "recorded";
   if (isCheck(type)) return "checked";
   return hasReadableObject(type) ? classifyObjectChange(change) : "runs";
+}
+
+function classifyHandler(change: PlannedChange): ChangeEffect {
+  const { action } = change.decision;
+  const { outcome, cause } = decideHandlerRun(change);
+  if (outcome !== "skipped") return "runs";
+  if (action === "delete") return "forgotten";
+  if (cause === "not_notified")
+    return action === "update" && !isSkipped(change.before) ? "forgotten" : "left_out";
+  return cause === "idle" ? "left_out" : "recorded";
 }
 
 /** Classifies the create, update or replacement of an enabled step that manages an object. */
@@ -119,7 +123,6 @@ function classifyRemoval(change: PlannedChange): ChangeEffect {
   if (
     keeps === "no_object" ||
     keeps === "host_removed" ||
-    change.role === "handler" ||
     (keeps === undefined ? removesNothing : !hasPriorObject(change))
   )
     return "forgotten";

@@ -9,6 +9,7 @@ import { classifyEffect, hasPriorObject } from "./change-effect.ts";
 /** Checks whether a change only updates the state, gathers facts or passes an assertion, and needs no review. */
 export function isBookkeeping(change: PlannedChange): boolean {
   const { decision, type, importing } = change;
+  const hasObstacle = decision.runEvidence?.obstacle !== undefined;
   switch (classifyEffect(change)) {
     case "checked":
       return !isOpenAssertion(type, change.after) && !hasCheckScript(type, change.after);
@@ -16,10 +17,10 @@ export function isBookkeeping(change: PlannedChange): boolean {
       return importing === undefined && !hasCheckScript(type, change.after);
     case "recorded":
       // The reviewer must see that a command or handler counts as done although it never runs.
-      return decision.skip === undefined && !isRecordedWithoutRunning(decision) && !leavesAccess(change);
+      return !hasObstacle && !isRecordedWithoutRunning(decision) && !leavesAccess(change);
     case "kept":
     case "forgotten":
-      return decision.skip === undefined && !leavesAccess(change);
+      return !hasObstacle && !leavesAccess(change);
     default:
       return false;
   }

@@ -3,8 +3,7 @@
  * are deleted from the state until the last of them has succeeded.
  */
 
-import { maintenanceRecordType } from "../../compiler/index.ts";
-import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
+import { getMaintenancePhase, maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import { type ActionChange, getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { getPath, isElements } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";

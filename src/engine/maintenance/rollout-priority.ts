@@ -1,7 +1,7 @@
 /** @module Finds the hosts that a `maintenance` block moves to the front of a rollout. */
 
-import { maintenanceRecordType } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";

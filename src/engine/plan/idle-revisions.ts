@@ -79,7 +79,8 @@ export function hasOnlyIdleTriggerChanges(
   after: Value,
   idle: ReadonlySet<unknown>,
 ): boolean {
-  const isTriggered = decision.action === "replace" ? decision.requiresReplace.length > 0 : decision.runs;
+  const isTriggered =
+    decision.action === "replace" ? decision.requiresReplace.length > 0 : decision.runEvidence?.cause;
   if (existing === undefined ? movedRevisions === undefined : !isTriggered) return false;
   const [old, now] = [existing?.object, after].map((object) =>
     (object === undefined ? [] : listTriggers(object))

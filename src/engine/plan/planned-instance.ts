@@ -2,6 +2,7 @@
 
 import type { DeferredError, PlanResponse, RealNames } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import type { ActionChange } from "../../revision/handlers/maintenance-change.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { type InstanceKey, instanceAddress, splitResourceAddress } from "../../values/address.ts";
@@ -163,13 +164,17 @@ export function toPlannedChange(
   };
 }
 
-/** Returns the parts of a planned instance that determine its role in a `maintenance` block. */
+/** Returns the parts of a planned instance that determine whether it runs as a handler or a maintenance action. */
 export const toActionChange = ({ type, decision, existing, planned }: PlannedInstance): ActionChange => ({
   type: type.name,
   decision,
   before: existing?.object ?? nullValue(planned.type),
   after: planned,
 });
+
+/** Checks whether an instance is a deleted or disabled handler that runs once more (rule C22). */
+export const isFinalRun = (instance: PlannedInstance): boolean =>
+  instance.subject.role === "handler" && decideHandlerRun(toActionChange(instance)).cause === "final_run";
 
 const repetitionKind = ({ resource: { forEach, count } }: LoadedResource) =>
   forEach !== undefined ? "each" : count !== undefined ? "count" : "single";

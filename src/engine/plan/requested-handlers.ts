@@ -3,8 +3,10 @@
  * compiled that way so that it does not run when it is first created. Other skipped instances are not replaced, because
  * their new revision would trigger handlers and maintenance actions.
  */
+
 import type { Resource } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { withRunEvidence } from "../../revision/handlers/run-evidence.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { unmarkDeep } from "../../values/marks.ts";
@@ -24,17 +26,17 @@ const withoutGeneratedValues = (planned: Value): Value =>
   );
 
 /**
- * Sets `runs` in the decision for a handler that `-replace` names and that no step notifies. Its settings must be known,
+ * Adds the evidence for the run of a handler that `-replace` names and that no step notifies. Its settings must be known,
  * because under an external engine the provider can recognise the instance only by its values.
  */
 export const withRequestedRun = (decision: Decision, origin: Resource["origin"], planned: Value): Decision =>
   origin?.runsOnRequest && isRequested(decision) && isWhollyKnown(withoutGeneratedValues(planned))
-    ? { ...decision, runs: true }
+    ? withRunEvidence(decision, { cause: "requested" })
     : decision;
 
 /** Checks whether `-replace` replaces an instance that was skipped and stays skipped. */
 export const replacesSkippedInstance = ({ decision, before, after }: PlannedChange): boolean =>
-  isRequested(decision) && !decision.runs && isSkipped(before) && isSkipped(after);
+  isRequested(decision) && !decision.runEvidence?.cause && isSkipped(before) && isSkipped(after);
 
 /**
  * Returns a warning for each step or handler that `-replace` names, but that is skipped on its host.
@@ -48,7 +50,9 @@ export const checkSkippedReplacements = (
   changes
     .filter(
       ({ address, decision, after }) =>
-        (isRequested(decision) || requested?.has(address)) && !decision.runs && isSkipped(after),
+        (isRequested(decision) || requested?.has(address)) &&
+        !decision.runEvidence?.cause &&
+        isSkipped(after),
     )
     .map((change) =>
       warningDiagnostic(

@@ -1,6 +1,7 @@
 /** @module Handles dependencies on instances that a targeted run excludes. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
@@ -143,9 +144,10 @@ export function checkMissedNotifications(
   if (removals.length === 0) return [];
   const byRevision = new Map(removals.map((one) => [getPath(one.before, at("revision"))?.data, one]));
   const errors = new Map<string, Diagnostic>();
-  for (const { role, member, decision, before } of changes) {
-    if (role !== "handler" || decision.action === "none" || (decision.action === "delete" && !decision.runs))
-      continue;
+  for (const change of changes) {
+    const { role, member, decision, before } = change;
+    if (role !== "handler" || decision.action === "none") continue;
+    if (decision.action === "delete" && decideHandlerRun(change).cause !== "final_run") continue;
     for (const revision of listTriggers(before)) {
       const removal = byRevision.get(revision);
       if (removal === undefined) continue;

@@ -80,7 +80,7 @@ test.each([
   const { apply } = await deployWith(call());
   const { plan, on } = await apply(text, "1", options);
   expect(on("h0")).toBe("last conf");
-  expect(plan?.changes.flatMap(({ decision }) => decision.skip?.reason ?? [])).toEqual([
+  expect(plan?.changes.flatMap(({ decision }) => decision.runEvidence?.obstacle?.reason ?? [])).toEqual([
     `${reason}; if the service is running, it keeps its old configuration`,
   ]);
 });

@@ -3,9 +3,10 @@
  * that of `-step`, but the name must start with the circuit, because a partial name could remove or replace the wrong
  * step.
  */
-import { maintenanceRecordType, splitResourceName } from "../../compiler/index.ts";
+import { splitResourceName } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
+import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import { parseAddress, withKey, withoutModuleKeys } from "../../values/address.ts";
 import type { StepIdentity } from "../../values/step-name.ts";
 import { matchesGlob } from "../evaluate/hosts/host-pattern.ts";

@@ -4,6 +4,9 @@ import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 
+/** The type of the resource that records a `maintenance` block on a host. Its instances never run. */
+export const maintenanceRecordType = "conn3x_maintenance_action";
+
 /** A `before` action runs when its instance is deleted, and an `after` action when its instance is created (rule C16). */
 export type MaintenancePhase = "before" | "after";
 

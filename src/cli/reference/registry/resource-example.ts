@@ -5,7 +5,7 @@ import { formatText } from "../../../lang/hcl/format/format.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
 import type { Block } from "../../../lang/hcl/syntax-tree.ts";
 import { formatResourceType } from "../../../resources/framework/kind.ts";
-import { maintenanceRecordType } from "../../../resources/index.ts";
+import { maintenanceRecordType } from "../../../revision/handlers/maintenance-action.ts";
 
 const hostName = "web1";
 const sshBlock = `ssh = {\naddress = "${hostName}.example.com"\n}`;

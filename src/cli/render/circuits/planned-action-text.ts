@@ -11,8 +11,9 @@ import { kinds } from "../../../resources/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
-import { getActionPhase, runsBeforeAction } from "../../../revision/handlers/maintenance-change.ts";
-import { hasFinalRun, type Reason } from "../../../revision/plan-decision.ts";
+import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
+import type { Reason } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { withKey } from "../../../values/address.ts";
@@ -105,7 +106,8 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
     if (context.tense === "past") return action;
     return describeProcedureAction(action, condition, describeRunConditions(change));
   }
-  if (decision.skip?.isFinal && effect !== "runs") return `${be} skipped because ${decision.skip.reason}`;
+  const { isFinal, obstacle } = decision.runEvidence ?? {};
+  if (isFinal && obstacle && effect !== "runs") return `${be} skipped because ${obstacle.reason}`;
   const skipped =
     context.tense === "past" ? undefined : describeSkippedRerun(change, describeRunConditions(change));
   const repeat = skipped ?? describeRepeat(change, be);
@@ -147,7 +149,7 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         ? withReason(`${be} removed from the state`, why)
         : withReason(`${be} skipped`, describeSkipReason(change));
     case "recorded":
-      if (decision.skip) return `${be} skipped because ${decision.skip.reason}`;
+      if (obstacle) return `${be} skipped because ${obstacle.reason}`;
       return describeRecording(change, be, context.name) ?? describeStateUpdate(change, why, context);
     case "left_out":
       return withReason(`${be} skipped`, describeSkipReason(change));
@@ -185,10 +187,11 @@ const describeSkipReason = (change: PlannedChange): string =>
 function describeRun(change: PlannedChange, why: string, { removed, tense }: PlanRowContext): string {
   const { decision, role } = change;
   const { run, reboot } = verbs[tense];
-  if (runsBeforeAction(change)) return withReason(`${run} first`, why);
+  const { cause, moment } = role === "handler" ? decideHandlerRun(change) : {};
+  if (cause === "maintenance") return withReason(`${run} first`, why);
   if (getActionPhase(change) === "after" && decision.reasons.some(({ kind }) => kind === "triggers"))
     return `${run} to end the maintenance`;
-  if (hasFinalRun(decision) || (decision.runs && decision.action === "update"))
+  if (cause === "final_run" || moment === "update")
     return withReason(
       run,
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),

@@ -62,7 +62,7 @@ export function renderRowBody(
   effect: ChangeEffect,
   expand: boolean,
 ): readonly PlanOutputLine[] {
-  if (change.decision.skip?.isFinal) return [];
+  if (change.decision.runEvidence?.isFinal) return [];
   const diffs = renderFileDiffs(change);
   return [...renderSettings(change, effect, expand), ...(effect === "recorded" ? [] : diffs)];
 }

@@ -178,8 +178,8 @@ export function groupIntoSections(
 
 /** A deleted handler runs between the steps and the end of a maintenance, although the plan lists deletions first. */
 function getLateness(change: PlannedChange): number {
-  const { action, skip } = change.decision;
-  if (action === "delete") return skip === undefined ? 0 : 1;
+  const { action, runEvidence } = change.decision;
+  if (action === "delete") return runEvidence?.isFinal ? 1 : 0;
   return getActionPhase(change) === "after" ? 2 : 0;
 }
 

@@ -5,10 +5,10 @@
  * linear in the number of hosts. Ranks follow all dependencies, so the edges cannot close a cycle.
  */
 
-import { hasFinalRun } from "../../../revision/plan-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { getCircuitRank } from "../../evaluate/circuit-order.ts";
 import type { PlannedInstance } from "../../plan/planned-instance.ts";
+import { isFinalRun } from "../../plan/planned-instance.ts";
 import type { ApplyTaskGroup, TaskGraphInput } from "../apply-task.ts";
 import { formatPartition, getCircuitFleet, getPartition } from "../instance-scheduling-groups.ts";
 
@@ -41,7 +41,7 @@ export function withCircuitBarriers(
       turns.add(subject.host, getCircuitRank(ranks, subject), circuit, { circuit, partition });
       join(`finished ${partition}`, group.name);
       join(`finished ${circuit}`, `finished ${partition}`);
-      const isEarly = task.taskType === "destroy" && !hasFinalRun(task.instance.decision);
+      const isEarly = task.taskType === "destroy" && !isFinalRun(task.instance);
       if (!isEarly && !loaded?.resource.origin?.sharesFacts) gates.add(`ready ${partition}`);
     }
     return { ...group, after: [...group.after, ...gates] };

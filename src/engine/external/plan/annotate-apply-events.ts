@@ -3,13 +3,13 @@
  * runs, and whether a delete only removes the resource from the state.
  */
 
+import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
-import { hasFinalRun, isCertainlyKept } from "../../../revision/plan-decision.ts";
-import { isSkipped } from "../../../revision/skipped-instances.ts";
+import { isCertainlyKept } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { nullValue } from "../../../values/value.ts";
 import type { Event, EventSink } from "../../event.ts";
-import { getMaintenanceRunsField } from "../../maintenance/actions.ts";
+import { getHandlerRunsField } from "../../event-runs-field.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { forwardProgress } from "./forward-progress.ts";
@@ -35,7 +35,7 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
       ? removals.get(event.subject.address)
       : undefined;
   // The plan of a host batch is not reviewed again.
-  const changes = new Map(plan.changes.map((change) => [change.address, log.approved.withSkip(change)]));
+  const changes = new Map(plan.changes.map((change) => [change.address, log.approved.withEvidence(change)]));
   const trackRunning = forwardProgress(log.approved, events);
   return (reported) => {
     const event = toUpdateEvent(reported, changes);
@@ -43,7 +43,8 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
     trackRunning(event);
     const step = event.kind === "apply_complete" ? changes.get(event.subject.address) : undefined;
     // The deletion of a handler can be its final run (rule C22).
-    if (event.kind === "apply_complete" && (event.action !== "delete" || hasFinalRun(step?.decision))) {
+    const isFinalRun = step !== undefined && decideHandlerRun(step).cause === "final_run";
+    if (event.kind === "apply_complete" && (event.action !== "delete" || isFinalRun)) {
       const skipReason = step && log.approved.getSkipReason(step);
       if (skipReason !== undefined) {
         events({ ...event, runs: false, skipReason });
@@ -89,20 +90,11 @@ function resolveRunsField(
   if (event.kind !== "apply_start" && event.kind !== "apply_complete") return undefined;
   const change = changes.get(event.subject.address);
   if (change === undefined) return undefined;
-  if (event.action === "create" && isRecordedWithoutRunning(change.decision))
-    return (
-      getMaintenanceRunsField(change, "create") ??
-      (event.kind === "apply_complete" && log.approved.hasRun(change))
-    );
-  if (change.role !== "handler") {
-    const isApplied = event.kind === "apply_complete" && event.action !== "delete";
-    return isApplied && log.approved.wasIdle(change) ? false : undefined;
-  }
-  if (event.action !== "delete" && change.decision.skip?.isCertain) return false;
-  if (event.action === "update") return change.decision.runs;
-  const runs = getMaintenanceRunsField(change, event.action);
-  if (runs !== undefined) return runs;
-  return event.action === "create" && isSkipped(change.after) && !change.decision.runs ? false : undefined;
+  const hasRun = event.kind === "apply_complete" && log.approved.hasRun(change);
+  if (change.role === "handler") return getHandlerRunsField(change, event.action, !hasRun);
+  if (event.action === "create" && isRecordedWithoutRunning(change.decision)) return hasRun;
+  const isApplied = event.kind === "apply_complete" && event.action !== "delete";
+  return isApplied && log.approved.wasIdle(change) ? false : undefined;
 }
 
 /**

@@ -47,7 +47,7 @@ export async function reviewEnginePlan(
   const review = reviewPlan([...changes, ...unselected], "external");
   if (hasErrors(review.conflicts)) return { plan, errors: review.conflicts };
   for (const [{ type, before, subject }, { retention, kept, decision }] of review.verdicts) {
-    if (decision.skip !== undefined) log.approved.skips.set(subject.address, decision.skip);
+    if (decision.runEvidence?.obstacle) log.approved.evidence.set(subject.address, decision.runEvidence);
     if (retention !== undefined) log.keep(type, before, decision.keeps!);
     if (kept !== undefined) log.keepParts(type, before, kept);
   }
@@ -84,7 +84,7 @@ const applyReview = (
   ...plan,
   changes: plan.changes.map((change, i) => {
     const verdict = review.verdicts.get(changes[i]!);
-    if (approved.skips.has(change.address)) return approved.withSkip(change);
+    if (approved.evidence.has(change.address)) return approved.withEvidence(change);
     return verdict === undefined ? change : { ...change, decision: verdict.decision };
   }),
   diagnostics: [...plan.diagnostics, ...describeRetentions(review, changes), ...review.hazards],

@@ -13,8 +13,9 @@ import {
   type StepProgress,
 } from "../../../core/index.ts";
 import { isOnboardedRevision } from "../../../revision/handlers/markers.ts";
+import { type RunEvidence, withRunEvidence } from "../../../revision/handlers/run-evidence.ts";
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
-import { type Decision, type HandlerSkip, withSkip } from "../../../revision/plan-decision.ts";
+import type { Decision } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../../revision/skipped-instances.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -37,13 +38,13 @@ export class ApprovedChanges {
   /** The commands and handlers that had nothing to do, by address, with the reason that the provider gave. */
   readonly #idle = new Map<string, string | undefined>();
 
-  /** @param skips the skipped handlers by address. Neither a saved plan nor that of a host batch has the data to find them again. */
-  constructor(readonly skips = new Map<string, HandlerSkip>()) {}
+  /** @param evidence the findings of the review, by address. Neither a saved plan nor that of a host batch has the data to find them again. */
+  constructor(readonly evidence = new Map<string, RunEvidence>()) {}
 
-  /** Returns a change with the skip that the review of the approved plan has found for it, if there is one. */
-  withSkip(change: PlannedChange): PlannedChange {
-    const skip = this.skips.get(change.address);
-    return skip === undefined ? change : { ...change, decision: withSkip(change.decision, skip) };
+  /** Returns a change with the evidence that the review of the approved plan has found for it, if there is any. */
+  withEvidence(change: PlannedChange): PlannedChange {
+    const found = this.evidence.get(change.address);
+    return found === undefined ? change : { ...change, decision: withRunEvidence(change.decision, found) };
   }
 
   /** Checks whether a command or handler turned out to have nothing to do. */
@@ -54,7 +55,7 @@ export class ApprovedChanges {
   /** Returns the reason why a handler was skipped, or undefined if it was not. */
   getSkipReason(change: PlannedChange): string | undefined {
     return this.wasIdle(change)
-      ? (this.#idle.get(change.address) ?? change.decision.skip?.reason)
+      ? (this.#idle.get(change.address) ?? change.decision.runEvidence?.obstacle?.reason)
       : undefined;
   }
 
@@ -82,14 +83,15 @@ export class ApprovedChanges {
     const instance = matches.find((change) => !this.#named.has(change)) ?? matches[0];
     if (instance === undefined) return provider.applyResource(request);
     if (isNull(prior)) this.#named.add(instance);
-    const skips = matches.map(({ address }) => this.skips.get(address));
+    const found = matches.map(({ address }) => this.evidence.get(address));
+    const decision = this.#mergeDecisions(matches, isNull(prior));
     const schema = provider.schema.resources.get(type)!;
     const response = await provider.applyResource({
       ...request,
       instance,
       decision: {
-        ...this.#mergeDecisions(matches, isNull(prior)),
-        skip: skips.includes(undefined) ? undefined : skips[0],
+        ...decision,
+        runEvidence: { ...(found.includes(undefined) ? {} : found[0]), cause: decision.runEvidence?.cause },
       },
       sensitivePaths: matches
         .flatMap(({ before, after }) => [...unmarkDeep(before).paths, ...unmarkDeep(after).paths])
@@ -128,7 +130,7 @@ export class ApprovedChanges {
   #mergeDecisions(matches: readonly PlannedChange[], isCreate: boolean): Decision {
     const decisions = matches.map(({ address, decision }) => this.#adopting.get(address) ?? decision);
     const { onboarding: _, ...decision } =
-      decisions.find((one) => one.runs || plansAdoption(one)) ?? decisions[0]!;
+      decisions.find((one) => one.runEvidence?.cause || plansAdoption(one)) ?? decisions[0]!;
     const onboarding = isCreate && this.#selectOnboarding(matches);
     return onboarding ? { ...decision, onboarding } : decision;
   }

@@ -17,7 +17,8 @@ import {
   type RealNames,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import type { Decision, HandlerSkip, KeepOnHostReason } from "../../../revision/plan-decision.ts";
+import type { RunEvidence } from "../../../revision/handlers/run-evidence.ts";
+import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { isWhollyKnown } from "../../../values/nested-values.ts";
 import { isNull, type Value } from "../../../values/value.ts";
@@ -127,7 +128,7 @@ export interface SavedSideChannelData {
   readonly unread: readonly string[];
   readonly read: readonly string[];
   readonly keeps: readonly (readonly [object: string, because: KeepOnHostReason])[];
-  readonly skips?: readonly (readonly [address: string, skip: HandlerSkip])[];
+  readonly runEvidence?: readonly (readonly [address: string, evidence: RunEvidence])[];
   readonly keptParts?: readonly (readonly [object: string, shared: readonly Key[]])[];
   readonly differences?: readonly (readonly [object: string, differences: DriftDescriptionsByAttribute])[];
 }
@@ -156,7 +157,7 @@ export function createProviderLog(
   const kept = new Set<string>();
   const toKeep = new Map(saved.keeps);
   const keptParts = new Map(saved.keptParts);
-  const approved = new ApprovedChanges(new Map(saved.skips));
+  const approved = new ApprovedChanges(new Map(saved.runEvidence));
   const logins = new Map<string, Value>();
   const hostDiagnostics = new Set<string>();
   const wants = new Map<string, DesiredObjectSettings>();
@@ -298,7 +299,7 @@ export function createProviderLog(
       unread: [...unread],
       read: [...read],
       keeps: [...toKeep],
-      skips: [...approved.skips],
+      runEvidence: [...approved.evidence],
       ...(keptParts.size > 0 && { keptParts: [...keptParts] }),
       ...(differences.size > 0 && { differences: [...differences] }),
     }),

@@ -46,8 +46,8 @@ const mayRun = ({ subject, decision, planned, hasInterruptedCreate }: PlannedIns
   !subject.isShared &&
   !hasInterruptedCreate &&
   (decision.action === "create"
-    ? !decision.runs && !isSkipped(planned)
-    : decision.action === "replace" || (decision.action === "update" && decision.runs === true)) &&
+    ? !isSkipped(planned)
+    : decision.action === "replace" || decision.runEvidence?.cause === "lost_step") &&
   getMaintenancePhase(planned) === undefined;
 
 /** @param neighbours the instances on the handler's host */

@@ -172,7 +172,9 @@ function createRunFinder(
 ): (pair: RetainedObject, move: SuggestedMove) => readonly string[] {
   const byAddress = new Map(changes.map((one) => [one.subject.address, one]));
   const triggered = groupBy(
-    changes.filter((one) => (one.decision.action === "replace" || one.decision.runs) && willRun(one)),
+    changes.filter(
+      (one) => (one.decision.action === "replace" || one.decision.runEvidence?.cause) && willRun(one),
+    ),
     ({ subject }) => subject.host,
   );
   const name = ({ subject }: ReviewedChange) => displayName({ ...subject, host: undefined });

@@ -8,7 +8,7 @@ import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue, Unknown } from "../../values/value.ts";
 import { enforcedSettings } from "../claims/enforced-settings.ts";
 import type { Change } from "./change.ts";
-import { findSkippedHandlers } from "./find-skipped-handlers.ts";
+import { findRunEvidence } from "./find-run-evidence.ts";
 
 /** Returns an unchanged instance. */
 function declare(kind: string, settings: PlainObject, rest: Partial<Change> = {}): Change {
@@ -77,6 +77,6 @@ test.each<[string, "skipped" | "checked" | "run", readonly Change[]]>([
     { ...withAction("replace"), predecessors: ["service"] },
   );
   const all = [...steps, handler];
-  const skip = findSkippedHandlers(all, all).get(handler);
-  expect(skip?.isCertain).toBe({ skipped: true, checked: false, run: undefined }[expected]);
+  const evidence = findRunEvidence(all, all).get(handler);
+  expect(evidence?.obstacle?.isCertain).toBe({ skipped: true, checked: false, run: undefined }[expected]);
 });

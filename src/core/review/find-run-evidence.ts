@@ -11,7 +11,7 @@ import {
   withDefaults,
 } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
-import type { HandlerSkip } from "../../revision/plan-decision.ts";
+import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -27,12 +27,12 @@ import {
   toApply,
   toRemoval,
 } from "../forecast/instance-transition.ts";
-import { imageSkip, isSkippedInImage } from "../hosts/image-hosts.ts";
+import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { Change } from "./change.ts";
 import {
-  decideFinalRun,
+  findFinalRunEvidence,
   findNotifiedByRemovals,
   getHandlerObject,
   type HostSteps,
@@ -40,24 +40,24 @@ import {
 } from "./final-runs.ts";
 
 /**
- * Returns the reason for skipping each such handler, and each handler or step that an image skips (rule D7). It also
+ * Returns the obstacle of each such handler, and of each handler or step that an image skips (rule D7). It also
  * returns the condition for each final run (rule C22).
  *
  * @param changes the instances that change, with shared objects already marked as kept
  * @param all every instance of the plan
  */
-export function findSkippedHandlers<C extends Change>(
+export function findRunEvidence<C extends Change>(
   changes: readonly C[],
   all: readonly Change[],
-): ReadonlyMap<C, HandlerSkip> {
-  const skipped = new Map<C, HandlerSkip>();
-  for (const change of changes) if (isImageEvent(change)) skipped.set(change, imageSkip);
+): ReadonlyMap<C, RunEvidence> {
+  const found = new Map<C, RunEvidence>();
+  for (const change of changes) if (isImageEvent(change)) found.set(change, { obstacle: imageObstacle });
   const ending = new Set(findNotifiedByRemovals(changes, all));
   const handlers = groupBy(
-    changes.filter((change) => !skipped.has(change) && (ending.has(change) || listNeeds(change).length > 0)),
+    changes.filter((change) => !found.has(change) && (ending.has(change) || listNeeds(change).length > 0)),
     (change) => findHost(change.type, getHandlerObject(change)),
   );
-  if (handlers.size === 0) return skipped;
+  if (handlers.size === 0) return found;
   const declared = groupBy(
     all.filter(({ after }) => !isNull(after)),
     ({ type, after }) => findHost(type, after),
@@ -73,33 +73,32 @@ export function findSkippedHandlers<C extends Change>(
     for (const handler of local) {
       // A step that an earlier run has disabled counts only if that run was disabling the handler's module.
       const counts = (step: Change) => isEnabledObject(step.after) || isInModuleOf(step, handler);
-      const skip = ending.has(handler)
-        ? decideFinalRun(handler, describeHost(onHost.filter(counts), removals))
+      const evidence = ending.has(handler)
+        ? findFinalRunEvidence(handler, describeHost(onHost.filter(counts), removals))
         : findUnmetNeed(handler, steps());
-      if (skip !== undefined) skipped.set(handler, skip);
+      if (evidence !== undefined) found.set(handler, evidence);
     }
   }
-  return skipped;
+  return found;
 }
 
-function findUnmetNeed(handler: Change, host: HostSteps): HandlerSkip | undefined {
+function findUnmetNeed(handler: Change, host: HostSteps): RunEvidence | undefined {
   const steps = [...host.steps, ...host.remains];
-  const need = listNeeds(handler).find(({ claims, check }) =>
+  const needs = listNeeds(handler);
+  const need = needs.findIndex(({ claims, check }) =>
     check
       ? isWithdrawn(steps, host.withdrawn, claims)
       : claims.some((claim) => isContradicted(steps, toApply(handler), claim)),
   );
-  return need && { reason: need.reason, isCertain: need.check === undefined };
+  if (need < 0) return undefined;
+  const { reason, check } = needs[need]!;
+  return { obstacle: { cause: "unmet_need", reason, isCertain: check === undefined, need } };
 }
-
-const isRunning = (change: Change): boolean =>
-  change.decision.runs || (change.decision.action !== "update" && appliesObject(change));
 
 function isImageEvent(change: Change): boolean {
   const kind = kinds.get(change.type);
   if (kind?.inImage === undefined || isNull(change.after)) return false;
-  const runs = kind.role === "action" ? isRunning(change) : appliesObject(change);
-  return runs && isSkippedInImage(kind, plainObject(change.after));
+  return appliesObject(change) && isSkippedInImage(kind, plainObject(change.after));
 }
 
 /** Returns the needs of a handler that is about to run. A run that `-replace` or a maintenance requires is never skipped. */
@@ -110,7 +109,7 @@ function listNeeds(change: Change): readonly HandlerNeed[] {
   const isRequired =
     !isNull(getFields(after)!.get("maintenance")!) ||
     decision.reasons.some(({ kind }) => kind === "requested");
-  return isRunning(change) && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
+  return appliesObject(change) && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
 }
 
 function describeHost(declared: readonly Change[], removed: readonly Change[]): HostSteps {

@@ -1,0 +1,39 @@
+/** @module Defines the findings that the passes of a plan attach to a decision. Only `decideHandlerRun` ranks them. */
+
+/** A reason why a notified handler has nothing to do. */
+export interface RunObstacle {
+  /**
+   * - `unmet_need`: the host or the configuration lacks something that the handler needs, such as a running unit (rule C20).
+   * - `image`: the host is an image, which has no running system. This also applies to some steps (rule D7).
+   * - `inherited`: another handler with the same action has already run for all of the steps (rule C21).
+   * - `restored`: the steps return to files that the service already runs with (rule C24).
+   * - `missed_removal`: the handler cannot have a final run (rule C22).
+   */
+  readonly cause: "unmet_need" | "image" | "inherited" | "restored" | "missed_removal";
+  /** A clause that can follow "because" or "if". */
+  readonly reason: string;
+  /** If it is false, the apply reads the host, and runs the handler unless the reason holds. */
+  readonly isCertain: boolean;
+  /** The position of an unmet need in the result of the kind's `needs` hook. */
+  readonly need?: number;
+}
+
+/** The findings about a handler that its action does not convey. */
+export interface RunEvidence {
+  /**
+   * A cause for running although the instance is only updated, or is created as skipped.
+   *
+   * - `lost_step`: a notifying step is removed or disabled. A replacement would be skipped, so the update runs the handler.
+   * - `requested`: `-replace` names a handler that no step notifies.
+   */
+  readonly cause?: "lost_step" | "requested" | undefined;
+  /** Set if a removal notifies a handler that is deleted or disabled with it (rule C22). */
+  readonly isFinal?: true;
+  readonly obstacle?: RunObstacle;
+}
+
+/** Returns a decision with additional findings. */
+export const withRunEvidence = <D extends { readonly runEvidence?: RunEvidence | undefined }>(
+  decision: D,
+  found: RunEvidence,
+): D => ({ ...decision, runEvidence: { ...decision.runEvidence, ...found } });
