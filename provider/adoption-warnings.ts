@@ -5,9 +5,8 @@
 
 import type { PlanResponse, Provider } from "../src/core/index.ts";
 import { warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
-import { getFields } from "../src/revision/proposed-new-state.ts";
 import { unmarkDeep } from "../src/values/marks.ts";
-import { isWhollyKnown } from "../src/values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../src/values/nested-values.ts";
 import { isConfigurable, type ResourceSchema } from "../src/values/schema/schema.ts";
 import { isNull, type Value } from "../src/values/value.ts";
 import { valuesEqual } from "../src/values/value-equality.ts";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { PlanRequest, PlanResponse, Provider } from "../src/core/index.ts";
 import { factsKind } from "../src/resources/data/facts/facts.ts";
-import { getFields } from "../src/revision/proposed-new-state.ts";
+import { getFields } from "../src/values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../src/values/plain-data.ts";
 import { schemaType } from "../src/values/schema/schema.ts";
 import { isUnknown } from "../src/values/value.ts";

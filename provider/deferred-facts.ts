@@ -4,8 +4,8 @@
  * known fact differed at that point, it would fail with "Provider produced inconsistent final plan".
  */
 import { type Provider, withUnknownFacts } from "../src/core/index.ts";
-import { getFields } from "../src/revision/proposed-new-state.ts";
 import { wasSkipped } from "../src/revision/skipped-instances.ts";
+import { getFields } from "../src/values/nested-values.ts";
 
 /**
  * Wraps a provider so that host facts that a step could change are planned as "known after apply" when a `conn3x_facts`

@@ -4,7 +4,7 @@
  */
 import type { Provider } from "../src/core/index.ts";
 import { isContentPlaceholder } from "../src/revision/content-placeholder.ts";
-import { getFields } from "../src/revision/proposed-new-state.ts";
+import { getFields } from "../src/values/nested-values.ts";
 import { listContentHashes } from "../src/values/schema/attribute-flags.ts";
 import { objectValue } from "../src/values/value.ts";
 

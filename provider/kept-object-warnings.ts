@@ -9,7 +9,7 @@ import {
 } from "../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../src/diagnostics/diagnostic.ts";
 import type { Decision, KeepOnHostReason } from "../src/revision/plan-decision.ts";
-import { getFields } from "../src/revision/proposed-new-state.ts";
+import { getFields } from "../src/values/nested-values.ts";
 
 const stepAdvice =
   'To delete it, apply its resource with on_remove = "delete" before you remove it. To keep it without this warning, use "keep" instead.';

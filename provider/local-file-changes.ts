@@ -7,8 +7,8 @@
  */
 import { listLocalSources, type PlanRequest, type Provider } from "../src/core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../src/diagnostics/diagnostic.ts";
-import { getFields } from "../src/revision/proposed-new-state.ts";
 import { decodeMsgpack, encodeMsgpack } from "../src/values/msgpack/msgpack.ts";
+import { getFields } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
 import { indexPlannedObjects, type PlannedObjectIndex } from "../src/values/planned-object-index.ts";
 import { type BlockSchema, schemaType } from "../src/values/schema/schema.ts";

@@ -2,9 +2,9 @@
  * @module Repeats the `pinned` attributes of a saved plan, such as the versions of an upgrade. The engine plans each
  * instance again during the apply, when the host may offer other values, and rejects a result that differs.
  */
-import { getFields } from "../src/revision/proposed-new-state.ts";
+
 import { groupBy } from "../src/values/group-by.ts";
-import { isWhollyKnown, setPath } from "../src/values/nested-values.ts";
+import { getFields, isWhollyKnown, setPath } from "../src/values/nested-values.ts";
 import { at } from "../src/values/path.ts";
 import { pinnedAttributes } from "../src/values/schema/attribute-flags.ts";
 import type { BlockSchema } from "../src/values/schema/schema.ts";

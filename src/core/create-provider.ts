@@ -3,7 +3,7 @@
 import { setMaxListeners } from "node:events";
 import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.ts";
 import { DisplayableError } from "../diagnostics/internal-error.ts";
-import { providerBlock } from "../host/login/index.ts";
+import { getSshBlock, providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
 import type { Claim } from "../model/claim.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
@@ -13,7 +13,6 @@ import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resou
 import { LazyMap } from "../values/lazy-map.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
-import { getSshBlock } from "./apply/apply-response.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createCachedResults } from "./caching/cached-results.ts";

@@ -8,7 +8,7 @@ import {
   type LoginFiles,
 } from "../host/login/index.ts";
 import type { ReadOnlySession } from "../host/ssh/index.ts";
-import { getFields } from "../revision/proposed-new-state.ts";
+import { getFields } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
 import type { Value } from "../values/value.ts";
 import { indexCredentials, type ProviderCredentials } from "./credentials/provider-credentials.ts";

@@ -3,9 +3,9 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { isIdle } from "../revision/forecast.ts";
 import { getActionPhase, runsBeforeAction } from "../revision/handlers/maintenance-change.ts";
-import { getFields } from "../revision/proposed-new-state.ts";
 import { wasSkipped } from "../revision/skipped-instances.ts";
 import { groupBy } from "../values/group-by.ts";
+import { getFields } from "../values/nested-values.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import type { HostInMaintenance } from "./apply-outcome.ts";
 import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";

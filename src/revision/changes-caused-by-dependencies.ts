@@ -1,11 +1,11 @@
 /** @module Annotates a planned change with the addresses of the dependencies that caused it (rule X4). */
 
+import { getFields } from "../values/nested-values.ts";
 import { compareText } from "../values/set-order.ts";
 import type { Value } from "../values/value.ts";
 import { getMaintenancePhase } from "./handlers/maintenance-action.ts";
 import { isMarkedAsPending } from "./handlers/markers.ts";
 import type { Decision, Reason } from "./plan-decision.ts";
-import { getFields } from "./proposed-new-state.ts";
 
 /** A resource instance that another resource depends on, and the change that is planned for it. */
 export interface ReferencedInstance {

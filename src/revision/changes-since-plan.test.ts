@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { type BlockSchema, string, stringList } from "../values/schema/schema.ts";
 import { listOf, stringType } from "../values/type.ts";
 import { listValue, nullValue, objectValue, stringValue, unknownValue, type Value } from "../values/value.ts";
 import { findChangesSincePlan } from "./changes-since-plan.ts";
-import type { ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 const drift: BlockSchema = {
   description: "",

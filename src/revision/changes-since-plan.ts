@@ -1,12 +1,12 @@
 /** @module Detects whether a resource was changed on its host between the plan and the apply (rule P5). */
 
+import type { ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import type { BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder, toContentPlaceholder } from "./content-placeholder.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
 import { findContradiction } from "./plan-consistency.ts";
-import type { ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /**
  * The prior, planned and current attributes of a resource, which the apply compares to detect changes since the plan.

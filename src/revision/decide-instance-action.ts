@@ -5,7 +5,12 @@
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
 import { isEntries } from "../values/compact-entries.ts";
-import { isElements, isWhollyKnown } from "../values/nested-values.ts";
+import {
+  getFields,
+  isElements,
+  isWhollyKnown,
+  type ResourceAttributesAndBlocks,
+} from "../values/nested-values.ts";
 import { at, type Path, pathEquals } from "../values/path.ts";
 import { type Plain, toPlain } from "../values/plain-data.ts";
 import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../values/schema/schema.ts";
@@ -14,12 +19,7 @@ import { dependencyReasons, markAsImported, replaceReasons, updateReasons } from
 import { substituteIgnoredSettings } from "./drift-policy.ts";
 import { type ConfigEditsAndDrift, compareObjects, getRootName } from "./edits-and-drift.ts";
 import type { ChangeAction, Decision, DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
-import {
-  getFields,
-  isEquivalentOnHost,
-  proposeFields,
-  type ResourceAttributesAndBlocks,
-} from "./proposed-new-state.ts";
+import { isEquivalentOnHost, proposeFields } from "./proposed-new-state.ts";
 import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./resource-diff.ts";
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {

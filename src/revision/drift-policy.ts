@@ -6,7 +6,7 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../diagnostics/suggestions.ts";
-import { isWhollyKnown } from "../values/nested-values.ts";
+import { isWhollyKnown, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain-data.ts";
 import {
@@ -18,7 +18,7 @@ import { attributeEntries, type BlockSchema, isConfigurable } from "../values/sc
 import { isNull, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import { isContentPlaceholder } from "./content-placeholder.ts";
-import { isEquivalentValue, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
+import { isEquivalentValue } from "./proposed-new-state.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
 

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { buildHostResourceSchema } from "../resources/framework/settings.ts";
+import { getFields } from "../values/nested-values.ts";
 import { fromPlain } from "../values/plain-data.ts";
 import { bool, schemaType, string } from "../values/schema/schema.ts";
 import { findExternallyManagedSettings } from "./drift-policy.ts";
-import { getFields } from "./proposed-new-state.ts";
 
 const schema = buildHostResourceSchema("", {
   pattern: string({ required: true, description: "" }),

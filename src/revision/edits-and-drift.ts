@@ -3,19 +3,19 @@
  * edits from drift.
  */
 
-import { getStringAt, isWhollyKnown } from "../values/nested-values.ts";
+import {
+  getFields,
+  getStringAt,
+  isWhollyKnown,
+  type ResourceAttributesAndBlocks,
+} from "../values/nested-values.ts";
 import { at, type Path } from "../values/path.ts";
 import { toPlain } from "../values/plain-data.ts";
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
 import type { PropertyChange } from "./plan-decision.ts";
-import {
-  getFields,
-  isEquivalentOnHost,
-  isEquivalentValue,
-  type ResourceAttributesAndBlocks,
-} from "./proposed-new-state.ts";
+import { isEquivalentOnHost, isEquivalentValue } from "./proposed-new-state.ts";
 import { findRelease } from "./released-settings.ts";
 import { touchesHost } from "./revision.ts";
 import { findDifferences } from "./value-differences.ts";

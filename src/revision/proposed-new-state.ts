@@ -4,8 +4,7 @@
  */
 
 import { isDeepStrictEqual } from "node:util";
-import { isEntries } from "../values/compact-entries.ts";
-import { isWhollyKnown } from "../values/nested-values.ts";
+import { isWhollyKnown, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
 import { withoutWriteOnly } from "../values/schema/attribute-flags.ts";
 import {
@@ -15,13 +14,6 @@ import {
   blockEntries,
 } from "../values/schema/schema.ts";
 import { isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
-
-/** A resource's attributes and nested blocks, keyed by name. The map has an entry for every name in the schema. */
-export type ResourceAttributesAndBlocks = ReadonlyMap<string, Value>;
-
-/** Returns the attributes and blocks of an object value, or undefined if the value is null. */
-export const getFields = (object: Value): ResourceAttributesAndBlocks | undefined =>
-  isEntries(object.data) ? object.data : undefined;
 
 /**
  * Computes the proposed value of every attribute and block, following the rules of the plugin protocol:

@@ -2,11 +2,12 @@
  * @module Detects edits that release a setting or a part of it. A released value is no longer managed, and the apply
  * leaves it on the host (rule C14).
  */
+
+import type { ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { fromPlain, type Plain, toPlain } from "../values/plain-data.ts";
 import type { AttributeSchema, ReleasedParts } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
-import type { ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /** The part of a setting that an edit releases. */
 export interface Release {

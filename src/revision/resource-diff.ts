@@ -4,13 +4,13 @@
  */
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { getPath, isWhollyKnown } from "../values/nested-values.ts";
+import { getPath, isWhollyKnown, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { at, formatPath, type Path } from "../values/path.ts";
 import { fromPlain, type MaybeUnknown, type Plain, toPlain } from "../values/plain-data.ts";
 import { type Attribute, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, isUnknown, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { isEquivalentOnHost, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
+import { isEquivalentOnHost } from "./proposed-new-state.ts";
 
 /** The name of an attribute, or a path to a value inside it. */
 export type AttributePath<S = UntypedAttributeDeclarations> = DeclaredAttributeName<S> | Path;

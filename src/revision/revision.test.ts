@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { getFields } from "../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../values/plain-data.ts";
 import { type ResourceSchema, schemaType, string } from "../values/schema/schema.ts";
-import { getFields } from "./proposed-new-state.ts";
 import { generateRevision, touchesHost } from "./revision.ts";
 
 describe("generateRevision", () => {

@@ -3,11 +3,10 @@
  * triggers handlers (rules C1–C5).
  */
 import { customAlphabet } from "nanoid";
-import { isElements } from "../values/nested-values.ts";
+import { getFields, isElements, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import type { Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { getFields, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /**
  * Returns a new value for a step's `revision` attribute, which triggers handlers. It consists of 16 random hexadecimal

@@ -3,13 +3,13 @@
  * their host is not read or changed while they remain skipped.
  */
 
+import { getFields, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { at } from "../values/path.ts";
 import { withoutWriteOnly } from "../values/schema/attribute-flags.ts";
 import { attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
 import { boolType } from "../values/type.ts";
 import { boolValue, isNull, isUnknown, nullValue, unknownValue, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { getFields, type ResourceAttributesAndBlocks } from "./proposed-new-state.ts";
 
 /** Checks whether the configuration sets `when = false`. Returns undefined if the condition is not known yet. */
 export function isSkippedByCondition(config: ResourceAttributesAndBlocks): boolean | undefined {

@@ -7,6 +7,13 @@ import { sortedSet } from "./set-order.ts";
 import { dynamicType, objectOf, type Type, tupleOf } from "./type.ts";
 import { isUnknown, Unknown, type Value, type ValuePayload } from "./value.ts";
 
+/** A resource's attributes and nested blocks, keyed by name. The map has an entry for every name in the schema. */
+export type ResourceAttributesAndBlocks = ReadonlyMap<string, Value>;
+
+/** Returns the attributes and blocks of an object value, or undefined if the value is null. */
+export const getFields = (object: Value): ResourceAttributesAndBlocks | undefined =>
+  isEntries(object.data) ? object.data : undefined;
+
 /**
  * Returns the elements or attribute values of a value in their stored order. Primitive, null and unknown values have no
  * children.

@@ -9,7 +9,6 @@ import { createProvider } from "../../src/core/create-provider.ts";
 import type { PlanResponse, Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { findContradiction } from "../../src/revision/plan-consistency.ts";
-import { getFields } from "../../src/revision/proposed-new-state.ts";
 import { useDemoHost } from "../../src/sdk/testing/demo-test-host.ts";
 import {
   createDriver,
@@ -17,6 +16,7 @@ import {
   type StoredInstance,
 } from "../../src/sdk/testing/engine-simulator.ts";
 import { isEntries } from "../../src/values/compact-entries.ts";
+import { getFields } from "../../src/values/nested-values.ts";
 import { fromPlain, isPlainObject, type PlainObject, toPlain } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import { Unknown, type Value } from "../../src/values/value.ts";

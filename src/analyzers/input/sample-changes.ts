@@ -1,6 +1,6 @@
 /** @module Selects the instances that represent a plan, so that the cost of an analysis does not grow with the hosts. */
 import type { PlannedChange } from "../../engine/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { haveSameData } from "../../values/value-equality.ts";
 

@@ -9,7 +9,7 @@ import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { explainReasons, getDriftCause } from "../../engine/json/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { restoredReason } from "./change-description.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
 import { type PlanSectionRenderOptions, renderSections } from "./circuits/plan-sections.ts";

@@ -5,7 +5,7 @@ import type { StepKind } from "../../resources/framework/kind.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { findExternallyManagedSettings, parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";
 import { isOnHost } from "../read/step-facts.ts";

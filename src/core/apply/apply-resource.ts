@@ -1,6 +1,7 @@
 /** @module Creates, updates or deletes one resource instance of any type. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
@@ -12,8 +13,8 @@ import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decid
 import { hasOnlyOnboardedRevisions } from "../../revision/handlers/markers.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { createProgress } from "../change/host-change.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
@@ -40,7 +41,6 @@ import {
   createRevision,
   deletedResponse,
   failureResponse,
-  getSshBlock,
   prependDiagnostics,
   resolveId,
 } from "./apply-response.ts";

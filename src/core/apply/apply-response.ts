@@ -4,7 +4,6 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { toOnboardedRevision } from "../../revision/handlers/markers.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import { setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
@@ -57,6 +56,3 @@ export function createRevision({ decision }: ApplyRequest, isUnchanged: boolean)
 /** Returns the planned `id` of a resource, or computes it from the settings if it was unknown during planning. */
 export const resolveId = (kind: Kind, plain: PlainObject): Plain =>
   plain.id instanceof Unknown ? formatId(kind, plain) : plain.id!;
-
-/** Returns the `ssh` block, which holds a resource's connection settings. */
-export const getSshBlock = (object: Value): Value | undefined => getFields(object)!.get("ssh");

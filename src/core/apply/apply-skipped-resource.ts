@@ -2,8 +2,8 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull, Unknown } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";

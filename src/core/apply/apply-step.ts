@@ -1,7 +1,7 @@
 /** @module Applies one step on its own, with the later edits of the files that it delivers. */
 
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isUnknown } from "../../values/value.ts";
 import { settle } from "../concurrency.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";

@@ -15,7 +15,7 @@ import { buildApplyOperations, observeObject } from "../../resources/framework/s
 import { isSharedSecret } from "../../resources/framework/text/secret-form.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { IdleReason } from "../../revision/forecast.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { hideValues, isObservable, showValues } from "../../values/schema/schema.ts";

@@ -1,13 +1,12 @@
 /** @module Decodes the request to create or update a step, once for everything that the apply does with it. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { hidesValidationOutput } from "../../resources/framework/text/file-content.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { ChangeRecord } from "../change/change-records.ts";
@@ -22,7 +21,6 @@ import { decodePlanned, type PlannedPrivateData } from "../stored/planned-privat
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getSshBlock } from "./apply-response.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 
 /** The inputs and the progress of applying one step to one host. */

@@ -1,13 +1,12 @@
 /** @module Determines whether an instance has moved to another machine, where it must be created again. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
+import { getSshBlock, hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { belongsToInstance } from "../read/step-facts.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getSshBlock } from "./apply-response.ts";
 import type { DecodedStep } from "./decoded-step.ts";
 import type { StartedStep } from "./started-step.ts";
 

@@ -6,11 +6,10 @@
  * Terraform, each resource is checked just before it is applied, as long as the host has not been changed yet.
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
@@ -18,7 +17,6 @@ import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { readResource } from "../read/read-resource.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getSshBlock } from "./apply-response.ts";
 
 /**
  * Verifies that a resource that is about to be updated or deleted has not changed on the host since the plan was

@@ -1,7 +1,7 @@
 /** @module Destroys a step's resource, which may delete the managed file, package or other object from the host. */
 
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { mayBeClone } from "../../host/login/index.ts";
+import { getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import { script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { listDirectories, ownObject } from "../../model/created-keys.ts";
@@ -14,8 +14,8 @@ import { keptResponse, type Operation, type ScriptOperation } from "../../resour
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull } from "../../values/value.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
@@ -49,7 +49,7 @@ import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-
 import { hasSecretForm, withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
-import { deletedResponse, failureResponse, getSshBlock, prependDiagnostics } from "./apply-response.ts";
+import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 import { verifyRemoval } from "./verify-object.ts";

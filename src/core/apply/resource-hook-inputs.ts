@@ -3,7 +3,7 @@
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { listClaimedNames, type PlannedRemovals } from "../../resources/framework/plan-context.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { getHostRecord, type StepScope } from "../ownership/step-scope.ts";

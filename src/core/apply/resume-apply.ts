@@ -4,10 +4,10 @@
  * not restart a service that a step has just started.
  */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
 import { recordPeer } from "../objects/object-peers.ts";
@@ -17,7 +17,6 @@ import { findSession, type ProviderContext, withoutConnecting } from "../provide
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { AppliedInstance, ApplyMemory } from "./apply-memory.ts";
-import { getSshBlock } from "./apply-response.ts";
 
 /** Implements `Provider.saveApplyMemory`. */
 export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({

@@ -1,8 +1,7 @@
 import { HostError } from "../../host/ssh/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { generateRevision } from "../../revision/revision.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, nullValue, objectValue } from "../../values/value.ts";
 import { resumesFailedCreate } from "../guards/kind-safeguards.ts";
 import { getKeepReason } from "../objects/object-removal.ts";

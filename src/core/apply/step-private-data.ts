@@ -1,3 +1,4 @@
+import { getSshBlock } from "../../host/login/index.ts";
 import {
   inheritedDirectoryKey,
   isDirectoryKey,
@@ -7,7 +8,7 @@ import {
 import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
@@ -16,7 +17,6 @@ import type { SaveConfirmation } from "../provider.ts";
 import { encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
 import { noPrivateData, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getSshBlock } from "./apply-response.ts";
 import type { DecodedStep } from "./decoded-step.ts";
 import { isStarted, type StartedStep } from "./started-step.ts";
 

@@ -1,14 +1,13 @@
 /** @module Decides whether an update has left its object unchanged, so that the step keeps its revision (rule C5). */
 
-import { getHostIdentity, mayBeClone } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { writeOnlyEdits } from "../stored/write-only-settings.ts";
-import { getSshBlock } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
 

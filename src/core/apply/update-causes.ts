@@ -5,8 +5,8 @@
 
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import { compareObjects } from "../../revision/edits-and-drift.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { lastApplied } from "../stored/private-data.ts";
 import { writeOnlyEdits } from "../stored/write-only-settings.ts";
 import type { DecodedStep } from "./decoded-step.ts";

@@ -1,7 +1,7 @@
 /** @module Checks whether an apply would change its host, without changing anything. */
 import { HostError } from "../../host/ssh/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { decideOperations, readBeforeApply } from "./converge.ts";

@@ -10,10 +10,9 @@ import { isImageLogin } from "../../host/login/index.ts";
 import { getIdHooks } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isFromPlugin } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { CompactEntries } from "../../values/compact-entries.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 

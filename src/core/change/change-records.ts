@@ -8,7 +8,7 @@
  */
 import { deleteChangeRecords, writeChangeRecord } from "../../host/shell/change-records.ts";
 import type { Script } from "../../host/shell/script.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, isObservable } from "../../values/schema/schema.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";

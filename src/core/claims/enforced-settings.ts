@@ -1,8 +1,8 @@
 /** @module Determines which settings of an instance an apply enforces. */
 
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { memoize } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
 

@@ -1,6 +1,6 @@
 /** @module Words the error for two steps that contradict each other. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
+import { formatEndpoint, getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { isFilePart } from "../../model/claim.ts";
 import type { Conflict } from "../../model/conflicts.ts";
 import type { StepClaim } from "../../model/host-model.ts";
@@ -9,7 +9,6 @@ import { kinds } from "../../resources/index.ts";
 import { at } from "../../values/path.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { displayName, stepName } from "../../values/step-name.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { ModelStep } from "../claims/model-step.ts";
 
 /** Returns an error that names both steps and their object. It shows no value other than a file type. */

@@ -3,19 +3,18 @@
  * on the host. If that is not possible, for example before a download, a conflict is detected once the step reports a file
  * as changed and is about to restore it.
  */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { HostModel, type StepClaim } from "../../model/host-model.ts";
 import { containsKey, getFileKey, getKeyPath, getProperty, type Key, propertyKey } from "../../model/key.ts";
 import { knownStrings } from "../../resources/framework/known-setting-values.ts";
 import { kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getNameBelow } from "../../values/host-path.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, isConfigurable } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { type DeclaredInstance, type ModelStep, mayChangeHost } from "../claims/model-step.ts";
 import type { Provider } from "../provider.ts";
 import { type Change, isCompared } from "../review/change.ts";

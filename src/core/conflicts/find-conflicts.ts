@@ -1,17 +1,15 @@
 /** @module Passes the instances on each host to the model's search for conflicts. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { ConflictFinder } from "../../model/conflicts.ts";
 import type { StepClaim } from "../../model/host-model.ts";
 import { getKeyPath } from "../../model/key.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
-import { getPath } from "../../values/nested-values.ts";
+import { getFields, getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { cacheConflictSearch } from "../caching/cached-conflict-search.ts";
 import { type DeclaredInstance, type ModelStep, mayChangeHost } from "../claims/model-step.ts";
 import { conflictError } from "./conflict-error.ts";

@@ -7,7 +7,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { findCoveringKey } from "../../model/covers.ts";
 import { precedes } from "../../model/host-model.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { deletesObject, findHost, getExtent, getOrder } from "../forecast/instance-transition.ts";
 import { getHostRecord, listClaimsOnHost, type StepScope } from "../ownership/step-scope.ts";

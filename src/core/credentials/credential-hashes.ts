@@ -1,8 +1,8 @@
 /** @module Keeps the hashes of an instance's credentials current when the instance is not applied. */
 
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { asObject } from "../../values/json/json-tree.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import type { Value } from "../../values/value.ts";

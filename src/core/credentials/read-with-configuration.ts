@@ -3,12 +3,11 @@
  * configuration cannot contain them, for example because they come from another resource.
  */
 
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { PriorCorrection } from "../host-lifecycle/prior-correction.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";

@@ -1,6 +1,5 @@
 /** @module Validates, opens and closes ephemeral resources. They run on the controller and never contact a host. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import type { SecretReading } from "../../secrets/index.ts";
 import {
   type ContentEncoding,
@@ -11,6 +10,7 @@ import {
   ephemeralResourceTypes,
 } from "../../secrets/index.ts";
 import type { VaultReader } from "../../secrets/vault/vault-reader.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";

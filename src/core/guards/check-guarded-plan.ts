@@ -1,6 +1,6 @@
 /** @module Reports in a plan how a step affects the objects that logins and the boot depend on. */
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
@@ -12,14 +12,12 @@ import { downgradePersistentErrors, markPersistent } from "../../resources/frame
 import { buildApplyOperations, buildDeleteOperations } from "../../resources/framework/step-lifecycle.ts";
 import { needsSshdRestart } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { isWithin } from "../../values/host-path.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
 import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-settings.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";

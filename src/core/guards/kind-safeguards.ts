@@ -5,7 +5,7 @@
  */
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value-representation.ts";
 

@@ -1,9 +1,8 @@
 /** @module Warns that a new address may leave the objects of a host behind on another machine. */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getEndpoint, mayBeClone } from "../../host/login/index.ts";
+import { getEndpoint, getSshBlock, mayBeClone } from "../../host/login/index.ts";
 import { isNull } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 

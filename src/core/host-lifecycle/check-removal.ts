@@ -4,7 +4,7 @@
  */
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
 import { getDeletionCause } from "../maintenance/before-action.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";

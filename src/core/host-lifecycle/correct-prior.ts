@@ -6,12 +6,11 @@
  * in the process that applies the instance, so the correction is kept in memory.
  */
 
-import { hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getSshBlock, hasEndpointChanged, mayBeClone } from "../../host/login/index.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";

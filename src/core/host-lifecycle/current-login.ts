@@ -1,14 +1,12 @@
 /** @module Applies the provider's `circuit_files` to the login that is stored with an instance. */
 
-import { copyLoginFiles, haveSameFileSettings } from "../../host/login/index.ts";
+import { copyLoginFiles, getSshBlock, haveSameFileSettings } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { setPath } from "../../values/nested-values.ts";
+import { getFields, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";

@@ -1,10 +1,9 @@
 /** @module Recognises the instances that `on_host_removed = "forget"` removes from the state without a connection. */
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatEndpoint, getEndpoint } from "../../host/login/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { formatEndpoint, getEndpoint, getSshBlock } from "../../host/login/index.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { ProviderContext } from "../provider-context.ts";
 
 /** Checks whether a stored object belongs to a step or handler with `run_on`. */

@@ -1,11 +1,11 @@
 /** @module Plans and applies an instance whose login or machine may have changed since it was stored. */
 
-import { compareHostIds } from "../../host/login/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { compareHostIds, getSshBlock } from "../../host/login/index.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull } from "../../values/value.ts";
 import { applyResource } from "../apply/apply-resource.ts";
-import { deletedResponse, getSshBlock, prependDiagnostics } from "../apply/apply-response.ts";
+import { deletedResponse, prependDiagnostics } from "../apply/apply-response.ts";
 import { readWithConfiguration } from "../credentials/read-with-configuration.ts";
 import { planDisabling, recordSuccessor } from "../plan/plan-disabling.ts";
 import { planResource } from "../plan/plan-resource.ts";

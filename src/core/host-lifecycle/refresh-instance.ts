@@ -1,10 +1,10 @@
 /** @module Refreshes an instance with its current login, and applies `strict_refresh` to the result. */
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";

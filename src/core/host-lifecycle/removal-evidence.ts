@@ -3,11 +3,10 @@
  * destroyed, so the only evidence is in the other requests for the same host.
  */
 
-import { getHostIdentity, getLoginName } from "../../host/login/index.ts";
+import { getHostIdentity, getLoginName, getSshBlock } from "../../host/login/index.ts";
 import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
+import type { Value } from "../../values/value.ts";
 import { RemovalScopes } from "../objects/removal-scopes.ts";
 import { isDelegated } from "./forget-removed-host.ts";
 
@@ -23,7 +22,7 @@ export class RemovalEvidence {
 
   /** Records an instance that is in the configuration. `prior` is null if the instance is new. */
   recordPlanned(prior: Value, planned: Value): void {
-    const [stored, configured] = [isNull(prior) ? undefined : getSshBlock(prior), getSshBlock(planned)];
+    const [stored, configured] = [getSshBlock(prior), getSshBlock(planned)];
     const [from, to] = [getHostIdentity(stored), getHostIdentity(configured)];
     // A circuit's host keeps its name at a new address. Any other instance may have moved to another host.
     const isSameHost =

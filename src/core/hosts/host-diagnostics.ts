@@ -7,7 +7,7 @@ import {
 } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import type { HostError, HostErrorCode, SshLoginSettings } from "../../host/ssh/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getEffectiveUser } from "./effective-user.ts";

@@ -21,11 +21,11 @@ import {
 } from "../../resources/framework/later-edits.ts";
 import { getOwnPath } from "../../resources/framework/paths/path-traits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getNameBelow } from "../../values/host-path.ts";
 import { once } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
 import { findPeer } from "../objects/object-peers.ts";

@@ -1,6 +1,6 @@
 /** @module Accounts for later edits in the plans of the delivering step and of the editing steps. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import {
   findOutdatedFiles,
@@ -10,11 +10,10 @@ import {
   parseLaterEdits,
 } from "../../resources/framework/later-edits.ts";
 import { getOwnPath, getPathTraits } from "../../resources/framework/paths/path-traits.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";

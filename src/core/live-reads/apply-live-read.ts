@@ -1,12 +1,12 @@
 /** @module Applies a read, such as `stat`, by reading its host at the position of the step (rule L2). */
 
 import { errorDiagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { LiveReadKind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { boolValue, isUnknown, objectValue, unknownValue } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { failureResponse, getSshBlock } from "../apply/apply-response.ts";
+import { failureResponse } from "../apply/apply-response.ts";
 import { applyStep } from "../apply/apply-step.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";

@@ -3,8 +3,8 @@
 import { awaitsHost, type Kind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, type BlockSchema } from "../../values/schema/schema.ts";
 import { isUnknown, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { listCompletedChanges } from "../plan/completed-changes.ts";

@@ -10,8 +10,8 @@
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getMaintenanceField, getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import type { KeepOnHostReason } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isPlainObject, type PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { PlanRequest } from "../provider.ts";

@@ -3,8 +3,8 @@
 import { toDisplayed } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { isUnknown } from "../../values/value.ts";
 import { isReboot, leavesHostUnchanged } from "../guards/kind-safeguards.ts";

@@ -1,9 +1,9 @@
 /** @module Identifies the steps that a local user can make fail, and whose failure must therefore not stop others (rule X6). */
 
+import { getSshBlock } from "../../host/login/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 

@@ -3,12 +3,11 @@
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
-import { isWhollyKnown, setPath } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import type { PathStep } from "../../values/path.ts";
 import { at } from "../../values/path.ts";
 import { isPlainObject, toPlain } from "../../values/plain-data.ts";

@@ -2,17 +2,15 @@
  * @module Passes the records of an instance to other instances that manage the same object, such as a renamed step.
  * The host alone does not show from which URL a file was downloaded, or which of its changes are later edits.
  */
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { memoize } from "../../values/memoize.ts";
-import { setPath } from "../../values/nested-values.ts";
+import { getFields, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import type { ObjectPeer } from "../stored/object-peer.ts";
 import { decodePrivate } from "../stored/private-data.ts";

@@ -7,8 +7,7 @@
  * before them, because they depend on it. After a `moved` block, the stored object of that step has the former names.
  */
 
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { isElements } from "../../values/nested-values.ts";
+import { getFields, isElements } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 
 /** The steps of such modules that are still configured, by host. */

@@ -2,7 +2,7 @@
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { getRecordedResults, listRunConditions } from "../../values/schema/attribute-flags.ts";
 import type { Value } from "../../values/value.ts";
 import { leavesHostUnchanged, provesConfiguration } from "../guards/kind-safeguards.ts";

@@ -3,6 +3,7 @@
  * needs them (G4). No kind reads the parents of its paths, so the host's scripts report each directory that they create.
  */
 
+import { getSshBlock } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import type { Claim } from "../../model/claim.ts";
@@ -29,7 +30,6 @@ import type { ScriptOperation } from "../../resources/framework/operation.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
 import { withAncestors } from "../../values/host-path.ts";
 import type { Value } from "../../values/value-representation.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { DecodedStep } from "../apply/decoded-step.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { findSession } from "../provider-context.ts";

@@ -1,6 +1,6 @@
 /** @module Applies `release` to the changes of a plan. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { getConfiguredKey, isIdClaim } from "../../model/claim.ts";
 import { selectParts, selectUnclaimed } from "../../model/created-keys.ts";
@@ -11,12 +11,11 @@ import { getProperty, includesKey } from "../../model/key.ts";
 import type { Release } from "../../model/ownership.ts";
 import { release, selectOwningClaims } from "../../model/ownership.ts";
 import { kinds } from "../../resources/index.ts";
-import { getFields, isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { isEquivalentOnHost } from "../../revision/proposed-new-state.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { Value } from "../../values/value-representation.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { changeDeletesData, removalDeletesData } from "../objects/data-loss-warning.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import type { Change } from "../review/change.ts";

@@ -1,14 +1,13 @@
 /** @module Connects one step to the record of its host. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { listDirectories } from "../../model/created-keys.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import type { Value } from "../../values/value-representation.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { ClaimsOptions } from "../claims/list-claims.ts";
 import type { HostRecord } from "../plan/host-record.ts";
 import type { PlanRequest } from "../provider.ts";

@@ -30,10 +30,9 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import type { Forecast } from "../../revision/forecast.ts";
 import { upToDate } from "../../revision/forecast.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { toSettingChanges } from "../../revision/setting-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { listContentHashes, pinnedAttributes } from "../../values/schema/attribute-flags.ts";
 import { isObservable } from "../../values/schema/schema.ts";

@@ -1,13 +1,12 @@
 /** @module Passes the changes whose plans are complete to the steps and reads that are planned after them. */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Transition } from "../../model/transition.ts";
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { memoize } from "../../values/memoize.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import type { PlacedChange } from "../forecast/instance-transition.ts";
 import { appliesObject, deletesObject, toApply, toRemoval } from "../forecast/instance-transition.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";

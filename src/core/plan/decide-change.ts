@@ -1,6 +1,11 @@
 /** @module Collects the inputs from which `src/revision` decides on the action of one instance. */
 
-import { compareHostIds, hasEndpointChanged, hasUnknownIdentity } from "../../host/login/index.ts";
+import {
+  compareHostIds,
+  getSshBlock,
+  hasEndpointChanged,
+  hasUnknownIdentity,
+} from "../../host/login/index.ts";
 import { listFlaggedSettings, withDefaults } from "../../resources/framework/hook-requests.ts";
 import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -14,11 +19,10 @@ import {
   type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { decideOnce } from "../caching/cached-decision.ts";
 import { getPlanSchema } from "../later-edits/plan-edits.ts";
 import type { PlanRequest } from "../provider.ts";

@@ -17,8 +17,8 @@ import { asDiagnostic, selectPlanDiagnostics } from "../../resources/framework/s
 import { buildApplyOperations, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { upToDate } from "../../revision/forecast.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../values/value.ts";

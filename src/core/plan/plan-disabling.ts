@@ -8,9 +8,8 @@
 
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { skippedRevision } from "../../revision/handlers/markers.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
-import { isWhollyKnown, setPath } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { computeSha256 } from "../../values/sha256.ts";
 import { boolType } from "../../values/type.ts";

@@ -1,6 +1,7 @@
 /** @module Builds the response to a plan request from the decision and the results of the plan checks. */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
@@ -9,10 +10,9 @@ import type { PlannedValuesAndAction } from "../../revision/decide-instance-acti
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
 import { type Decision, unrestorableNote } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { withCover } from "../covers/pending-cover.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";

@@ -3,7 +3,7 @@
  * such as dependent packages.
  */
 
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { listDirectories } from "../../model/created-keys.ts";
 import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
@@ -14,11 +14,10 @@ import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";

@@ -2,8 +2,8 @@
 
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toDesired } from "../../resources/framework/hook-requests.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { failureResponse } from "../apply/apply-response.ts";
 import { readBeforeApply } from "../apply/converge.ts";
 import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";

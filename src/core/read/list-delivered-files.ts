@@ -1,11 +1,12 @@
 /** @module Lists the files of an `archive` or `git` step on its host, so that the plan can compare them with other steps. */
+
+import { getSshBlock } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { splitNonEmptyLines } from "../../resources/framework/tool-output.ts";
 import { Unknown, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { hiddenFileContents, queryHost } from "../hosts/query-host.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";

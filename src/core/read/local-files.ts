@@ -13,7 +13,7 @@ import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts"
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalFile, LocalFiles } from "../../resources/framework/local-file.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { hashFile } from "./hash-file.ts";
 

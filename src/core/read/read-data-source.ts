@@ -2,12 +2,12 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { runInventoryCommand } from "../../host/inventory/inventory-command.ts";
+import { getSshBlock } from "../../host/login/index.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
 import type { ControllerDataSource, DataSource } from "../../resources/framework/data-source.ts";
 import { toReadRequest, withoutUndefined } from "../../resources/framework/hook-requests.ts";
 import { factsData } from "../../resources/index.ts";
 import { nullValue } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { assertSafePaths } from "../path-rule/check-paths.ts";

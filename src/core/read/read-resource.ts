@@ -5,7 +5,13 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { warningDiagnostic, withoutFailureCause } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
-import { compareHostIds, getEndpoint, getHostIdentity, mayBeClone } from "../../host/login/index.ts";
+import {
+  compareHostIds,
+  getEndpoint,
+  getHostIdentity,
+  getSshBlock,
+  mayBeClone,
+} from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
 import { selectParts, selectUnclaimed } from "../../model/created-keys.ts";
@@ -17,13 +23,12 @@ import { formatId } from "../../resources/framework/instance-id.ts";
 import { isLiveRead, type StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { type CachedRead, findCachedRead } from "../caching/cached-read.ts";
 import { restoreCredentials, unrefreshedWarning } from "../credentials/restore-credentials.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";

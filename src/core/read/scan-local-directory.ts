@@ -17,8 +17,8 @@ import {
   type LocalTree,
   type LocalTreeRequest,
 } from "../../resources/framework/local-tree.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { hashFile } from "./hash-file.ts";

@@ -1,8 +1,8 @@
 /** @module Compares the change records on a host with those that a stored instance accounts for (rule C19). */
 
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isRevision } from "../../revision/revision.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { KnownChangeRecords } from "../stored/known-change-records.ts";

@@ -3,8 +3,7 @@ import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts"
 import { printEdited, toStoreName } from "../../host/shell/restore/restore-store.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { isElements } from "../../values/nested-values.ts";
+import { getFields, isElements } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { isRestorableObject } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";

@@ -1,6 +1,6 @@
 /** @module Restores the files of a handler's steps if the handler fails, and otherwise discards their old versions (rule C24). */
 import { appendDetail, type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { hasStarted, parseRestoreMarkers } from "../../host/shell/restore/restore-markers.ts";
 import {
   discardStore,
@@ -17,7 +17,6 @@ import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { settle } from "../concurrency.ts";
 import { performOperations } from "../operations/perform-operations.ts";

@@ -12,10 +12,10 @@ import {
 } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { listClaims } from "../claims/list-claims.ts";
 import { toModelStep } from "../claims/model-step.ts";

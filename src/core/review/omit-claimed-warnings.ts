@@ -1,11 +1,10 @@
 /** @module Drops the warnings that blame an object which the configuration itself manages. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { getHostIdentity } from "../../host/login/index.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { HostModel } from "../../model/host-model.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { toModelStep } from "../claims/model-step.ts";
 
 /** A stored or planned instance. Its object has no sensitivity marks. */

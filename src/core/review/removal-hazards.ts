@@ -2,11 +2,10 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getEndpoint } from "../../host/login/index.ts";
+import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { includesKey } from "../../model/key.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull } from "../../values/value.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { removalDeletesData } from "../objects/data-loss-warning.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import { describeStoredHost } from "../objects/weakened-security.ts";

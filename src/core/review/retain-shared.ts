@@ -1,6 +1,6 @@
 /** @module Keeps the objects, and the parts of objects, that one instance gives up while another one declares them. */
 
-import { getEndpoint } from "../../host/login/index.ts";
+import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import type { Step } from "../../model/host-model.ts";
@@ -17,11 +17,10 @@ import {
 import { kinds } from "../../resources/index.ts";
 import { upToDate } from "../../revision/forecast.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isWithinPath } from "../../values/path.ts";
-import { getSshBlock } from "../apply/apply-response.ts";
 import { changeDeletesData, getDataLossDeclaration } from "../objects/data-loss-warning.ts";
 import { keepObject, removesObject } from "../objects/object-removal.ts";
 import type { ReleasedObject } from "../ownership/declared-objects.ts";

@@ -2,8 +2,8 @@
 
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { decideOperations, isOnlyRecorded } from "../apply/converge.ts";
 import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";
 import { hasMoved } from "../apply/moved-instance.ts";

@@ -7,12 +7,12 @@
 import { ownObject } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { includesKey } from "../../model/key.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
 import { asObject, isJsonObject, isStringArray, type JsonObject } from "../../values/json/json-tree.ts";
 import { memoize, memoizeByString } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { objectValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";

@@ -3,14 +3,13 @@
  * their revision and a few settings, so only those attributes are decoded. The other values are shared.
  */
 
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { CompactEntries, compactObject } from "../../values/compact-entries.ts";
 import { fromJson, parseJson } from "../../values/json/json.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
 import { memoize } from "../../values/memoize.ts";
-import { setPath } from "../../values/nested-values.ts";
+import { getFields, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type BlockSchema, objectOfSchema, type ResourceSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";

@@ -1,11 +1,11 @@
 /** @module Converts stored objects to values of the current schema. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { fromJson } from "../../values/json/json.ts";
 import { parseRetainedJson } from "../../values/json/json-text.ts";
 import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { formatPath } from "../../values/path.ts";
 import {
   attributeEntries,

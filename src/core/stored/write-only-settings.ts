@@ -7,10 +7,9 @@
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { memoize } from "../../values/memoize.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { hasWriteOnly, listSecretForms, writeOnlySettings } from "../../values/schema/attribute-flags.ts";

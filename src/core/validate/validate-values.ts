@@ -3,9 +3,8 @@
  * characters that would not reach the host unchanged. Unknown values are accepted.
  */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
-import { isElements, isWhollyFinite } from "../../values/nested-values.ts";
+import { getFields, isElements, isWhollyFinite } from "../../values/nested-values.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import {

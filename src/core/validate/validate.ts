@@ -7,11 +7,10 @@ import { validateConfig } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import {

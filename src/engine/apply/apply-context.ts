@@ -6,12 +6,11 @@ import { type ApplyResponse, failureReason, isConnectionFailure, type Provider }
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { hasUnknownCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { mapEntries } from "../../values/compact-entries.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
-import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
+import { getFields, getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { isUnknown, nullValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";

@@ -3,11 +3,10 @@
  * settings refer to, so those settings are stored at the step's usual position.
  */
 
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { unmarkDeep } from "../../values/marks.ts";
-import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";

@@ -8,10 +8,10 @@
 import { hasLaterEdits } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { markAsPending, pendingTrigger } from "../../revision/handlers/markers.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isUnknown } from "../../values/value.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
 import {

@@ -6,8 +6,7 @@
 import { hostChangedError, type Provider, type ReadResponse } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";

@@ -3,8 +3,8 @@
 import { providerSchema } from "../../core/index.ts";
 import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";

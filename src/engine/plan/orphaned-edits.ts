@@ -3,11 +3,11 @@
  * an edit is replaced. It then creates the file again, and records that it did.
  */
 import { getPathTraits, getStepPath, isKeptOnRemoval, listEditedDeliveries } from "../../core/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getNameBelow } from "../../values/host-path.ts";
 import { memoize } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "./planned-instance.ts";

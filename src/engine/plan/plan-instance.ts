@@ -12,10 +12,10 @@ import {
 } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";

@@ -11,12 +11,11 @@ import {
   secretContentFlag,
 } from "../../core/index.ts";
 import { type FileDiff, hideFileDiff, isContentAttribute } from "../../revision/file-diff.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import { containsAnyMark, withMark } from "../../values/marks.ts";
-import { isElements, rebuild } from "../../values/nested-values.ts";
+import { getFields, isElements, rebuild } from "../../values/nested-values.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import type { PlannedChange, SelectedStepAndHostCounts } from "../plan.ts";
 

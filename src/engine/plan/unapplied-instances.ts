@@ -4,9 +4,8 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, planSkippedFields } from "../../revision/skipped-instances.ts";
-import { getPath } from "../../values/nested-values.ts";
+import { getFields, getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { objectOfSchema } from "../../values/schema/schema.ts";
 import { displayName } from "../../values/step-name.ts";

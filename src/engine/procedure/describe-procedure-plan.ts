@@ -2,8 +2,8 @@
 
 import { isLiveReadType, leavesHostUnchanged } from "../../core/index.ts";
 import { isIdle, isUpToDate, markIdle, unmarkIdle } from "../../revision/forecast.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { findReferencedInstances, indexByResource } from "../plan/change-reasons.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";

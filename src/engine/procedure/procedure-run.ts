@@ -5,8 +5,8 @@
 
 import type { ApplyResponse, Provider } from "../../core/index.ts";
 import { performedNoOperation } from "../../revision/forecast.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
 import { unknownValue, type Value } from "../../values/value.ts";
 import {

@@ -7,10 +7,13 @@
 
 import { BigFloat } from "../../values/big-float.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getPath } from "../../values/nested-values.ts";
+import { getFields, getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { maskIfSecret } from "../../values/secrets/secret-registry.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
+
+/** Returns the `ssh` block of a resource, or undefined if the object is null or has none. */
+export const getSshBlock = (object: Value): Value | undefined => getFields(object)?.get("ssh");
 
 /** The address and port of a host, such as `10.0.1.5:22`. */
 export type SshEndpoint = string;

@@ -60,7 +60,13 @@ export { entryMember, entryNameSegments, formatEntryName } from "./login-secrets
 export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.ts";
 
 // Merging of SSH settings, and identification of the host that they connect to.
-export { type SshEndpoint, getEndpoint, formatEndpoint, hasEndpointChanged } from "./endpoint.ts";
+export {
+  type SshEndpoint,
+  getEndpoint,
+  getSshBlock,
+  formatEndpoint,
+  hasEndpointChanged,
+} from "./endpoint.ts";
 export { compareHostIds, hasUnknownIdentity, mayBeClone } from "./host-id.ts";
 export {
   copyLoginFiles,

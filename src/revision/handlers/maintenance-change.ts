@@ -1,9 +1,9 @@
 /** @module Determines whether a planned change belongs to a maintenance action, and whether it runs one (rule C16). */
 
+import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { isIdle } from "../forecast.ts";
 import type { Decision } from "../plan-decision.ts";
-import { getFields } from "../proposed-new-state.ts";
 import { wasSkipped } from "../skipped-instances.ts";
 import { getMaintenancePhase, type MaintenancePhase } from "./maintenance-action.ts";
 

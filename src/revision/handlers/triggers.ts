@@ -1,9 +1,8 @@
 /** @module Reads the `triggers` of a handler (rule C7). */
 
 import { isEntries } from "../../values/compact-entries.ts";
-import { isElements } from "../../values/nested-values.ts";
+import { getFields, isElements } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
-import { getFields } from "../proposed-new-state.ts";
 
 /** Returns the revisions in the value of a `triggers` setting. */
 export function listRevisions({ data }: Value): readonly string[] {

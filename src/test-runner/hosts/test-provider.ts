@@ -11,10 +11,9 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import { mergeLoginSettings } from "../../host/login/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { customFactsKind, factsData, factsKind, kinds } from "../../resources/index.ts";
-import { getFields } from "../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { withKey } from "../../values/address.ts";
-import { getPath, getStringAt, setPath } from "../../values/nested-values.ts";
+import { getFields, getPath, getStringAt, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { fromPlain, isPlainObject, type PlainObject } from "../../values/plain-data.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";

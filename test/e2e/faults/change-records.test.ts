@@ -2,12 +2,12 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { createProvider } from "../../../src/core/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
-import { getFields } from "../../../src/revision/proposed-new-state.ts";
 import {
   createDriver,
   type EngineSimulator,
   type StoredInstance,
 } from "../../../src/sdk/testing/engine-simulator.ts";
+import { getFields } from "../../../src/values/nested-values.ts";
 import type { PlainObject } from "../../../src/values/plain-data.ts";
 import { isNull } from "../../../src/values/value.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";

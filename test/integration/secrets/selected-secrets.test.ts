@@ -13,7 +13,7 @@ import { memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep } from "../../../src/engine/testing/memory-project.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
-import { getFields } from "../../../src/revision/proposed-new-state.ts";
+import { getFields } from "../../../src/values/nested-values.ts";
 import { objectValue, stringValue } from "../../../src/values/value.ts";
 
 afterEach(() => vi.unstubAllEnvs());

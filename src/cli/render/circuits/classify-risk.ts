@@ -11,7 +11,7 @@ import { type ChangeEffect, changesHost, classifyEffect, leavesAccess } from "..
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import { listKindDetails } from "./row-diff-lines.ts";
 import { toRedactedObject } from "./step-title.ts";
 

@@ -14,9 +14,9 @@ import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { withKey } from "../../../values/address.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import type { Path } from "../../../values/path.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import {

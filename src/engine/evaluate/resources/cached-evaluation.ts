@@ -7,10 +7,10 @@
 
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isCachingEnabled } from "../../../values/caching/caching-switch.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
 import { memoize } from "../../../values/memoize.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedResource } from "../load-configuration.ts";
 import type { ModuleInstance } from "../modules/module-instance.ts";

@@ -5,12 +5,12 @@
 
 import { noChangeDecision } from "../../../revision/decide-instance-action.ts";
 import type { Decision, InstancePlanAction, Reason } from "../../../revision/plan-decision.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { hasLiveCondition } from "../../../revision/skipped-instances.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import type { Json } from "../../../values/json/json-tree.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import type { Path, PathStep } from "../../../values/path.ts";
 import { isNull, nullValue, type Value } from "../../../values/value.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";

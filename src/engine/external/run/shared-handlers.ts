@@ -2,7 +2,7 @@
 
 import { isMarkedAsPending } from "../../../revision/handlers/markers.ts";
 import { listRevisions } from "../../../revision/handlers/triggers.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getRevision } from "../../plan/idle-revisions.ts";
 import type { PlannedChange } from "../../plan.ts";

@@ -5,11 +5,11 @@
 
 import type { Provider } from "../../../core/index.ts";
 import { listTriggers } from "../../../revision/handlers/triggers.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { type InstanceKey, splitResourceAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
 import type { LoadedConfiguration, ResourceTypeInfo } from "../../evaluate/load-configuration.ts";

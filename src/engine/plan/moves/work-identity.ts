@@ -3,8 +3,7 @@
 import { getEndpoint } from "../../../host/login/index.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { getMaintenancePhase } from "../../../revision/handlers/maintenance-action.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
-import { isWhollyKnown } from "../../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
 import { toPlain } from "../../../values/plain-data.ts";
 import { attributeEntries } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";

@@ -5,7 +5,7 @@
 
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getHostIdentity } from "../../../host/login/index.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import type { Value } from "../../../values/value.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 

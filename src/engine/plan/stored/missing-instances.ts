@@ -5,8 +5,8 @@
  */
 
 import type { ChangeReasonKind } from "../../../revision/plan-decision.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../../values/schema/sensitive-paths.ts";
 import { nullValue } from "../../../values/value.ts";

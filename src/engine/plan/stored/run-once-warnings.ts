@@ -7,11 +7,11 @@
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { findAttribute } from "../../../lang/hcl/syntax-tree.ts";
-import { getFields } from "../../../revision/proposed-new-state.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import { isNull, objectValue, stringValue, type Value } from "../../../values/value.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
 import { evaluateCircuitHosts, getInventory } from "../../evaluate/hosts/inventory.ts";

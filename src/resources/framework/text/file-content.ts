@@ -1,6 +1,7 @@
 /** @module Describes where the kinds that write files keep their content. */
-import { getFields } from "../../../revision/proposed-new-state.ts";
+
 import { removeExtraSlashes } from "../../../values/host-path.ts";
+import { getFields } from "../../../values/nested-values.ts";
 import { fillPath } from "../../../values/schema/attribute-flags.ts";
 import type { ResourceSchema } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
