@@ -2,6 +2,7 @@
  * @module Plans one resource instance: its new attributes, the action and its reasons, and whether it gets a new
  * `revision`, which triggers handlers. These pure functions are used with both OpenTofu and the embedded engine.
  */
+
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import { hasErrors } from "../diagnostics/diagnostic.ts";
 import { isEntries } from "../values/compact-entries.ts";
@@ -21,6 +22,7 @@ import { type ConfigEditsAndDrift, compareObjects, getRootName } from "./edits-a
 import type { ChangeAction, Decision, DependencyChange, PropertyChange, Reason } from "./plan-decision.ts";
 import { isEquivalentOnHost, proposeFields } from "./proposed-new-state.ts";
 import { type PlanHookResult, ResourceDiff, type ResourceDiffInput } from "./resource-diff.ts";
+import { planRevision } from "./revision.ts";
 import { type SettingChange, toSettingChanges } from "./setting-change.ts";
 import {
   differingPaths,
@@ -159,7 +161,7 @@ function decideCreate(
     applied: undefined,
     externallyManaged: noIgnoredSettings,
   });
-  planned.set("revision", unknownValue(planned.get("revision")!.type));
+  planned.set("revision", planRevision(undefined, true));
   // If the condition turns out to be false, the final plan has no ID yet, or keeps the one of an earlier skipped instance.
   if (kind.role === "step" && isSkippedByCondition(config) === undefined)
     planned.set("id", unknownValue(planned.get("id")!.type));
@@ -254,13 +256,12 @@ function decideExisting(
   // Handlers normally run by being replaced. A handler's `plan` hook can instead request a run as an in-place update,
   // by marking the `revision` attribute as unknown. A step's hook can declare in the same way that an edit affects the host.
   const runsInPlace = kind.role === "action" && isUnknown(planned.get("revision")!);
-  const runsAgain =
+  const changesHost =
     action === "replace" ||
     runsInPlace ||
     (kind.role === "step" &&
       (comparison.touchesHost || others.length > 0 || isUnknown(planned.get("revision")!)));
-  const revision = prior.get("revision")!;
-  planned.set("revision", runsAgain || isNull(revision) ? unknownValue(revision.type) : revision);
+  planned.set("revision", planRevision(prior.get("revision"), changesHost));
   return {
     planned: objectOfSchema(kind.schema, planned),
     diagnostics,

@@ -17,7 +17,7 @@ import { valuesEqual } from "../values/value-equality.ts";
 import type { PropertyChange } from "./plan-decision.ts";
 import { isEquivalentOnHost, isEquivalentValue } from "./proposed-new-state.ts";
 import { findRelease } from "./released-settings.ts";
-import { touchesHost } from "./revision.ts";
+import { touchesHost } from "./touches-host.ts";
 import { findDifferences } from "./value-differences.ts";
 
 /** The configured, refreshed (`prior`), last applied and planned values of one resource. */

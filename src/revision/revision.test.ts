@@ -3,7 +3,8 @@ import { describe, expect, test } from "vitest";
 import { getFields } from "../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../values/plain-data.ts";
 import { type ResourceSchema, schemaType, string } from "../values/schema/schema.ts";
-import { generateRevision, touchesHost } from "./revision.ts";
+import { generateRevision } from "./revision.ts";
+import { touchesHost } from "./touches-host.ts";
 
 describe("generateRevision", () => {
   test("C1: returns unique strings of 16 random hexadecimal characters", () => {

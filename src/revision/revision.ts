@@ -1,69 +1,47 @@
 /**
- * @module Manages the `revision` attribute, a random ID that changes whenever a step changes its host and thereby
- * triggers handlers (rules C1–C5).
+ * @module Plans and assigns the `revision` attribute, which changes exactly when an apply changes the host.
+ *
+ * A revision is 16 random hexadecimal digits (rule C1). The plan compares the stored object with the planned one, including
+ * computed attributes such as a content hash (C4), but without settings that do not affect the host (C3). It keeps the
+ * revision if they are equal, and otherwise plans it as unknown (C2). The apply replaces an unknown revision with a new
+ * one, or with the old one if the update has left the object as it was (C5). The handlers that list the revision in their
+ * `triggers` follow it: see `handlers/decide-handler-run.ts`.
  */
 import { customAlphabet } from "nanoid";
-import { getFields, isElements, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
-import { absentBlock, attributeEntries, type BlockSchema } from "../values/schema/schema.ts";
-import type { Value } from "../values/value.ts";
-import { valuesEqual } from "../values/value-equality.ts";
+import { getFields, setPath } from "../values/nested-values.ts";
+import { at } from "../values/path.ts";
+import { stringType } from "../values/type.ts";
+import { isNull, isUnknown, stringValue, unknownValue, type Value } from "../values/value.ts";
+import { toOnboardedRevision } from "./handlers/markers.ts";
+import type { OnboardingDecision } from "./onboarding-decision.ts";
 
 /**
- * Returns a new value for a step's `revision` attribute, which triggers handlers. It consists of 16 random hexadecimal
- * digits.
+ * Returns the revision to plan: the stored one, or an unknown value if the apply may change the host.
+ *
+ * @param stored the stored revision, or undefined for a new object
+ * @param changesHost whether a step differs from its stored object (see `touchesHost`), or whether a handler runs
  */
+export const planRevision = (stored: Value | undefined, changesHost: boolean): Value =>
+  stored === undefined || isNull(stored) || changesHost ? unknownValue(stringType) : stored;
+
+/** The facts about an apply that determine its revision. */
+export interface AppliedChange {
+  /** The revision to keep, because the object is as it was when it had that revision. */
+  readonly kept?: string | undefined;
+  /** The effect of `-adopt`, if the apply has not changed the host. A new revision is then marked (rule C18). */
+  readonly onboarding?: OnboardingDecision | undefined;
+}
+
+/** Returns an applied object with its revision. A revision that was known in the plan is left unchanged. */
+export function assignRevision(object: Value, { kept, onboarding }: AppliedChange = {}): Value {
+  if (!isUnknown(getFields(object)!.get("revision")!)) return object;
+  const revision = kept ?? generateRevision();
+  const isOnboarded = kept === undefined && onboarding !== undefined && onboarding.outcome !== "runs";
+  return setPath(object, at("revision"), stringValue(isOnboarded ? toOnboardedRevision(revision) : revision));
+}
+
+/** Returns 16 random hexadecimal digits. */
 export const generateRevision: () => string = customAlphabet("0123456789abcdef", 16);
 
 /** Checks whether a string has the form of a revision (rule C1). */
 export const isRevision = (text: string): boolean => /^[\da-f]{16}$/.test(text);
-
-/**
- * Checks whether two versions of a resource differ in any attribute that affects the host, including computed
- * attributes (rules C2–C4). Settings declared with `hostEffect: false` are ignored. A missing block is treated as
- * empty.
- */
-export function touchesHost(
-  schema: BlockSchema,
-  before: ResourceAttributesAndBlocks,
-  after: ResourceAttributesAndBlocks,
-): boolean {
-  for (const [name, attribute] of attributeEntries(schema)) {
-    if (name === "revision" || attribute.hostEffect === false) continue;
-    if (!valuesEqual(before.get(name)!, after.get(name)!)) return true;
-  }
-  return Object.entries(schema.blocks).some(
-    ([name, block]) =>
-      block.hostEffect !== false && blockTouchesHost(block, before.get(name)!, after.get(name)!),
-  );
-}
-
-function blockTouchesHost(schema: BlockSchema, before: Value, after: Value): boolean {
-  if (schema.repeated) return elementsTouchHost(schema, getElements(before), getElements(after));
-  const old = getFields(before);
-  const now = getFields(after);
-  if (old !== undefined && now !== undefined) return touchesHost(schema, old, now);
-  const present = old ?? now;
-  if (present === undefined) return false;
-  return attributeEntries(schema).some(
-    ([name, attribute]) => attribute.hostEffect !== false && present.get(name)!.data !== null,
-  );
-}
-
-/**
- * Checks whether two lists of repeated blocks differ in a way that affects the host. A missing element is treated as a
- * block whose settings are all unset.
- */
-const elementsTouchHost = (
-  schema: BlockSchema,
-  before: readonly Value[],
-  after: readonly Value[],
-): boolean => {
-  const { repeated: _list, ...one } = schema;
-  const none = absentBlock(one);
-  const count = Math.max(before.length, after.length);
-  return Array.from({ length: count }, (_, i) => i).some((i) =>
-    blockTouchesHost(one, before[i] ?? none, after[i] ?? none),
-  );
-};
-
-const getElements = ({ data }: Value): readonly Value[] => (isElements(data) ? data : []);

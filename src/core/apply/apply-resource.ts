@@ -13,6 +13,7 @@ import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decid
 import { hasOnlyOnboardedRevisions } from "../../revision/handlers/markers.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
+import { assignRevision } from "../../revision/revision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -36,14 +37,7 @@ import { getFinalRunNeed, getHandlerObject } from "../review/final-runs.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
-import {
-  assignRevision,
-  createRevision,
-  deletedResponse,
-  failureResponse,
-  prependDiagnostics,
-  resolveId,
-} from "./apply-response.ts";
+import { deletedResponse, failureResponse, prependDiagnostics, resolveId } from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped-resource.ts";
 import { applyStep } from "./apply-step.ts";
 import { removeStep } from "./remove-step.ts";
@@ -131,7 +125,7 @@ async function recordAction(
   const plain = plainObject(planned);
   const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
   return {
-    state: assignRevision(object, () => createRevision(request, hasNotRun)),
+    state: assignRevision(object, { onboarding: hasNotRun ? request.decision?.onboarding : undefined }),
     private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
   };
 }

@@ -1,9 +1,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { generateRevision } from "../../revision/revision.ts";
+import { assignRevision, generateRevision } from "../../revision/revision.ts";
 import { stringType } from "../../values/type.ts";
 import { objectValue, stringValue, unknownValue, type Value } from "../../values/value.ts";
-import { assignRevision } from "./apply-response.ts";
 
 const knownStrings = fc.string().map(stringValue);
 const objects = fc.record({

@@ -3,12 +3,8 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import { toOnboardedRevision } from "../../revision/handlers/markers.ts";
-import { generateRevision } from "../../revision/revision.ts";
-import { setPath } from "../../values/nested-values.ts";
-import { at } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
-import { isNull, isUnknown, nullValue, stringValue, Unknown, type Value } from "../../values/value.ts";
+import { isNull, nullValue, Unknown } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 
 /** Returns the response for an apply that failed without changing the host. The resource keeps its prior state. */
@@ -31,27 +27,6 @@ export const deletedResponse = (request: ApplyRequest): ApplyResponse => ({
   private: new Uint8Array(),
   diagnostics: [],
 });
-
-/**
- * Generates a value for a resource's `revision` attribute if it was unknown in the plan. A new revision triggers the
- * handlers that the step notifies, so a known value is left unchanged (rule C5).
- */
-export function assignRevision(object: Value, generate: () => string): Value {
-  return setPath(object, at("revision"), (revision) =>
-    isUnknown(revision) ? stringValue(generate()) : revision,
-  );
-}
-
-/**
- * Returns a new revision for an instance.
- *
- * @param isUnchanged whether the apply has left the host as it was, so that `-adopt` marks the revision (rule C18)
- */
-export function createRevision({ decision }: ApplyRequest, isUnchanged: boolean): string {
-  const isOnboarded =
-    isUnchanged && decision?.onboarding !== undefined && decision.onboarding.outcome !== "runs";
-  return isOnboarded ? toOnboardedRevision(generateRevision()) : generateRevision();
-}
 
 /** Returns the planned `id` of a resource, or computes it from the settings if it was unknown during planning. */
 export const resolveId = (kind: Kind, plain: PlainObject): Plain =>

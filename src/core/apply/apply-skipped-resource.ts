@@ -2,6 +2,7 @@
 
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import { assignRevision } from "../../revision/revision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, Unknown } from "../../values/value.ts";
@@ -9,7 +10,7 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { validateSettings } from "../validate/validate.ts";
-import { assignRevision, createRevision, resolveId } from "./apply-response.ts";
+import { resolveId } from "./apply-response.ts";
 import { removeStep } from "./remove-step.ts";
 
 /**
@@ -30,7 +31,9 @@ export async function applySkipped(
   const hasNoId = plain.id instanceof Unknown && hasErrors(validateSettings(kind, request.config));
   const object = withPlain(kind.schema, planned, { ...plain, id: hasNoId ? "" : resolveId(kind, plain) });
   return {
-    state: assignRevision(object, () => createRevision(request, removed === undefined)),
+    state: assignRevision(object, {
+      onboarding: removed === undefined ? request.decision?.onboarding : undefined,
+    }),
     private: new Uint8Array(),
     diagnostics: removed?.diagnostics ?? [],
   };

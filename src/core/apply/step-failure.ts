@@ -1,6 +1,6 @@
 import { HostError } from "../../host/ssh/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { generateRevision } from "../../revision/revision.ts";
+import { assignRevision } from "../../revision/revision.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull, nullValue, objectValue } from "../../values/value.ts";
 import { resumesFailedCreate } from "../guards/kind-safeguards.ts";
@@ -16,7 +16,7 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { createdObject, encodePrivate } from "../stored/private-data.ts";
-import { assignRevision, failureResponse, prependDiagnostics } from "./apply-response.ts";
+import { failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { mayHaveConverged, readAfterApply } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
 import { decideFailureOutcome, type FailedStep, type FailureOutcome } from "./failure-outcome.ts";
@@ -125,7 +125,7 @@ function partialCreateResponse(work: DecodedStep, { diagnostics }: ApplyResponse
     name,
     isWhollyKnown(value) || name === "revision" ? value : nullValue(value.type),
   ]);
-  const state = assignRevision(objectValue(Object.fromEntries(entries)), generateRevision);
+  const state = assignRevision(objectValue(Object.fromEntries(entries)));
   const data = recordResult(work, state, buildPrivateData(work), "applied");
   // The mark lets the replacement find this private data, which external engines withhold from a tainted instance.
   const stored = isNull(request.prior) ? { ...data, unsettled: true } : data;

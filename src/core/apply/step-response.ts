@@ -6,6 +6,7 @@ import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { warnAboutLostAccess } from "../../resources/framework/text/secret-form.ts";
+import { assignRevision } from "../../revision/revision.ts";
 import { getFields, rebuild } from "../../values/nested-values.ts";
 import { fromPlain } from "../../values/plain-data.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
@@ -19,7 +20,7 @@ import { recordNewVersions } from "../restore/save-old-versions.ts";
 import { encodePrivate } from "../stored/private-data.ts";
 import { hashAppliedSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { assignRevision, createRevision, resolveId } from "./apply-response.ts";
+import { resolveId } from "./apply-response.ts";
 import { type ConvergeResult, isPartOfChangedFile } from "./converge.ts";
 import { asCreate, type DecodedStep } from "./decoded-step.ts";
 import { listExplicitSettings } from "./resource-hook-inputs.ts";
@@ -44,13 +45,12 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
     request.decision?.onboarding?.outcome === "output_only" ||
     getOnboardingRole(kind.type, filled) === "read";
   const result = { isIdle: after.idle !== undefined, hasDrift: data.applied.size > 0 };
-  const revision = keepsRevision ? priorRevision : createRevision(request, isUnchanged);
-  const reverted = await recordNewVersions(
-    step,
-    assignRevision(filled, () => revision),
-    result,
-  );
-  const state = assignRevision(filled, () => reverted ?? revision);
+  const revised = assignRevision(filled, {
+    kept: keepsRevision ? priorRevision : undefined,
+    onboarding: isUnchanged ? request.decision?.onboarding : undefined,
+  });
+  const reverted = await recordNewVersions(step, revised, result);
+  const state = reverted === undefined ? revised : assignRevision(filled, { kept: reverted });
   const ignored = step.creation.preserved ?? local.ignored;
   const secrets = await hashAppliedSecrets(
     context.hashes,
