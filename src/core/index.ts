@@ -64,10 +64,10 @@ export type { Verdict } from "./review/verdict.ts";
 
 // Detection of conflicts between instances that manage the same object.
 export { mayDeleteContents } from "./review/retain-shared.ts";
-export { withDeliveredFiles } from "./conflicts/delivered-files.ts";
+export { withDeliveredFiles } from "./review/delivered-files.ts";
 export { findMentionedObject } from "./claims/find-mentioned-object.ts";
 export { listStoredClaims } from "./claims/list-claims.ts";
-export { meetsHandlerNeed } from "./claims/meets-handler-need.ts";
+export { meetsHandlerNeed } from "./handlers/meets-handler-need.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { getPathTraits } from "../resources/framework/paths/path-traits.ts";
@@ -75,18 +75,18 @@ export { getStepPath, listEditedDeliveries } from "./later-edits/plan-edits.ts";
 export { findHiddenSteps } from "./covers/hidden-steps.ts";
 export { mayCover } from "./covers/list-covers.ts";
 export { deletesObject } from "./forecast/instance-transition.ts";
-export { isPendingWait, isWaitType, withUnknownFacts } from "./live-reads/facts-after-waits.ts";
+export { isPendingWait, isWaitType, withUnknownFacts } from "./read/facts-after-waits.ts";
 export { mayInvalidate } from "./plan/find-invalidated-aspect.ts";
-export { createConflictCheck, findConflicts } from "./conflicts/find-conflicts.ts";
+export { createConflictCheck, findConflicts } from "./review/find-conflicts.ts";
 export type { DeclaredInstance } from "./claims/model-step.ts";
 export { enforcedSettings } from "./claims/enforced-settings.ts";
 export { withProvisionalId } from "./objects/object-identity.ts";
 
 // Helpers for planning changes that adopt an existing object, remove an object that another resource manages, or delete
 // data.
-export { getOnboardingRole, hasRunCondition, runsOnce } from "./onboarding/onboarding-role.ts";
+export { getOnboardingRole, hasRunCondition, runsOnce } from "./adoption/onboarding-role.ts";
 export { isUndeclaredSecret } from "./hosts/undeclared-secrets.ts";
-export { plansAdoption } from "./objects/verify-adopted-object.ts";
+export { plansAdoption } from "./adoption/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-identity.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
 export { hasIdentityError } from "./guards/kind-safeguards.ts";
@@ -104,7 +104,7 @@ export { normalizeLogin, trustSettings } from "../host/login/index.ts";
 export { addressChangedWarning } from "./host-lifecycle/address-change.ts";
 export { isDelegated } from "./host-lifecycle/forget-removed-host.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
-export { describeRun } from "./objects/describe-run.ts";
+export { describeRun } from "./handlers/describe-run.ts";
 export {
   describeLeftAccess,
   describeStoredHost,
@@ -115,7 +115,7 @@ export {
   type EphemeralResourceProvider,
   ephemeralResourceSchemas,
 } from "./ephemeral/ephemeral-resource-provider.ts";
-export { isLiveReadType } from "./live-reads/is-live-read-type.ts";
+export { isLiveReadType } from "./read/is-live-read-type.ts";
 export {
   declaresAbsence,
   grantsAccess,

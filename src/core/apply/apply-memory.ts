@@ -1,6 +1,6 @@
 /** @module The data with which one provider continues the apply of another. See `resume-apply.ts`. */
 import type { Value } from "../../values/value.ts";
-import type { HostRestartHistory } from "../change/restart-tracker.ts";
+import type { HostRestartHistory } from "../handlers/restart-tracker.ts";
 import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
 
 /** The records of an apply that cannot be derived from the state. They consist of plain data, maps and sets. */

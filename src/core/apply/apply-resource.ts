@@ -1,53 +1,25 @@
 /** @module Creates, updates or deletes one resource instance of any type. */
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { getSshBlock } from "../../host/login/index.ts";
-import { ownObject } from "../../model/created-keys.ts";
-import { includesKey } from "../../model/key.ts";
-import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
-import type { HostCheck } from "../../resources/framework/host-check.ts";
-import { type ActionKind, isLiveRead } from "../../resources/framework/kind.ts";
-import { noChangeDecision } from "../../revision/decide-instance-action.ts";
-import { runsInPlace } from "../../revision/handlers/compare-triggers.ts";
-import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
-import { hasOnlyOnboardedRevisions } from "../../revision/handlers/markers.ts";
-import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
-import type { Decision } from "../../revision/plan-decision.ts";
-import { assignRevision } from "../../revision/revision.ts";
+import { isLiveRead } from "../../resources/framework/kind.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
-import { isNull, type Value } from "../../values/value.ts";
-import { createProgress } from "../change/host-change.ts";
-import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
-import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
-import { isDeclaredGone } from "../host-lifecycle/forget-gone-host.ts";
-import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
-import { applyLiveRead } from "../live-reads/apply-live-read.ts";
-import {
-  encodeActionPrivate,
-  getDeletionCause,
-  isBeforeAction,
-  withCauseVariable,
-  withStoredSettingsNote,
-} from "../maintenance/before-action.ts";
+import { isNull } from "../../values/value.ts";
+import { applyHandler } from "../handlers/apply-handler.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { discardAbandonedFiles, discardSavedFiles } from "../restore/restore-on-failure.ts";
-import { getFinalRunNeed, getHandlerObject } from "../review/final-runs.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { applyLiveRead } from "../read/apply-live-read.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
-import { withWriteOnly } from "../stored/write-only-settings.ts";
-import { plainObject, withPlain } from "../terraform-value-conversion.ts";
-import { deletedResponse, failureResponse, prependDiagnostics, resolveId } from "./apply-response.ts";
+import { failureResponse } from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped-resource.ts";
 import { applyStep } from "./apply-step.ts";
 import { removeStep } from "./remove-step.ts";
-import { runAction, type SkippedAction } from "./run-action.ts";
 
 /** Applies the planned change of one instance. Failures are returned as diagnostics in the response. */
 export async function applyResource(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
   const kind = context.kinds.get(request.type)!;
   if (context.stopping.aborted) return failureResponse(request, stoppedDiagnostic);
-  if (kind.role === "action") return applyAction(context, kind, request);
+  if (kind.role === "action") return applyHandler(context, kind, request);
   if (isNull(request.planned)) {
     const plannedPrivate = extractRemovedPrivateData(request.plannedPrivate);
     return removeStep(context, kind, { ...request, plannedPrivate });
@@ -57,158 +29,8 @@ export async function applyResource(context: ProviderContext, request: ApplyRequ
   return isLiveRead(kind) ? applyLiveRead(context, kind, request) : applyStep(context, kind, request);
 }
 
-const notNeeded: SkippedAction = { idle: "not_needed" };
-
 const stoppedDiagnostic = errorDiagnostic(
   "run-interrupted",
   "Run interrupted",
   "The run was interrupted before this change started. Run apply again to continue.",
 );
-
-/** Applies the resource that a handler compiles to. A failed run is not recorded, so the next apply retries it. */
-async function applyAction(
-  context: ProviderContext,
-  kind: ActionKind,
-  request: ApplyRequest,
-): Promise<ApplyResponse> {
-  const { planned, decision } = request;
-  const isFinal = decideAtApply(request, decision?.runEvidence).cause === "final_run";
-  await discardAbandonedFiles(context, request, isFinal);
-  if (isFinal) return applyFinalRun(context, kind, request);
-  if (isNull(planned)) return deleteAction(context, kind, request);
-  const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
-  try {
-    const notified = decideAtApply(request);
-    const isPending = notified.outcome !== "skipped";
-    const run = isPending ? decideAtApply(request, await confirmObstacle(context, kind, request)) : notified;
-    const settings = withWriteOnly(kind.schema, plainObject(planned), request.config);
-    const skip =
-      run.outcome === "skipped"
-        ? isPending && notNeeded
-        : await runAction(context, kind, request, { settings, login: getSshBlock(planned) }, progress);
-    await discardSavedFiles(context, request, isPending);
-    const recorded = await recordAction(context, kind, request, !isPending);
-    return { ...recorded, diagnostics: progress.warnings, ...skip };
-  } catch (error) {
-    return prependDiagnostics(progress.warnings, failureResponse(request, toDiagnostic(error)));
-  }
-}
-
-/**
- * Repeats the decision of the plan with the final triggers. A replacement arrives as a deletion and a creation, and plain
- * OpenTofu and Terraform send no decision.
- */
-function decideAtApply(request: ApplyRequest, found?: RunEvidence): HandlerRun {
-  const { type, prior: before, planned: after, decision: planned } = request;
-  const action = isNull(after) ? "delete" : isNull(before) ? "create" : "update";
-  const hasLostStep =
-    action === "update" && !isBeforeAction(after) && runsInPlace(plainObject(before), plainObject(after));
-  const cause = hasLostStep ? "lost_step" : action === "create" ? planned?.runEvidence?.cause : undefined;
-  // A step that has changed the host contrary to the plan still notifies its handlers.
-  const onboarding =
-    action === "create" &&
-    planned?.onboarding?.outcome === "recorded" &&
-    hasOnlyOnboardedRevisions(getFields(after)!.get("triggers")!)
-      ? { onboarding: planned.onboarding }
-      : {};
-  const decision: Decision = { ...noChangeDecision, ...onboarding, action, runEvidence: { ...found, cause } };
-  return decideHandlerRun({ type, before, after, decision });
-}
-
-async function recordAction(
-  context: ProviderContext,
-  kind: ActionKind,
-  request: ApplyRequest,
-  hasNotRun: boolean,
-): Promise<Pick<ApplyResponse, "state" | "private">> {
-  const { planned } = request;
-  const plain = plainObject(planned);
-  const object = withPlain(kind.schema, planned, { ...plain, id: resolveId(kind, plain) });
-  return {
-    state: assignRevision(object, { onboarding: hasNotRun ? request.decision?.onboarding : undefined }),
-    private: await updateCredentialHashes(context, kind, planned, encodeActionPrivate(context, planned)),
-  };
-}
-
-/**
- * Runs a handler that is being deleted or disabled (rule C22). It is not verified, because its checks were written for
- * the removed objects.
- */
-async function applyFinalRun(
-  context: ProviderContext,
-  kind: ActionKind,
-  request: ApplyRequest,
-): Promise<ApplyResponse> {
-  const { type, prior: before, planned: after } = request;
-  const object = getHandlerObject({ before, after });
-  const login = request.login ?? getSshBlock(object);
-  const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
-  try {
-    const settings = plainObject(object);
-    const idle = await reportsProblem(context, login, getFinalRunNeed({ type, before, after })!.check!);
-    const skip = idle
-      ? notNeeded
-      : await runAction(context, kind, request, { settings, login, isFinal: true }, progress);
-    const recorded = isNull(after)
-      ? deletedResponse(request)
-      : await recordAction(context, kind, request, idle);
-    return { ...recorded, diagnostics: progress.warnings, ...skip };
-  } catch (error) {
-    const advice = `The handler runs because a step that notified it was removed. It stays pending. To discard it, run: conn3x state rm '${request.instance?.address}'`;
-    const failure = toDiagnostic(error);
-    const detail = `${failure.detail}\n\n${advice}`;
-    return prependDiagnostics(progress.warnings, failureResponse(request, { ...failure, detail }));
-  }
-}
-
-/** Returns the obstacle of the plan with its certainty now. For an unmet need with a check, the host decides (rule C20). */
-async function confirmObstacle(
-  context: ProviderContext,
-  kind: ActionKind,
-  { decision, planned }: ApplyRequest,
-): Promise<RunEvidence> {
-  const obstacle = decision?.runEvidence?.obstacle;
-  if (obstacle?.need === undefined) return obstacle ? { obstacle } : {};
-  const check = kind.needs!(toConfigRequest(kind, plainObject(planned)))[obstacle.need]?.check;
-  const isCertain = check ? await reportsProblem(context, getSshBlock(planned), check) : obstacle.isCertain;
-  return { obstacle: { ...obstacle, isCertain } };
-}
-
-async function reportsProblem(
-  context: ProviderContext,
-  login: Value | undefined,
-  check: HostCheck,
-): Promise<boolean> {
-  const session = getSession(context, login);
-  return check.evaluate(await context.facts.read(session, check.kind, check.object, "verify")).length > 0;
-}
-
-/** Deletes the instance of an action. Only a `before` action runs at this point, with its stored settings (rule C16). */
-async function deleteAction(
-  context: ProviderContext,
-  kind: ActionKind,
-  request: ApplyRequest,
-): Promise<ApplyResponse> {
-  const { prior, plannedPrivate, kept = [] } = request;
-  const cause = includesKey(kept, ownObject) ? undefined : getDeletionCause(prior, plannedPrivate);
-  if (cause === undefined) return deletedResponse(request);
-  const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
-  const login = request.login ?? getSshBlock(prior);
-  try {
-    const restored = await restoreCredentials(context, kind, { prior, private: plannedPrivate }, "delete");
-    if (restored.isIncomplete) throw new InstanceFailure(undeletableError(kind, restored));
-    const settings = withCauseVariable(plainObject(restored.object), cause);
-    await runAction(context, kind, request, { settings, login }, progress);
-  } catch (error) {
-    const failure = toDiagnostic(error);
-    // The plan does not read the host of an action, so only the apply finds out that the host is gone.
-    if (cause === "change" || !isDeclaredGone(context, login)) {
-      const response = failureResponse(request, withStoredSettingsNote(failure));
-      return prependDiagnostics(progress.warnings, {
-        ...response,
-        private: encodeActionPrivate(context, prior),
-      });
-    }
-  }
-  return prependDiagnostics(progress.warnings, deletedResponse(request));
-}

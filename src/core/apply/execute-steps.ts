@@ -4,13 +4,13 @@
  */
 
 import { settle, unwrapSettled } from "../concurrency.ts";
-import { removePrefetched } from "../prefetch/prefetch-directory.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
 import { recordFailedVersions } from "../restore/save-old-versions.ts";
 import { lockKey } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
+import { removePrefetched } from "./prefetch-directory.ts";
 import type { StartedStep } from "./started-step.ts";
 import { buildStepFailure } from "./step-failure.ts";
 import { reportBegin } from "./step-private-data.ts";

@@ -24,7 +24,6 @@ import { createProgress, type HostChange } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { checkUnmount, wasUnmounted } from "../covers/unmount-in-place.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
-import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
@@ -51,6 +50,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
+import { repeatOnConflict } from "./repeat-on-conflict.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
 import { verifyRemoval } from "./verify-object.ts";
 

@@ -4,7 +4,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { Key } from "../../model/key.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { isNull } from "../../values/value.ts";
-import { plansAdoption } from "../objects/verify-adopted-object.ts";
+import { plansAdoption } from "../adoption/verify-adopted-object.ts";
 import { prefetchRunningCommands } from "../operations/still-running-commands.ts";
 import { predictDirectories } from "../ownership/missing-directories.ts";
 import type { MachineId } from "../stored/machine-id.ts";

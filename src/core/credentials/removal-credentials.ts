@@ -8,7 +8,7 @@ import { isSkippedByCondition, wasSkipped } from "../../revision/skipped-instanc
 import { getFields } from "../../values/nested-values.ts";
 import { credentialSettings } from "../../values/schema/credential-settings.ts";
 import { isNull } from "../../values/value.ts";
-import { findReasonNotToRun, isBeforeAction } from "../maintenance/before-action.ts";
+import { findReasonNotToRun, isBeforeAction } from "../handlers/before-action.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";

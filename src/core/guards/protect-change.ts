@@ -27,16 +27,9 @@ import {
   replacesHostKey,
 } from "../../resources/index.ts";
 import { isWithin } from "../../values/host-path.ts";
-import {
-  confirmOverNewLogin,
-  createPendingChange,
-  getCurrentPort,
-  lockoutFailure,
-  rollBack,
-} from "../access/pending-change.ts";
+import { isEditConflict } from "../apply/repeat-on-conflict.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
-import { isEditConflict } from "../edits/repeat-on-conflict.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -44,6 +37,13 @@ import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
 import { invalidContentError, listFindings } from "./guard-diagnostics.ts";
 import { forgetGuardedPaths } from "./guarded-paths.ts";
 import { inspectObjects } from "./inspect-objects.ts";
+import {
+  confirmOverNewLogin,
+  createPendingChange,
+  getCurrentPort,
+  lockoutFailure,
+  rollBack,
+} from "./pending-change.ts";
 import { buildSnapshot } from "./snapshot.ts";
 
 /** The number of new ports on which a login is tried after sshd has moved. */

@@ -5,8 +5,8 @@
 
 import { appendDetail, type Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getSshBlock } from "../../host/login/index.ts";
+import { getDeletionCause } from "../handlers/before-action.ts";
 import { hostError } from "../hosts/host-diagnostics.ts";
-import { getDeletionCause } from "../maintenance/before-action.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { decodePrivate } from "../stored/private-data.ts";

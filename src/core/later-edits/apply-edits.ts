@@ -13,8 +13,8 @@ import { buildApplyOperations } from "../../resources/framework/step-lifecycle.t
 import { groupBy } from "../../values/group-by.ts";
 import { type ConvergeResult, outdatedOnboardingError } from "../apply/converge.ts";
 import type { DecodedStep } from "../apply/decoded-step.ts";
+import { repeatOnConflict } from "../apply/repeat-on-conflict.ts";
 import { settle } from "../concurrency.ts";
-import { repeatOnConflict } from "../edits/repeat-on-conflict.ts";
 import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";

@@ -16,9 +16,9 @@ import type {
   Operation,
   ScriptOperation,
 } from "../../resources/framework/operation.ts";
-import { applyWithRollback } from "../access/apply-with-rollback.ts";
-import { renewLogins } from "../access/reconnect-after-user-change.ts";
 import { unwrapSettled } from "../concurrency.ts";
+import { applyWithRollback } from "../guards/apply-with-rollback.ts";
+import { renewLogins } from "../guards/reconnect-after-user-change.ts";
 import {
   formatOutputTail,
   formatStreams,

@@ -16,12 +16,8 @@ import { isNull, type Value } from "../../values/value.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { withCover } from "../covers/pending-cover.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
+import { findReasonNotToRun, isBeforeAction, planBeforeActionDeletion } from "../handlers/before-action.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import {
-  findReasonNotToRun,
-  isBeforeAction,
-  planBeforeActionDeletion,
-} from "../maintenance/before-action.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import { lacksInheritedValue } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";

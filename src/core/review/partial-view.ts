@@ -5,8 +5,9 @@
  * The provider cannot keep a shared object. OpenTofu starts a new provider process for the apply and does not call it for
  * unchanged resources, so failing the plan is the only way to prevent the deletion.
  */
-import { createConflictCheck } from "../conflicts/find-conflicts.ts";
-import { createMissedHandlerCheck } from "./missed-handlers.ts";
+
+import { createMissedHandlerCheck } from "../handlers/missed-handlers.ts";
+import { createConflictCheck } from "./find-conflicts.ts";
 import { createHazardCheck } from "./removal-hazards.ts";
 
 /** An index of changes that arrive in any order. Each one is compared only with those on the same objects. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ServiceRestart } from "../../resources/framework/service-restart.ts";
+import { createWriteGate } from "../change/write-gate.ts";
 import { createRestartTracker } from "./restart-tracker.ts";
-import { createWriteGate } from "./write-gate.ts";
 
 const restart = { serviceKey: "service web", isRestart: true };
 const reload = { serviceKey: "service web", isRestart: false };

@@ -9,8 +9,9 @@ import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { appliesObject, findHost } from "../forecast/instance-transition.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
+import type { Change } from "../review/change.ts";
+import type { Verdict } from "../review/verdict.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import type { Change } from "./change.ts";
 import {
   endsHandler,
   getFinalRunNeed,
@@ -19,7 +20,6 @@ import {
   removesStep,
   skipFinalRun,
 } from "./final-runs.ts";
-import type { Verdict } from "./verdict.ts";
 
 /**
  * Withdraws the final runs of deleted handlers, because these engines delete a handler before the steps that notify it.

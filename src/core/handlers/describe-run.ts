@@ -8,7 +8,7 @@ import { getFields } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { isUnknown } from "../../values/value.ts";
 import { isReboot, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
-import type { PlannedObjectChange } from "./object-removal.ts";
+import type { PlannedObjectChange } from "../objects/object-removal.ts";
 
 /** The effect of a handler or a reboot on its host. */
 interface RunEffect {

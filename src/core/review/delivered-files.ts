@@ -17,8 +17,8 @@ import { isNull } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
 import { type DeclaredInstance, type ModelStep, mayChangeHost } from "../claims/model-step.ts";
 import type { Provider } from "../provider.ts";
-import { type Change, isCompared } from "../review/change.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { type Change, isCompared } from "./change.ts";
 import { isKeptEdit } from "./is-kept-edit.ts";
 import { PlannedLinks } from "./planned-links.ts";
 

@@ -4,15 +4,15 @@ import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toDesired } from "../../resources/framework/hook-requests.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
-import { failureResponse } from "../apply/apply-response.ts";
-import { readBeforeApply } from "../apply/converge.ts";
-import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { findRefusal } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { failureResponse } from "./apply-response.ts";
+import { readBeforeApply } from "./converge.ts";
+import { type DecodedStep, decodeStep } from "./decoded-step.ts";
 import { createPrefetchDirectory, removePrefetched } from "./prefetch-directory.ts";
 
 const advice =

@@ -3,9 +3,9 @@
 import { isSameKey } from "../../model/key.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
+import { listClaims } from "../claims/list-claims.ts";
 import type { Change } from "../review/change.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { listClaims } from "./list-claims.ts";
 
 type PlannedObject = Pick<Change, "type" | "after">;
 

@@ -1,24 +1,24 @@
 /** @module Plans and applies an instance whose login or machine may have changed since it was stored. */
 
-import { compareHostIds, getSshBlock } from "../../host/login/index.ts";
-import { getFields } from "../../values/nested-values.ts";
-import { credentialSettings } from "../../values/schema/credential-settings.ts";
-import { isNull } from "../../values/value.ts";
-import { applyResource } from "../apply/apply-resource.ts";
-import { deletedResponse, prependDiagnostics } from "../apply/apply-response.ts";
-import { readWithConfiguration } from "../credentials/read-with-configuration.ts";
-import { planDisabling, recordSuccessor } from "../plan/plan-disabling.ts";
-import { planResource } from "../plan/plan-resource.ts";
-import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "../provider.ts";
-import { findSession, type ProviderContext } from "../provider-context.ts";
-import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "../stored/planned-private-data.ts";
-import type { PrivateData } from "../stored/private-data.ts";
-import { warnAboutAddressChange } from "./address-change.ts";
-import { checkRemoval } from "./check-removal.ts";
-import { correctPrior } from "./correct-prior.ts";
-import { getCurrentLogin } from "./current-login.ts";
-import { findGoneHost, withGoneHostAdvice } from "./forget-gone-host.ts";
-import { isOnForgottenHost, warnAboutForgottenHost } from "./forget-removed-host.ts";
+import { compareHostIds, getSshBlock } from "../host/login/index.ts";
+import { getFields } from "../values/nested-values.ts";
+import { credentialSettings } from "../values/schema/credential-settings.ts";
+import { isNull } from "../values/value.ts";
+import { applyResource } from "./apply/apply-resource.ts";
+import { deletedResponse, prependDiagnostics } from "./apply/apply-response.ts";
+import { readWithConfiguration } from "./credentials/read-with-configuration.ts";
+import { warnAboutAddressChange } from "./host-lifecycle/address-change.ts";
+import { checkRemoval } from "./host-lifecycle/check-removal.ts";
+import { correctPrior } from "./host-lifecycle/correct-prior.ts";
+import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
+import { findGoneHost, withGoneHostAdvice } from "./host-lifecycle/forget-gone-host.ts";
+import { isOnForgottenHost, warnAboutForgottenHost } from "./host-lifecycle/forget-removed-host.ts";
+import { planDisabling, recordSuccessor } from "./plan/plan-disabling.ts";
+import { planResource } from "./plan/plan-resource.ts";
+import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "./provider.ts";
+import { findSession, type ProviderContext } from "./provider-context.ts";
+import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "./stored/planned-private-data.ts";
+import type { PrivateData } from "./stored/private-data.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {

@@ -21,8 +21,8 @@ import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { deletesObject, isEnabledObject } from "../forecast/instance-transition.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
+import type { Change } from "../review/change.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import type { Change } from "./change.ts";
 
 /** Returns the settings with which a handler would run: the planned ones, or the stored ones if it is deleted. */
 export const getHandlerObject = ({ before, after }: Pick<Change, "before" | "after">): Value =>

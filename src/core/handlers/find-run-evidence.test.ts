@@ -7,7 +7,7 @@ import { fromPlain } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { nullValue, Unknown } from "../../values/value.ts";
 import { enforcedSettings } from "../claims/enforced-settings.ts";
-import type { Change } from "./change.ts";
+import type { Change } from "../review/change.ts";
 import { findRunEvidence } from "./find-run-evidence.ts";
 
 /** Returns an unchanged instance. */

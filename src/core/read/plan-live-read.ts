@@ -22,19 +22,19 @@ import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import { getOnboardingRole } from "../adoption/onboarding-role.ts";
 import { mayModifyHost, toApply } from "../forecast/instance-transition.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
-import { getOnboardingRole } from "../onboarding/onboarding-role.ts";
 import { readChecked } from "../path-rule/check-paths.ts";
 import { readNeed } from "../plan/check-against-host.ts";
 import { listCompletedChanges, toEarlierTransitions } from "../plan/completed-changes.ts";
 import type { CompletedChange } from "../plan/earlier-changes.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
-import { noLocalFiles } from "../read/local-files.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
+import { noLocalFiles } from "./local-files.ts";
 
 /** The results that a plan has obtained. `object` is undefined if only the apply can read them. */
 interface PlannedResults extends Pick<PlanResponse, "diagnostics" | "unseen"> {

@@ -7,6 +7,7 @@ import type { ActionKind } from "../../resources/framework/kind.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
+import { assertWritesAllowed } from "../apply/preflight-check.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
 import type { ChangeProgress } from "../change/host-change.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
@@ -19,7 +20,6 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { getRestoreName, SavedFiles } from "../restore/restore-on-failure.ts";
 import { findRestoredVerification } from "../restore/restored-verification.ts";
-import { assertWritesAllowed } from "./preflight-check.ts";
 
 /** The part of the response of a handler whose action did not have to run. */
 export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;

@@ -29,8 +29,8 @@ import {
 } from "../forecast/instance-transition.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
 import { removesObject } from "../objects/object-removal.ts";
+import type { Change } from "../review/change.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import type { Change } from "./change.ts";
 import {
   findFinalRunEvidence,
   findNotifiedByRemovals,
