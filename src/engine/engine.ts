@@ -7,21 +7,21 @@ import type { Provider } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { SessionPool, SessionPoolOptions } from "../host/ssh/index.ts";
 import type { UnmanagedCheckRequest } from "../survey/report/host-findings.ts";
-import type { ExpressionConsole } from "./console.ts";
+import type { RunAwaitingApply } from "./embedded/run.ts";
 import type { VariableCollector } from "./encryption/static-scope.ts";
 import type { VariableInput } from "./evaluate/variables/input-value.ts";
 import type { EventSink } from "./event.ts";
+import type { ExpressionConsole } from "./inspect/console.ts";
 import type { ProcedureMaintenanceStore } from "./maintenance/procedure-maintenance.ts";
 import type { Plan, StreamedResourceChanges } from "./plan.ts";
-import type { RunAwaitingApply } from "./run.ts";
 import type { SavedPlanVariables } from "./saved/ephemeral-inputs.ts";
 import type { RunFilterOptions } from "./select/selection-options.ts";
 import type { MigratedState } from "./state/backend/init-backend.ts";
+import type { WorkspaceSelectionMode, WorkspaceSelectionResult } from "./state/backend/workspace-changes.ts";
 import type { WorkspaceList } from "./state/backend/workspace-operations.ts";
 import type { StateMove } from "./state/instance-edits.ts";
 import type { DiscardJournalResult } from "./state/journal/discard-journal.ts";
 import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
-import type { WorkspaceSelectionMode, WorkspaceSelectionResult } from "./workspace-changes.ts";
 
 /**
  * Plans and applies a configuration, and manages its state.

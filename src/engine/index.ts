@@ -7,9 +7,9 @@
  */
 
 // Engines and their operations.
-export type { ExpressionConsole } from "./console.ts";
+export type { ExpressionConsole } from "./inspect/console.ts";
 export { createFunctions } from "./evaluate/names/functions.ts";
-export { embeddedEngine } from "./embedded-engine.ts";
+export { embeddedEngine } from "./embedded/embedded-engine.ts";
 export type {
   HostConnectionOpener,
   HostConnections,
@@ -19,7 +19,7 @@ export type {
   StateCommandResult,
 } from "./engine.ts";
 export type { VariableInput } from "./evaluate/variables/input-value.ts";
-export { type RunAwaitingApply, startRunInStore } from "./run.ts";
+export { type RunAwaitingApply, startRunInStore } from "./embedded/run.ts";
 export { createMemoryStore } from "./state/memory-store.ts";
 export { selectEngine } from "./select-engine.ts";
 
@@ -44,17 +44,17 @@ export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/se
 export { parseStepPath } from "./select/step-pattern.ts";
 
 // Step names in place of addresses.
-export { createNameResolver } from "./name-resolver.ts";
+export { createNameResolver } from "./inspect/name-resolver.ts";
 
 // Functions that evaluate a configuration without reading the state or connecting to hosts.
 export {
   buildStaticPlan,
   createRootEvaluator,
   listSecretVariableStrings,
-} from "./static-evaluation.ts";
-export { createHostNameLookup, type SelectedHosts, selectHosts, type TargetHost } from "./hosts.ts";
-export { type ResourceGraphNode, buildResourceGraph } from "./resource-graph.ts";
-export { maskConfiguredSecrets, validateHosts, withUnreadVariables } from "./validate.ts";
+} from "./inspect/static-evaluation.ts";
+export { createHostNameLookup, type SelectedHosts, selectHosts, type TargetHost } from "./inspect/hosts.ts";
+export { type ResourceGraphNode, buildResourceGraph } from "./inspect/resource-graph.ts";
+export { maskConfiguredSecrets, validateHosts, withUnreadVariables } from "./inspect/validate.ts";
 
 // Types and functions for reading and formatting the state.
 export { selectedWorkspace } from "./state/backend/workspace.ts";

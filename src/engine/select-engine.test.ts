@@ -1,6 +1,6 @@
 /** Tests the selection of an engine by option and by environment variable. */
 import { describe, expect, test } from "vitest";
-import { embeddedEngine } from "./embedded-engine.ts";
+import { embeddedEngine } from "./embedded/embedded-engine.ts";
 import { selectEngine } from "./select-engine.ts";
 
 describe("selectEngine", () => {

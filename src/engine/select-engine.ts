@@ -2,7 +2,7 @@
  * @module Chooses whether a command runs on the embedded engine or on OpenTofu or Terraform. The rest of the code uses
  * the same `Engine` interface for all of them.
  */
-import { embeddedEngine } from "./embedded-engine.ts";
+import { embeddedEngine } from "./embedded/embedded-engine.ts";
 import type { Engine } from "./engine.ts";
 import { createExternalEngine } from "./external/external-engine.ts";
 

@@ -1,6 +1,8 @@
 /** @module The engine for configurations with a `fleet` block. It extends the embedded engine to sharded states. */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { runConsole } from "../engine/embedded-engine.ts";
+import { runConsole } from "../engine/embedded/embedded-engine.ts";
+import { importInstance } from "../engine/embedded/import-instance.ts";
+import { createFailedRun } from "../engine/embedded/run.ts";
 import type {
   ImportRequest,
   StateEditRequest,
@@ -9,9 +11,7 @@ import type {
   UnlockRequest,
   UnlockResult,
 } from "../engine/engine.ts";
-import { importInstance } from "../engine/import-instance.ts";
 import { type Engine, embeddedEngine, type Project } from "../engine/index.ts";
-import { createFailedRun } from "../engine/run.ts";
 import { prepareMoves, prepareRemoval } from "../engine/state/instance-edits.ts";
 import { formatAddress, parseAddress } from "../values/address.ts";
 import { detectFleetDrift, startFleetRun } from "./run/start-fleet-run.ts";

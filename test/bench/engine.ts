@@ -5,7 +5,7 @@
 import { join } from "node:path";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
-import { startRun } from "../../src/engine/run.ts";
+import { startRun } from "../../src/engine/embedded/run.ts";
 import { delayOptimization, tuneGarbageCollector } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { desiredContent, hostName } from "./simulated-circuit.ts";

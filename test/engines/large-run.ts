@@ -10,9 +10,9 @@
  */
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
+import { type RunAwaitingApply, startRun } from "../../src/engine/embedded/run.ts";
 import { startExternalRun } from "../../src/engine/external/run/external-run.ts";
 import { planHasChanges } from "../../src/engine/plan.ts";
-import { type RunAwaitingApply, startRun } from "../../src/engine/run.ts";
 import { tuneGarbageCollector } from "../../src/platform/v8/flags.ts";
 import { kinds } from "../../src/resources/index.ts";
 import { type LocalSessions, localSessions } from "./local-sessions.ts";

@@ -111,10 +111,15 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   apply: ["state", "evaluate", "maintenance", "plan"],
   procedure: ["state", "evaluate", "maintenance", "plan", "apply"],
   saved: ["state", "evaluate", "select", "plan"],
+  inspect: ["graph", "state", "evaluate", "encryption", "select", "plan"],
+  embedded: "graph state evaluate encryption select maintenance plan apply procedure saved inspect".split(
+    " ",
+  ),
 };
 
 /** The modules directly in `src/engine` that its folders may import. They define or parse the data that passes between the stages. */
-const sharedEngineModules = ["apply-outcome", "event", "event-object-id", "plan", "step-address"];
+const sharedEngineModules =
+  "apply-outcome engine event event-object-id event-runs-field plan run-options step-address".split(" ");
 
 function parseTable(table: Readonly<Record<string, string>>): ReadonlyMap<string, readonly string[]> {
   return new Map(Object.entries(table).map(([layer, allowed]) => [layer, allowed.match(/\S+/g) ?? []]));

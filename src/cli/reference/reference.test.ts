@@ -4,7 +4,7 @@ import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
 import { createProvider } from "../../core/create-provider.ts";
-import { validateConfiguration } from "../../engine/validate.ts";
+import { validateConfiguration } from "../../engine/inspect/validate.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { kinds } from "../../resources/index.ts";

@@ -11,7 +11,7 @@ import { markPaths } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
-import { validateConfiguration, validateHosts } from "../validate.ts";
+import { validateConfiguration, validateHosts } from "../inspect/validate.ts";
 
 /**
  * Registers the sensitive values of a configuration, so that the attached provider masks them. The engines do not pass

@@ -6,7 +6,8 @@
  */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { createSessionPool } from "../../host/ssh/index.ts";
-import { embeddedEngine, loadStateLocation } from "../embedded-engine.ts";
+import { embeddedEngine, loadStateLocation } from "../embedded/embedded-engine.ts";
+import { createFailedRun } from "../embedded/run.ts";
 import type {
   ConsoleRequest,
   Engine,
@@ -24,15 +25,14 @@ import type {
   UnlockResult,
   ValidateRequest,
 } from "../engine.ts";
-import { skipUnreachableHosts } from "../hosts.ts";
-import { createFailedRun } from "../run.ts";
+import { skipUnreachableHosts } from "../inspect/hosts.ts";
+import { validateHosts } from "../inspect/validate.ts";
 import { defaultParallelism } from "../run-options.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
+import { deleteCheckedWorkspace, selectCheckedWorkspace } from "../state/backend/workspace-changes.ts";
 import type { WorkspaceList } from "../state/backend/workspace-operations.ts";
 import type { StateMove } from "../state/instance-edits.ts";
-import { validateHosts } from "../validate.ts";
-import { deleteCheckedWorkspace, selectCheckedWorkspace } from "../workspace-changes.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { EngineSessionOptions } from "./program/engine-session.ts";
 import type { ExternalRunOptions } from "./run/plan-and-apply.ts";

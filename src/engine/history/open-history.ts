@@ -1,7 +1,7 @@
 /** @module Selects the store that holds the history of a state. */
 import { join } from "node:path";
 import { historyPath } from "../../platform/files/state-paths.ts";
-import { embeddedEngine } from "../embedded-engine.ts";
+import { embeddedEngine } from "../embedded/embedded-engine.ts";
 import type { Engine, Project } from "../engine.ts";
 import { getLocalStatePath, localSpec } from "../state/backend/local-backend.ts";
 import { parsePgSettings, pgSpec } from "../state/backend/pg-settings.ts";

@@ -8,9 +8,9 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { createRedactor } from "../../diagnostics/redactor.ts";
 import { getLocalUser } from "../../platform/process/local-user.ts";
 import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
+import { listSecretVariableStrings } from "../inspect/static-evaluation.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
-import { listSecretVariableStrings } from "../static-evaluation.ts";
 import type { RecordedCheck } from "./check-summary.ts";
 import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";

@@ -2,7 +2,7 @@
 import { version } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
-import { embeddedEngine } from "../embedded-engine.ts";
+import { embeddedEngine } from "../embedded/embedded-engine.ts";
 import type { Project } from "../engine.ts";
 import type { EventSink } from "../event.ts";
 import { ApplyEventRecorder } from "../json/apply-results.ts";

@@ -14,8 +14,8 @@ import { emptyQuery } from "../../resources/framework/fact-query.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { onRemove } from "../../resources/framework/settings.ts";
 import { string } from "../../values/schema/schema.ts";
+import { startRun } from "../embedded/run.ts";
 import type { Event } from "../event.ts";
-import { startRun } from "../run.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 
 const secret = "pl4nted";

@@ -15,7 +15,7 @@ import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { ChangeAction } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import { string } from "../../values/schema/schema.ts";
-import { startRun } from "../run.ts";
+import { startRun } from "../embedded/run.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 
 /** A log of the changes that the kinds received, as `PHASE KIND NAME: …`. */

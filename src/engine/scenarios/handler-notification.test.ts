@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { startRun } from "../run.ts";
+import { startRun } from "../embedded/run.ts";
 import { summarizeActions } from "../testing/engine.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../testing/memory-hosts.ts";
 

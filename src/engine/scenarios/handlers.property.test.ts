@@ -10,7 +10,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { compileFiles } from "../../compiler/testing/compile-files.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { type RunAwaitingApply, startRun } from "../run.ts";
+import { type RunAwaitingApply, startRun } from "../embedded/run.ts";
 import { type StoredState, summarizeActions } from "../testing/engine.ts";
 import { type MemoryHost, type MemoryHosts, memoryHosts, memoryKinds } from "../testing/memory-hosts.ts";
 

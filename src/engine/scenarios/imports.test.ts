@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { importInstance } from "../import-instance.ts";
+import { importInstance } from "../embedded/import-instance.ts";
 import { readSavedPlan } from "../saved/saved-plan.ts";
 import { parseTestConfiguration } from "../testing/configuration.ts";
 import { summarizeActions, type TestEngine, testEngine } from "../testing/engine.ts";

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { CompactEntries } from "../../values/compact-entries.ts";
-import { startRun } from "../run.ts";
+import { startRun } from "../embedded/run.ts";
 import type { RunOptions } from "../run-options.ts";
 
 /** The options of a run with a local state. */

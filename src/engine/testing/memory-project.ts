@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { onTestFinished } from "vitest";
 import { loadConfiguration } from "../../compiler/index.ts";
-import { startRun } from "../run.ts";
+import { startRun } from "../embedded/run.ts";
 import type { RunOptions } from "../run-options.ts";
 import { memoryHosts, memoryKinds } from "./memory-hosts.ts";
 

@@ -3,9 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { loadConfiguration } from "../../compiler/source/load-configuration.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { validateConfiguration } from "../../engine/inspect/validate.ts";
 import { memoryHosts, memoryKinds } from "../../engine/testing/memory-hosts.ts";
 import { memoryProject, thingStep } from "../../engine/testing/memory-project.ts";
-import { validateConfiguration } from "../../engine/validate.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { connectMemoryStorage, createMemoryData, type MemoryData } from "../testing/memory-storage.ts";
 import { runSharded, type ShardedTestRun } from "../testing/sharded-run.ts";

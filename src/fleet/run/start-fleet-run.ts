@@ -1,10 +1,10 @@
 /** @module Starts the runs of a configuration with a `fleet` block, on its workers or in this process. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { createFailedRun } from "../../engine/embedded/run.ts";
 import { type Engine, type RunAwaitingApply, selectedWorkspace } from "../../engine/index.ts";
 import { describeProcedureMaintenance } from "../../engine/maintenance/procedure-maintenance.ts";
 import { planHasChanges } from "../../engine/plan.ts";
-import { createFailedRun } from "../../engine/run.ts";
 import { defaultParallelism } from "../../engine/run-options.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";

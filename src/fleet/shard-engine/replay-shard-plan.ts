@@ -3,11 +3,11 @@
  * approved changes even on a worker that has never seen the shard.
  */
 
+import { loadForRun, type PriorState, planState } from "../../engine/embedded/plan-state.ts";
 import type { DiagnosticCollector } from "../../engine/evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import type { PlanningResult } from "../../engine/plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
-import { loadForRun, type PriorState, planState } from "../../engine/plan-state.ts";
 import { replayResponses, stalePlanError } from "../../engine/saved/provider-recording.ts";
 import { joinTextParts } from "../../engine/state/encode-text.ts";
 import { headerLine, listUnfinishedLines, readJournal } from "../../engine/state/journal/journal.ts";

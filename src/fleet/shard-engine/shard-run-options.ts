@@ -1,14 +1,14 @@
 /** @module The options that planning and applying one shard have in common. */
 
+import type { PlanStateOptions } from "../../engine/embedded/plan-state.ts";
 import type { HostConnections, Project } from "../../engine/engine.ts";
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import { oncePerRun, type RunCache } from "../../engine/evaluate/run-cache.ts";
 import type { EventSink, ResultEvent } from "../../engine/event.ts";
+import { maskConfiguredSecrets } from "../../engine/inspect/validate.ts";
 import type { RunOnceHosts } from "../../engine/plan/stored/run-once-hosts.ts";
 import type { Plan } from "../../engine/plan.ts";
-import type { PlanStateOptions } from "../../engine/plan-state.ts";
 import { normalizeSelection, type RunFilterOptions } from "../../engine/select/selection-options.ts";
-import { maskConfiguredSecrets } from "../../engine/validate.ts";
 import type { UnmanagedCheckRequest } from "../../survey/report/host-findings.ts";
 import { type ShardHosts, ShardImports } from "./shard-imports.ts";
 import type { ShardImportLists } from "./shard-plan.ts";

@@ -3,9 +3,9 @@
 import type { Configuration } from "../../compiler/index.ts";
 import type { Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { startRunAndKeepGoing } from "../../engine/embedded/keep-going.ts";
+import { startRun } from "../../engine/embedded/run.ts";
 import type { ApplyOutcome, EventSink, Plan, RunAwaitingApply } from "../../engine/index.ts";
-import { startRunAndKeepGoing } from "../../engine/keep-going.ts";
-import { startRun } from "../../engine/run.ts";
 import type { RunOptions } from "../../engine/run-options.ts";
 import { peekState } from "../../engine/state/read-without-lock.ts";
 import type { StateFile } from "../../engine/state/state.ts";

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { startRun } from "../../../src/engine/run.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
 import { isPlainObject, type Plain, toPlain } from "../../../src/values/plain-data.ts";

@@ -12,7 +12,7 @@ import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.
 import { createProvider } from "../../../src/core/create-provider.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { circuitFile, declarations } from "../../differential/circuit-generator.ts";

@@ -3,7 +3,7 @@ import { expect } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { startRun } from "../../../src/engine/run.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { startRun } from "../../../src/engine/run.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import { memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { getPath } from "../../../src/values/nested-values.ts";
 import { toPlain } from "../../../src/values/plain-data.ts";

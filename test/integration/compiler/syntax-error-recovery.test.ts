@@ -10,7 +10,7 @@ import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { parseFile } from "../../../src/lang/hcl/parse/parse.ts";
 import { kinds } from "../../../src/resources/index.ts";

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { beforeEach, describe, expect, test } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { type RunAwaitingApply, startRun } from "../../../src/engine/run.ts";
+import { type RunAwaitingApply, startRun } from "../../../src/engine/embedded/run.ts";
 import type { RunOptions } from "../../../src/engine/run-options.ts";
 import { type MemoryHosts, memoryHosts, memoryKinds } from "../../../src/engine/testing/memory-hosts.ts";
 import { addKind, removeKind } from "../../../src/resources/index.ts";

@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

@@ -9,7 +9,7 @@ import { afterAll, describe, expect, test } from "vitest";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { showValues } from "../../../src/values/schema/schema.ts";

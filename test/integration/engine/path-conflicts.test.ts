@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { startRun } from "../../../src/engine/run.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
-import { startRun } from "../../../src/engine/run.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import type { Session } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";

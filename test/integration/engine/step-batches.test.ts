@@ -15,8 +15,8 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } fro
 import { loadConfiguration } from "../../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import type { Provider } from "../../../src/core/provider.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import type { Event } from "../../../src/engine/event.ts";
-import { startRun } from "../../../src/engine/run.ts";
 import { HostError, type Session, type SshLoginSettings } from "../../../src/host/ssh/index.ts";
 import { journalPath } from "../../../src/platform/files/state-paths.ts";
 import { linkKind } from "../../../src/resources/files/link/link.ts";

@@ -8,7 +8,7 @@ import { createProvider } from "../../../src/core/create-provider.ts";
 import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import type { VariableInput } from "../../../src/engine/evaluate/variables/input-value.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

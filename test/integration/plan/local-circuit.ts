@@ -12,10 +12,10 @@ import { applyReport, plainStyle } from "../../../src/cli/render/report.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { detectDrift } from "../../../src/engine/detect-drift.ts";
+import { detectDrift } from "../../../src/engine/embedded/detect-drift.ts";
+import { startRun } from "../../../src/engine/embedded/run.ts";
 import type { Plan, RunAwaitingApply } from "../../../src/engine/index.ts";
 import { ApplyEventRecorder } from "../../../src/engine/json/index.ts";
-import { startRun } from "../../../src/engine/run.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

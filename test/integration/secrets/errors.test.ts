@@ -11,7 +11,7 @@ import { diagnosticJson } from "../../../src/diagnostics/json.ts";
 import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { isSecretName } from "../../../src/diagnostics/source-masking.ts";
-import { validateConfiguration } from "../../../src/engine/validate.ts";
+import { validateConfiguration } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";

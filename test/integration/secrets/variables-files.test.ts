@@ -11,7 +11,7 @@ import { createProvider } from "../../../src/core/create-provider.ts";
 import { diagnosticJson } from "../../../src/diagnostics/json.ts";
 import { renderDiagnostic } from "../../../src/diagnostics/render.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
-import { validateConfiguration, withUnreadVariables } from "../../../src/engine/validate.ts";
+import { validateConfiguration, withUnreadVariables } from "../../../src/engine/inspect/validate.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

@@ -5,7 +5,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { loadConfiguration } from "../../../compiler/index.ts";
 import { providerSchema } from "../../../core/index.ts";
 import { kinds } from "../../../resources/index.ts";
-import { validateHosts } from "../../validate.ts";
+import { validateHosts } from "../../inspect/validate.ts";
 
 const circuit = (settings: string) => `circuit "web" {\n${settings}\n}\n`;
 const call = (name: string, settings = "") => `module "${name}" {\nsource = "./${name}"\n${settings}\n}\n`;

@@ -9,7 +9,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import { createOverlapTest } from "../../../diagnostics/range-overlap.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
-import { validateConfiguration } from "../../validate.ts";
+import { validateConfiguration } from "../../inspect/validate.ts";
 import type { ExternalRunOptions } from "../run/plan-and-apply.ts";
 import { isSameError } from "./same-error.ts";
 

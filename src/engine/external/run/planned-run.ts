@@ -6,11 +6,11 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import { withLateReads } from "../../apply/retry-failed-reads.ts";
+import type { RunAwaitingApply } from "../../embedded/run.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Event } from "../../event.ts";
 import { withMaintenanceOutcome } from "../../maintenance/maintenance-outcome.ts";
 import type { Plan } from "../../plan.ts";
-import type { RunAwaitingApply } from "../../run.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";

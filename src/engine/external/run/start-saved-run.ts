@@ -2,8 +2,8 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { arrayAt, type Json, objectAt } from "../../../values/json/json-tree.ts";
+import type { RunAwaitingApply } from "../../embedded/run.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
-import type { RunAwaitingApply } from "../../run.ts";
 import { stalePlanError } from "../../saved/provider-recording.ts";
 import { pluginChecksums, workspaceMismatchError } from "../../saved/saved-plan.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";

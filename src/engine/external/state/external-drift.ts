@@ -10,17 +10,17 @@ import { type InstanceKey, instanceAddress } from "../../../values/address.ts";
 import { findSensitivePaths, withoutConcealedMarks } from "../../../values/schema/sensitive-paths.ts";
 import type { Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
-import { buildDriftPlan } from "../../detect-drift.ts";
+import { buildDriftPlan } from "../../embedded/detect-drift.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { InstanceIdentity } from "../../evaluate/resources/instance-identity.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
+import type { SurveySources } from "../../inspect/survey-hosts.ts";
 import type { RefreshedInstance } from "../../plan/stored/refresh.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
 import { readState } from "../../state/read-state.ts";
 import { readSensitivePaths } from "../../state/sensitive-paths.ts";
 import type { StateBackend } from "../../state/state-backend.ts";
-import type { SurveySources } from "../../survey-hosts.ts";
 import { createSubjectResolver, type InstanceIdentityResolver } from "../plan/instance-identities.ts";
 import { resolveSelection } from "../plan/resolve-selection.ts";
 import { withoutClaimedWarnings } from "../plan/review-engine-plan.ts";
@@ -130,7 +130,7 @@ export async function detectDriftWithEngine(options: ExternalDriftOptions): Prom
       diagnostics: withoutClaimedWarnings(diagnostics, plan),
     };
     if (options.survey === undefined) return result;
-    const { surveyHosts } = await import("../../survey-hosts.ts");
+    const { surveyHosts } = await import("../../inspect/survey-hosts.ts");
     const withLogins = { ...context, findLogin: logins(stored) };
     const surveyed = await surveyHosts(result.plan, options.survey, {
       loaded,

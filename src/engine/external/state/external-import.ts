@@ -4,9 +4,9 @@
  */
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { splitResourceAddress } from "../../../values/address.ts";
+import { checkConfigured, parseImportTarget } from "../../embedded/import-instance.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import type { VariableInput } from "../../evaluate/variables/input-value.ts";
-import { checkConfigured, parseImportTarget } from "../../import-instance.ts";
 import type { ImportTarget } from "../../plan/stored/imports.ts";
 import { isConn3xType } from "../plan/instance-identities.ts";
 import { loadKnownConfiguration } from "../plan/static-configuration.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, vi } from "vitest";
 import { loadConfiguration } from "../../../compiler/index.ts";
-import { embeddedEngine } from "../../embedded-engine.ts";
+import { embeddedEngine } from "../../embedded/embedded-engine.ts";
 import { findRuns, type RunQuery } from "../find-runs.ts";
 import { type HistoryLocation, openHistory } from "../open-history.ts";
 import type { ChangeResult, RecordedChange } from "../run-record.ts";

@@ -7,7 +7,7 @@ import { HostError } from "../../../host/ssh/host-error.ts";
 import type { Session } from "../../../host/ssh/session.ts";
 import { noAccess } from "../../../host/ssh/testing/no-access.ts";
 import { kinds } from "../../../resources/index.ts";
-import { startRun } from "../../run.ts";
+import { startRun } from "../../embedded/run.ts";
 import { memoryProject } from "../../testing/memory-project.ts";
 
 const type = "conn3x_postgresql_database";

@@ -1,17 +1,17 @@
 /** @module Resolves the step names, addresses and `-limit` patterns that `conn3x import` and `conn3x state` accept. */
-import type { Project } from "./engine.ts";
+import type { Project } from "../engine.ts";
 import {
   type NameResolutionScope,
   type Resolution,
   resolveImportAddress,
   resolveStoredAddresses,
-} from "./select/instance-resolver.ts";
-import { resolveStateMoves } from "./select/resolve-state-moves.ts";
-import { isStepName } from "./select/step-reference.ts";
-import type { StateMove } from "./state/instance-edits.ts";
-import type { ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
-import { selectInstances } from "./state/select-instances.ts";
-import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
+} from "../select/instance-resolver.ts";
+import { resolveStateMoves } from "../select/resolve-state-moves.ts";
+import { isStepName } from "../select/step-reference.ts";
+import type { StateMove } from "../state/instance-edits.ts";
+import type { ReadStateWithoutLockResult } from "../state/read-without-lock.ts";
+import { selectInstances } from "../state/select-instances.ts";
+import { listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
 import { loadForNameResolution } from "./static-evaluation.ts";
 
 type StateReader = () => Promise<ReadStateWithoutLockResult>;

@@ -1,14 +1,14 @@
 /**
  * @module Builds the dependency graph of a configuration's resources, without reading the state or contacting hosts.
  */
-import type { Configuration } from "../compiler/index.ts";
-import type { ProviderSchema } from "../core/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { loadForEvaluation } from "./evaluate/load-configuration.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
-import { computeTransitiveClosure } from "./graph/topological-sort.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import type { ProviderSchema } from "../../core/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { loadForEvaluation } from "../evaluate/load-configuration.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
+import { computeTransitiveClosure } from "../graph/topological-sort.ts";
 
 export interface ResourceGraphNode {
   readonly subject: InstanceIdentity;

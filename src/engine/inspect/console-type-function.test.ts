@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseTestExpression } from "../lang/eval/testing.ts";
+import { parseTestExpression } from "../../lang/eval/testing.ts";
 import { unwrapTypeCalls } from "./console-type-function.ts";
 
 const unwrap = (text: string) => {

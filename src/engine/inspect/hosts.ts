@@ -3,49 +3,49 @@
  * unreachable hosts to skip.
  */
 
-import { type Configuration, mayDecryptFiles } from "../compiler/index.ts";
+import { type Configuration, mayDecryptFiles } from "../../compiler/index.ts";
 import {
   isUnreachable,
   type LoginSettingsProblem,
   type Provider,
   type ProviderSshSettings,
   resolveConfiguredLogin,
-} from "../core/index.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { didYouMean } from "../diagnostics/suggestions.ts";
-import { hasUnknownSecret } from "../host/login/index.ts";
-import type { SessionPool } from "../host/ssh/index.ts";
-import { inModule } from "../values/address.ts";
-import { isEntries } from "../values/compact-entries.ts";
-import { groupBy } from "../values/group-by.ts";
-import { isNull, isUnknown, type Value } from "../values/value.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { openLoginSecrets } from "./evaluate/ephemeral/open-login-secrets.ts";
-import { type HostDefinition, listHostDefinitions } from "./evaluate/hosts/host-definitions.ts";
-import { isHostSelected } from "./evaluate/hosts/host-pattern.ts";
-import { getInventory, Inventory } from "./evaluate/hosts/inventory.ts";
-import { createLoginEvaluation, type LoginEvaluation } from "./evaluate/hosts/login-evaluation.ts";
+} from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../diagnostics/suggestions.ts";
+import { hasUnknownSecret } from "../../host/login/index.ts";
+import type { SessionPool } from "../../host/ssh/index.ts";
+import { inModule } from "../../values/address.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { isNull, isUnknown, type Value } from "../../values/value.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { openLoginSecrets } from "../evaluate/ephemeral/open-login-secrets.ts";
+import { type HostDefinition, listHostDefinitions } from "../evaluate/hosts/host-definitions.ts";
+import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
+import { getInventory, Inventory } from "../evaluate/hosts/inventory.ts";
+import { createLoginEvaluation, type LoginEvaluation } from "../evaluate/hosts/login-evaluation.ts";
 import {
   type LoadedConfiguration,
   type LoadedResource,
   loadForEvaluation,
-} from "./evaluate/load-configuration.ts";
-import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { expandByHost } from "./evaluate/resources/expand-by-host.ts";
-import { listInstanceKeys } from "./evaluate/resources/instance-expansion.ts";
-import { circuitNames, getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import { unknownResources } from "./evaluate/resources/resource-values.ts";
-import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
-import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { createHostLimiter } from "./plan/host-limiter.ts";
-import { readHostData } from "./plan/read-host-data.ts";
-import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
-import { createSelection } from "./select/selection.ts";
-import { normalizeSelection, type RunFilterOptions, splitPatterns } from "./select/selection-options.ts";
-import { checkLimitPatterns } from "./select/unmatched-filters.ts";
+} from "../evaluate/load-configuration.ts";
+import { walkConfigurations } from "../evaluate/modules/module-tree.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { expandByHost } from "../evaluate/resources/expand-by-host.ts";
+import { listInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
+import { circuitNames, getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import { configureProvider } from "../evaluate/resources/provider-config.ts";
+import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import { createHostLimiter } from "../plan/host-limiter.ts";
+import { readHostData } from "../plan/read-host-data.ts";
+import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
+import { createSelection } from "../select/selection.ts";
+import { normalizeSelection, type RunFilterOptions, splitPatterns } from "../select/selection-options.ts";
+import { checkLimitPatterns } from "../select/unmatched-filters.ts";
 
 /** The resolved SSH connection settings of a host, in the form that the session pool accepts. */
 type Login = Exclude<ReturnType<typeof resolveConfiguredLogin>, LoginSettingsProblem>;

@@ -1,39 +1,39 @@
 /** @module Detects drift by comparing the hosts with the last applied values. It never locks or modifies the state. */
 
-import type { Configuration } from "../compiler/index.ts";
-import type { Provider } from "../core/index.ts";
-import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { parseDriftPolicy } from "../revision/drift-policy.ts";
-import type { UnmanagedCheckRequest } from "../survey/report/host-findings.ts";
-import { type InstanceKey, instanceAddress } from "../values/address.ts";
-import { isEntries } from "../values/compact-entries.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
-import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import type { EventSink } from "./event.ts";
-import { isHostFailure } from "./plan/failed-hosts.ts";
-import { loadWithHostData } from "./plan/read-host-data.ts";
-import type { ShardPlanning } from "./plan/shard-planning.ts";
-import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
-import { withConfiguredDrift } from "./plan/stored/classify-drift.ts";
-import { configuredInstances } from "./plan/stored/configured-instances.ts";
-import { addMissingInstances, type MissingInstancePredicate } from "./plan/stored/missing-instances.ts";
-import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "./plan/stored/moved-blocks.ts";
-import { withPendingReasons } from "./plan/stored/pending-work.ts";
-import { getLastAppliedObject, type RefreshedInstances, refresh } from "./plan/stored/refresh.ts";
-import { refreshOnlyPlan } from "./plan/stored/refresh-only.ts";
-import { findRunOnceHosts, keepRunOnceHosts, type RunOnceHosts } from "./plan/stored/run-once-hosts.ts";
-import type { Plan } from "./plan.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import type { Provider } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import type { UnmanagedCheckRequest } from "../../survey/report/host-findings.ts";
+import { type InstanceKey, instanceAddress } from "../../values/address.ts";
+import { isEntries } from "../../values/compact-entries.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import type { EventSink } from "../event.ts";
+import { isHostFailure } from "../plan/failed-hosts.ts";
+import { loadWithHostData } from "../plan/read-host-data.ts";
+import type { ShardPlanning } from "../plan/shard-planning.ts";
+import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
+import { withConfiguredDrift } from "../plan/stored/classify-drift.ts";
+import { configuredInstances } from "../plan/stored/configured-instances.ts";
+import { addMissingInstances, type MissingInstancePredicate } from "../plan/stored/missing-instances.ts";
+import { applyCountMoves, applyMovedBlocks, collectMovedBlocks } from "../plan/stored/moved-blocks.ts";
+import { withPendingReasons } from "../plan/stored/pending-work.ts";
+import { getLastAppliedObject, type RefreshedInstances, refresh } from "../plan/stored/refresh.ts";
+import { refreshOnlyPlan } from "../plan/stored/refresh-only.ts";
+import { findRunOnceHosts, keepRunOnceHosts, type RunOnceHosts } from "../plan/stored/run-once-hosts.ts";
+import type { Plan } from "../plan.ts";
+import { createSelection, type InstanceSelection, registerConfiguredInstances } from "../select/selection.ts";
+import type { RunFilterOptions } from "../select/selection-options.ts";
+import { peekState } from "../state/read-without-lock.ts";
+import { checkNotSharded } from "../state/sharded-marker.ts";
+import { MutableState, type StateFile, type StateResource } from "../state/state.ts";
+import type { StateLocation } from "../state/state-backend.ts";
+import type { UnfinishedChanges } from "../state/unfinished-changes.ts";
 import { prepareProvider } from "./prepare-provider.ts";
-import { createSelection, type InstanceSelection, registerConfiguredInstances } from "./select/selection.ts";
-import type { RunFilterOptions } from "./select/selection-options.ts";
-import { peekState } from "./state/read-without-lock.ts";
-import { checkNotSharded } from "./state/sharded-marker.ts";
-import { MutableState, type StateFile, type StateResource } from "./state/state.ts";
-import type { StateLocation } from "./state/state-backend.ts";
-import type { UnfinishedChanges } from "./state/unfinished-changes.ts";
 
 /**
  * The options for drift detection. Filters such as `-target` limit it to the matching instances and their dependencies.
@@ -106,7 +106,7 @@ export async function detectDrift(
     !stored.has(subject.address) && selection.includes(resource, subject);
   const plan = selection.narrow(await buildDriftPlan(refreshed, loaded, isMissing, problems.all, begun));
   if (options.survey === undefined) return { plan, diagnostics: problems.all };
-  const { surveyHosts } = await import("./survey-hosts.ts");
+  const { surveyHosts } = await import("../inspect/survey-hosts.ts");
   const decoding = { loaded, provider, resources: state.resources, reads: () => false, logins, events };
   const surveyed = await surveyHosts(plan, options.survey, {
     ...{ loaded, provider, selected: refreshed },

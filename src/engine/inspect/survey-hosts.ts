@@ -1,25 +1,25 @@
 /** @module Surveys the hosts of a drift check for unmanaged objects. All engines and the workers of a fleet share it. */
-import { getEffectiveUser, hostError, hostWarning, isDelegated, type Provider } from "../core/index.ts";
-import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { formatNameList } from "../diagnostics/name-list.ts";
-import { getHostIdentity } from "../host/login/index.ts";
-import { HostError, type ReadOnlySession } from "../host/ssh/index.ts";
-import { getDriftType } from "../revision/plan-decision.ts";
-import { listFindings, surveyHost } from "../survey/index.ts";
-import { createBaselineComparison, getBaselinePath, readBaseline } from "../survey/report/baseline.ts";
-import type { HostFindings, UnmanagedCheckRequest } from "../survey/report/host-findings.ts";
-import { groupBy } from "../values/group-by.ts";
-import { getPath } from "../values/nested-values.ts";
-import { at } from "../values/path.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { createHostLimiter } from "./plan/host-limiter.ts";
+import { getEffectiveUser, hostError, hostWarning, isDelegated, type Provider } from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
+import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import { getDriftType } from "../../revision/plan-decision.ts";
+import { listFindings, surveyHost } from "../../survey/index.ts";
+import { createBaselineComparison, getBaselinePath, readBaseline } from "../../survey/report/baseline.ts";
+import type { HostFindings, UnmanagedCheckRequest } from "../../survey/report/host-findings.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { createHostLimiter } from "../plan/host-limiter.ts";
 import {
   getLastAppliedObject,
   type RefreshedInstance,
   type RefreshedInstances,
-} from "./plan/stored/refresh.ts";
-import { findForgottenInstances } from "./plan/stored/retained-instances.ts";
-import type { Plan } from "./plan.ts";
+} from "../plan/stored/refresh.ts";
+import { findForgottenInstances } from "../plan/stored/retained-instances.ts";
+import type { Plan } from "../plan.ts";
 
 export interface SurveySources {
   readonly loaded: LoadedConfiguration;

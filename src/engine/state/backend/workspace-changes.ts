@@ -1,15 +1,15 @@
 /** @module Checks the requests to select or delete a workspace, so that every engine reports the same errors. */
-import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { didYouMean } from "../diagnostics/suggestions.ts";
-import { defaultWorkspace } from "../values/urn.ts";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { didYouMean } from "../../../diagnostics/suggestions.ts";
+import { defaultWorkspace } from "../../../values/urn.ts";
 import {
   checkNotShardWorkspace,
   isValidWorkspaceName,
   saveSelectedWorkspace,
   selectedWorkspace,
   workspaceNameRule,
-} from "./state/backend/workspace.ts";
-import type { WorkspaceList } from "./state/backend/workspace-operations.ts";
+} from "./workspace.ts";
+import type { WorkspaceList } from "./workspace-operations.ts";
 
 /** Whether the workspace must be new, must exist, or is created if it is missing. */
 export type WorkspaceSelectionMode = "create" | "select" | "select or create";

@@ -1,10 +1,10 @@
 /** @module Implements `-keep-going` for a run in one process. A sharded run uses its planning rounds instead. */
 
-import type { Provider } from "../core/index.ts";
-import { addHostFailures, noHostFailures } from "../diagnostics/host-failures.ts";
-import { withoutReads } from "./event.ts";
+import type { Provider } from "../../core/index.ts";
+import { addHostFailures, noHostFailures } from "../../diagnostics/host-failures.ts";
+import { withoutReads } from "../event.ts";
+import type { RunOptions } from "../run-options.ts";
 import { type RunAwaitingApply, startRun } from "./run.ts";
-import type { RunOptions } from "./run-options.ts";
 
 /**
  * Starts a run, and plans again without the hosts that have caused errors. Their errors are among the

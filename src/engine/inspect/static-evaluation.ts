@@ -1,26 +1,26 @@
 /** @module Evaluates a configuration for static analysis, without reading the state or contacting hosts. */
 
-import type { Configuration } from "../compiler/index.ts";
-import { providerSchema } from "../core/index.ts";
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { evaluate } from "../lang/eval/evaluate.ts";
-import type { Expression } from "../lang/hcl/syntax-tree.ts";
-import type { Decision } from "../revision/plan-decision.ts";
-import { convert, isConversionError } from "../values/convert.ts";
-import { markPaths } from "../values/marks.ts";
-import { getPath } from "../values/nested-values.ts";
-import { at } from "../values/path.ts";
-import { findSensitivePaths } from "../values/schema/sensitive-paths.ts";
-import { collectStrings } from "../values/secrets/secret-registry.ts";
-import { nullValue, type Value } from "../values/value.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { unknownResources } from "./evaluate/resources/resource-values.ts";
-import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { loadVariables, readVariableConstraint } from "./evaluate/variables/variables.ts";
-import type { Plan, PlannedChange } from "./plan.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import { providerSchema } from "../../core/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
+import { convert, isConversionError } from "../../values/convert.ts";
+import { markPaths } from "../../values/marks.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
+import { nullValue, type Value } from "../../values/value.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { unknownResources } from "../evaluate/resources/resource-values.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import { loadVariables, readVariableConstraint } from "../evaluate/variables/variables.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
 import {
   type HostValidationOptions,
   loadTolerantly,

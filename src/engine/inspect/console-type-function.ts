@@ -2,9 +2,9 @@
  * @module Implements the console's `type` function. As in OpenTofu, it is valid only as the outermost call of an
  * expression.
  */
-import { visitExpression } from "../compiler/index.ts";
-import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import type { Expression, FunctionCall } from "../lang/hcl/syntax-tree.ts";
+import { visitExpression } from "../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Expression, FunctionCall } from "../../lang/hcl/syntax-tree.ts";
 
 export interface TypeFunctionArgument {
   /** The expression to evaluate, without the enclosing `type` calls. */

@@ -1,19 +1,20 @@
 /** @module Loads a configuration and plans it against a state that the caller has opened. */
 
-import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { type InstanceKey, instanceAddress, resourceAddress } from "../values/address.ts";
-import type { HostInMaintenance } from "./apply-outcome.ts";
-import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { getInstanceSubject } from "./evaluate/resources/instance-identity.ts";
-import { ownsInstance, type ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
-import { buildPlan } from "./plan/build-plan.ts";
-import { type BypassedKeys, findBypassedKeys } from "./plan/bypass/find-bypassed-keys.ts";
-import { findImplicitMoves } from "./plan/moves/implicit-moves.ts";
-import type { PlanningResult } from "./plan/planning-result.ts";
-import type { PlanningOptions } from "./plan/planning-state.ts";
-import { loadWithHostData } from "./plan/read-host-data.ts";
-import { evaluateImportTargets, importIntoState, type StateWithImports } from "./plan/stored/imports.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import { ownsInstance, type ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import { type InstanceFilter, validateSample } from "../inspect/validate.ts";
+import { buildPlan } from "../plan/build-plan.ts";
+import { type BypassedKeys, findBypassedKeys } from "../plan/bypass/find-bypassed-keys.ts";
+import { findImplicitMoves } from "../plan/moves/implicit-moves.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import type { PlanningOptions } from "../plan/planning-state.ts";
+import { loadWithHostData } from "../plan/read-host-data.ts";
+import { evaluateImportTargets, importIntoState, type StateWithImports } from "../plan/stored/imports.ts";
 import {
   addMoves,
   applyCountMoves,
@@ -22,15 +23,14 @@ import {
   collectMovedBlocks,
   type MovedInstance,
   type StateAfterMoves,
-} from "./plan/stored/moved-blocks.ts";
-import { findRunOnceHosts, keepRunOnceHosts, type RunOnceHosts } from "./plan/stored/run-once-hosts.ts";
+} from "../plan/stored/moved-blocks.ts";
+import { findRunOnceHosts, keepRunOnceHosts, type RunOnceHosts } from "../plan/stored/run-once-hosts.ts";
+import type { RunOptions } from "../run-options.ts";
+import { listEvaluatedExpressions } from "../select/evaluated-expressions.ts";
+import { createSelection, type InstanceSelection } from "../select/selection.ts";
+import type { MutableState } from "../state/state.ts";
+import type { StateStore } from "../state/store.ts";
 import { prepareProvider } from "./prepare-provider.ts";
-import type { RunOptions } from "./run-options.ts";
-import { listEvaluatedExpressions } from "./select/evaluated-expressions.ts";
-import { createSelection, type InstanceSelection } from "./select/selection.ts";
-import type { MutableState } from "./state/state.ts";
-import type { StateStore } from "./state/store.ts";
-import { type InstanceFilter, validateSample } from "./validate.ts";
 
 /** The options of a run that concern planning. */
 export type PlanStateOptions = Omit<RunOptions, "statePath" | "lockTimeout" | "parallelism">;

@@ -1,38 +1,38 @@
 /** @module Creates and applies plans in the embedded engine. */
 
-import { findDeclaredProviderSource } from "../compiler/index.ts";
-import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { applyPlan } from "./apply/apply-plan.ts";
-import type { ApplyOutcome } from "./apply-outcome.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { getInventory } from "./evaluate/hosts/inventory.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { checkMaintenance } from "./maintenance-warnings.ts";
-import type { PlanningResult } from "./plan/planning-result.ts";
-import { collectFileDiffs, restoreFileDiffs } from "./plan/saved-file-diffs.ts";
-import { warnAboutEmptiedCircuits } from "./plan/stored/emptied-circuits.ts";
-import { findRunOnceHosts } from "./plan/stored/run-once-hosts.ts";
-import { runOnceWarnings } from "./plan/stored/run-once-warnings.ts";
-import type { Plan } from "./plan.ts";
-import { adaptToState, loadForRun, type PlanStateOptions, planState } from "./plan-state.ts";
-import { applyProcedure } from "./procedure/apply-procedure.ts";
-import { checkUnfinishedApplies } from "./procedure/check-unfinished-applies.ts";
-import { describeProcedurePlan } from "./procedure/describe-procedure-plan.ts";
-import { checkForDeadlock, checkForForeignResources } from "./run-blocking-checks.ts";
-import { defaultParallelism, getOptionsToSave, type RunOptions, withSavedOptions } from "./run-options.ts";
+import { findDeclaredProviderSource } from "../../compiler/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { applyPlan } from "../apply/apply-plan.ts";
+import type { ApplyOutcome } from "../apply-outcome.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { getInventory } from "../evaluate/hosts/inventory.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import { collectFileDiffs, restoreFileDiffs } from "../plan/saved-file-diffs.ts";
+import { warnAboutEmptiedCircuits } from "../plan/stored/emptied-circuits.ts";
+import { findRunOnceHosts } from "../plan/stored/run-once-hosts.ts";
+import { runOnceWarnings } from "../plan/stored/run-once-warnings.ts";
+import type { Plan } from "../plan.ts";
+import { applyProcedure } from "../procedure/apply-procedure.ts";
+import { checkUnfinishedApplies } from "../procedure/check-unfinished-applies.ts";
+import { describeProcedurePlan } from "../procedure/describe-procedure-plan.ts";
+import { defaultParallelism, getOptionsToSave, type RunOptions, withSavedOptions } from "../run-options.ts";
 import {
   createRecordingProvider,
   createReplayingProvider,
   type RecordingProvider,
-} from "./saved/provider-recording.ts";
-import { checkStaleness, configurationDigest, writeSavedPlan } from "./saved/saved-plan.ts";
-import { selectedWorkspace } from "./state/backend/workspace.ts";
-import { toBackend } from "./state/file-backend.ts";
-import type { StateFileLock, StateFileLockResult } from "./state/lock.ts";
-import { createMemoryStore } from "./state/memory-store.ts";
-import { openStore } from "./state/open-store.ts";
-import type { StateBackend } from "./state/state-backend.ts";
-import type { StateStore } from "./state/store.ts";
+} from "../saved/provider-recording.ts";
+import { checkStaleness, configurationDigest, writeSavedPlan } from "../saved/saved-plan.ts";
+import { selectedWorkspace } from "../state/backend/workspace.ts";
+import { toBackend } from "../state/file-backend.ts";
+import type { StateFileLock, StateFileLockResult } from "../state/lock.ts";
+import { createMemoryStore } from "../state/memory-store.ts";
+import { openStore } from "../state/open-store.ts";
+import type { StateBackend } from "../state/state-backend.ts";
+import type { StateStore } from "../state/store.ts";
+import { checkMaintenance } from "./maintenance-warnings.ts";
+import { adaptToState, loadForRun, type PlanStateOptions, planState } from "./plan-state.ts";
+import { checkForDeadlock, checkForForeignResources } from "./run-blocking-checks.ts";
 
 /** A run whose planning phase has finished. It holds the state lock until {@link close} is called. */
 export interface RunAwaitingApply {

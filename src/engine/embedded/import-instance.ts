@@ -1,27 +1,27 @@
 /** @module Implements `conn3x import`, which adds one existing object to the state without creating a plan. */
 
-import { type Configuration, findDeclaredProviderSource } from "../compiler/index.ts";
-import type { Provider } from "../core/index.ts";
-import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } from "../values/address.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { getEarlyScopes } from "./evaluate/names/early-scopes.ts";
-import { expandResource, hasKey } from "./evaluate/resources/instance-expansion.ts";
-import { configureProvider, listProviderExpressions } from "./evaluate/resources/provider-config.ts";
-import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import type { EventSink } from "./event.ts";
-import { loadWithHostData } from "./plan/read-host-data.ts";
-import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
-import { type ImportTarget, importNotConfiguredError, importObject } from "./plan/stored/imports.ts";
-import { refresh, refreshedToStateInstance } from "./plan/stored/refresh.ts";
-import { findRunOnceHosts, keepRunOnceHosts, listRunOnceSteps } from "./plan/stored/run-once-hosts.ts";
-import { editState } from "./state/edit.ts";
-import { peekState } from "./state/read-without-lock.ts";
-import type { StateInstance } from "./state/state.ts";
-import type { StateLocation } from "./state/state-backend.ts";
-import { stepAddressExample } from "./step-address.ts";
+import { type Configuration, findDeclaredProviderSource } from "../../compiler/index.ts";
+import type { Provider } from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } from "../../values/address.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { openEphemeralResources } from "../evaluate/ephemeral/open-ephemeral-resources.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
+import { expandResource, hasKey } from "../evaluate/resources/instance-expansion.ts";
+import { configureProvider, listProviderExpressions } from "../evaluate/resources/provider-config.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import type { EventSink } from "../event.ts";
+import { loadWithHostData } from "../plan/read-host-data.ts";
+import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
+import { type ImportTarget, importNotConfiguredError, importObject } from "../plan/stored/imports.ts";
+import { refresh, refreshedToStateInstance } from "../plan/stored/refresh.ts";
+import { findRunOnceHosts, keepRunOnceHosts, listRunOnceSteps } from "../plan/stored/run-once-hosts.ts";
+import { editState } from "../state/edit.ts";
+import { peekState } from "../state/read-without-lock.ts";
+import type { StateInstance } from "../state/state.ts";
+import type { StateLocation } from "../state/state-backend.ts";
+import { stepAddressExample } from "../step-address.ts";
 
 export interface ImportOptions {
   readonly configuration: Configuration;

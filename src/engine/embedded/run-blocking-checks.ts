@@ -1,15 +1,15 @@
 /** @module Defines checks that can stop a run even though the configuration is valid, such as deadlock detection. */
-import type { Configuration } from "../compiler/index.ts";
-import { errorDiagnostic } from "../diagnostics/diagnostic.ts";
-import { displayName } from "../values/step-name.ts";
-import { buildTaskGroups } from "./apply/task-groups.ts";
-import type { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { sortTopologically } from "./graph/topological-sort.ts";
-import type { PlanningResult } from "./plan/planning-result.ts";
-import { checkNotSharded, withShardedMarker } from "./state/sharded-marker.ts";
-import type { StateFile } from "./state/state.ts";
-import { subjectFromAddress } from "./step-address.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { displayName } from "../../values/step-name.ts";
+import { buildTaskGroups } from "../apply/task-groups.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { sortTopologically } from "../graph/topological-sort.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
+import { checkNotSharded, withShardedMarker } from "../state/sharded-marker.ts";
+import type { StateFile } from "../state/state.ts";
+import { subjectFromAddress } from "../step-address.ts";
 
 /**
  * Reports an error if a rollout or `order = "host"` would deadlock. For example, step 2 on the first host may depend on

@@ -3,25 +3,25 @@
  * credentials that cannot be read, because only the state shows whether it needs them, for example to delete a step.
  */
 
-import { mayDecryptFiles } from "../compiler/index.ts";
-import type { Provider } from "../core/index.ts";
-import { hasUnknownSecret } from "../host/login/index.ts";
-import { getPath } from "../values/nested-values.ts";
-import { at } from "../values/path.ts";
-import type { Value } from "../values/value.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { openEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import type { ModuleExpressions } from "./evaluate/names/reference-index.ts";
+import { mayDecryptFiles } from "../../compiler/index.ts";
+import type { Provider } from "../../core/index.ts";
+import { hasUnknownSecret } from "../../host/login/index.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import type { Value } from "../../values/value.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { openEphemeralResources } from "../evaluate/ephemeral/open-ephemeral-resources.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import type { ModuleExpressions } from "../evaluate/names/reference-index.ts";
 import {
   circuitSecretSettings,
   configureProvider,
   listProviderExpressions,
-} from "./evaluate/resources/provider-config.ts";
-import { createLoginLookup } from "./plan/ssh-settings-lookup.ts";
-import { listConfiguredInstances } from "./select/configured-instances.ts";
-import { createSelection } from "./select/selection.ts";
-import { isSelective, type RunFilterOptions } from "./select/selection-options.ts";
+} from "../evaluate/resources/provider-config.ts";
+import { createLoginLookup } from "../plan/ssh-settings-lookup.ts";
+import { listConfiguredInstances } from "../select/configured-instances.ts";
+import { createSelection } from "../select/selection.ts";
+import { isSelective, type RunFilterOptions } from "../select/selection-options.ts";
 
 interface SecretUses {
   /** Returns the expressions that the run evaluates outside the provider block. If undefined, no resource is opened. */

@@ -1,62 +1,62 @@
 /** @module Validates the values in a configuration, without reading the state or contacting hosts. */
 
-import type { Configuration } from "../compiler/index.ts";
-import { type DeclaredInstance, findConflicts, type Provider, withProvisionalId } from "../core/index.ts";
-import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { isEmbeddedEngineLimit } from "../diagnostics/embedded-engine-limit.ts";
-import { createOverlapTest } from "../diagnostics/range-overlap.ts";
-import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
-import { evaluate } from "../lang/eval/evaluate.ts";
-import type { InstanceKey } from "../values/address.ts";
-import { getPath, isWhollyKnown } from "../values/nested-values.ts";
-import { collectStrings } from "../values/secrets/secret-registry.ts";
-import { isUnknown } from "../values/value.ts";
-import { evaluateRetryPolicy } from "./apply/retry-policy.ts";
-import { addFailingHosts } from "./evaluate/add-hosts-to-errors.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { validateEphemeralResources } from "./evaluate/ephemeral/open-ephemeral-resources.ts";
-import { checkRollout } from "./evaluate/hosts/host-schedule.ts";
-import { getHostPlacements } from "./evaluate/hosts/host-zones.ts";
-import { getInventory } from "./evaluate/hosts/inventory.ts";
-import { checkUnorderedCircuits } from "./evaluate/hosts/unordered-circuits.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import { type DeclaredInstance, findConflicts, type Provider, withProvisionalId } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { isEmbeddedEngineLimit } from "../../diagnostics/embedded-engine-limit.ts";
+import { createOverlapTest } from "../../diagnostics/range-overlap.ts";
+import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import type { InstanceKey } from "../../values/address.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
+import { collectStrings } from "../../values/secrets/secret-registry.ts";
+import { isUnknown } from "../../values/value.ts";
+import { evaluateRetryPolicy } from "../apply/retry-policy.ts";
+import { addFailingHosts } from "../evaluate/add-hosts-to-errors.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { validateEphemeralResources } from "../evaluate/ephemeral/open-ephemeral-resources.ts";
+import { checkRollout } from "../evaluate/hosts/host-schedule.ts";
+import { getHostPlacements } from "../evaluate/hosts/host-zones.ts";
+import { getInventory } from "../evaluate/hosts/inventory.ts";
+import { checkUnorderedCircuits } from "../evaluate/hosts/unordered-circuits.ts";
 import {
   checkCircuitHosts,
   findUsableHosts,
   type InvalidHostOverrides,
-} from "./evaluate/hosts/validate-hosts-argument.ts";
-import { checkRunOnHost } from "./evaluate/hosts/validate-run-on.ts";
+} from "../evaluate/hosts/validate-hosts-argument.ts";
+import { checkRunOnHost } from "../evaluate/hosts/validate-run-on.ts";
 import {
   type LoadedConfiguration,
   type LoadedResource,
   loadForEvaluation,
-} from "./evaluate/load-configuration.ts";
-import type { ModuleInstance } from "./evaluate/modules/module-instance.ts";
-import { checkRandomValues } from "./evaluate/names/check-random-values.ts";
-import type { EvaluationContext } from "./evaluate/names/evaluation-context.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { unknownBindings } from "./evaluate/names/instance-bindings.ts";
-import { ResourceValueStore } from "./evaluate/names/resource-value-store.ts";
-import { createScopeFactory, type ScopeFactory } from "./evaluate/names/scope-factory.ts";
-import { createUnknownNameResolver } from "./evaluate/names/unsupported-references.ts";
-import { withoutSecrets } from "./evaluate/redact-diagnostics.ts";
+} from "../evaluate/load-configuration.ts";
+import type { ModuleInstance } from "../evaluate/modules/module-instance.ts";
+import { checkRandomValues } from "../evaluate/names/check-random-values.ts";
+import type { EvaluationContext } from "../evaluate/names/evaluation-context.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import { unknownBindings } from "../evaluate/names/instance-bindings.ts";
+import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
+import { createScopeFactory, type ScopeFactory } from "../evaluate/names/scope-factory.ts";
+import { createUnknownNameResolver } from "../evaluate/names/unsupported-references.ts";
+import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import {
   expandResource,
   getInstanceBindings,
   type InstanceExpansion,
   listInstanceKeys,
-} from "./evaluate/resources/instance-expansion.ts";
-import { getInstanceSubject, type InstanceIdentity } from "./evaluate/resources/instance-identity.ts";
-import { configureProvider } from "./evaluate/resources/provider-config.ts";
-import type { RecordedResourceReference } from "./evaluate/resources/resource-values.ts";
-import type { ShardBoundary } from "./evaluate/resources/shard-boundary.ts";
-import { isDroppedAttributeWarning } from "./evaluate/variables/dropped-attributes.ts";
-import { checkRootVariables } from "./evaluate/variables/early-validation.ts";
-import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "./plan/instance-config.ts";
-import { createInstanceReporter } from "./plan/instance-diagnostics.ts";
-import { createValueInterner, internLogin, type ValueInterner } from "./plan/objects/value-interner.ts";
-import { evaluateNamedValues, evaluateOutputs } from "./plan/outputs.ts";
-import { checkImports } from "./plan/stored/imports.ts";
+} from "../evaluate/resources/instance-expansion.ts";
+import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
+import { configureProvider } from "../evaluate/resources/provider-config.ts";
+import type { RecordedResourceReference } from "../evaluate/resources/resource-values.ts";
+import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
+import { isDroppedAttributeWarning } from "../evaluate/variables/dropped-attributes.ts";
+import { checkRootVariables } from "../evaluate/variables/early-validation.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "../plan/instance-config.ts";
+import { createInstanceReporter } from "../plan/instance-diagnostics.ts";
+import { createValueInterner, internLogin, type ValueInterner } from "../plan/objects/value-interner.ts";
+import { evaluateNamedValues, evaluateOutputs } from "../plan/outputs.ts";
+import { checkImports } from "../plan/stored/imports.ts";
 
 export interface ValidateOptions {
   /**

@@ -1,29 +1,29 @@
 /** @module Evaluates console expressions against the resources in the state. */
 
-import type { Configuration } from "../compiler/index.ts";
-import type { ProviderSchema } from "../core/index.ts";
-import { type Diagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
-import { SourceFile } from "../diagnostics/source.ts";
-import { evaluate } from "../lang/eval/evaluate.ts";
-import { parseExpression } from "../lang/hcl/parse/parse.ts";
-import type { InstanceKey } from "../values/address.ts";
-import { isConversionError } from "../values/convert.ts";
-import { showType } from "../values/format-value.ts";
-import { fromJson, parseJson } from "../values/json/json.ts";
-import { markPaths } from "../values/marks.ts";
-import { findSensitivePaths, withDerivedMarks } from "../values/schema/sensitive-paths.ts";
-import { nullValue, type Value } from "../values/value.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import type { ProviderSchema } from "../../core/index.ts";
+import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { SourceFile } from "../../diagnostics/source.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import { parseExpression } from "../../lang/hcl/parse/parse.ts";
+import type { InstanceKey } from "../../values/address.ts";
+import { isConversionError } from "../../values/convert.ts";
+import { showType } from "../../values/format-value.ts";
+import { fromJson, parseJson } from "../../values/json/json.ts";
+import { markPaths } from "../../values/marks.ts";
+import { findSensitivePaths, withDerivedMarks } from "../../values/schema/sensitive-paths.ts";
+import { nullValue, type Value } from "../../values/value.ts";
+import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { loadForEvaluation, type ResourceTypeInfo } from "../evaluate/load-configuration.ts";
+import { createFunctions } from "../evaluate/names/functions.ts";
+import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
+import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
+import type { InstanceExpansion } from "../evaluate/resources/instance-expansion.ts";
+import type { VariableInput } from "../evaluate/variables/input-value.ts";
+import { findRunOnceHosts, keepRunOnceHosts } from "../plan/stored/run-once-hosts.ts";
+import { readSensitivePaths } from "../state/sensitive-paths.ts";
+import type { StateFile, StateResource } from "../state/state.ts";
 import { unwrapTypeCalls } from "./console-type-function.ts";
-import { DiagnosticCollector } from "./evaluate/diagnostic-collector.ts";
-import { loadForEvaluation, type ResourceTypeInfo } from "./evaluate/load-configuration.ts";
-import { createFunctions } from "./evaluate/names/functions.ts";
-import { ResourceValueStore } from "./evaluate/names/resource-value-store.ts";
-import { createScopeFactory } from "./evaluate/names/scope-factory.ts";
-import type { InstanceExpansion } from "./evaluate/resources/instance-expansion.ts";
-import type { VariableInput } from "./evaluate/variables/input-value.ts";
-import { findRunOnceHosts, keepRunOnceHosts } from "./plan/stored/run-once-hosts.ts";
-import { readSensitivePaths } from "./state/sensitive-paths.ts";
-import type { StateFile, StateResource } from "./state/state.ts";
 
 export interface ConsoleOptions {
   readonly configuration: Configuration;

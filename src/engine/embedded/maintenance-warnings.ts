@@ -1,27 +1,27 @@
 /** @module Warns about hosts that are in maintenance, and about changes that happen without a `before` action. */
 
-import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import { isIdle } from "../revision/forecast.ts";
-import { getActionPhase, runsBeforeAction } from "../revision/handlers/maintenance-change.ts";
-import { wasSkipped } from "../revision/skipped-instances.ts";
-import { groupBy } from "../values/group-by.ts";
-import { getFields } from "../values/nested-values.ts";
-import { isNull, isUnknown } from "../values/value.ts";
-import type { HostInMaintenance } from "./apply-outcome.ts";
-import type { LoadedConfiguration } from "./evaluate/load-configuration.ts";
-import { drainsRemovedHost } from "./maintenance/actions.ts";
-import { describeHostsInMaintenance, warnPerBlock } from "./maintenance/block-warnings.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { isIdle } from "../../revision/forecast.ts";
+import { getActionPhase, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { getFields } from "../../values/nested-values.ts";
+import { isNull, isUnknown } from "../../values/value.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
+import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { drainsRemovedHost } from "../maintenance/actions.ts";
+import { describeHostsInMaintenance, warnPerBlock } from "../maintenance/block-warnings.ts";
 import {
   findHostsInMaintenance,
   findPendingAfterActions,
   getMaintenanceKey,
   listHostsOfActions,
-} from "./maintenance/hosts-in-maintenance.ts";
-import { describeProcedureMaintenance } from "./maintenance/procedure-maintenance.ts";
-import { isApplied, isPlannedAsSkipped } from "./maintenance/rollout-priority.ts";
-import { getRevision } from "./plan/idle-revisions.ts";
-import type { Plan, PlannedChange } from "./plan.ts";
-import { getResourceAddress } from "./step-address.ts";
+} from "../maintenance/hosts-in-maintenance.ts";
+import { describeProcedureMaintenance } from "../maintenance/procedure-maintenance.ts";
+import { isApplied, isPlannedAsSkipped } from "../maintenance/rollout-priority.ts";
+import { getRevision } from "../plan/idle-revisions.ts";
+import type { Plan, PlannedChange } from "../plan.ts";
+import { getResourceAddress } from "../step-address.ts";
 
 /**
  * Returns the warnings that a plan reports about its `maintenance` blocks.

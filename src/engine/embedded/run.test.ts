@@ -1,9 +1,9 @@
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
-import { journalPath, lockPath } from "../platform/files/state-paths.ts";
-import type { RunOptions } from "./run-options.ts";
-import { summarizeActions as actions, type TestEngine, testEngine } from "./testing/engine.ts";
-import type { FakeHosts } from "./testing/fake-provider.ts";
+import { journalPath, lockPath } from "../../platform/files/state-paths.ts";
+import type { RunOptions } from "../run-options.ts";
+import { summarizeActions as actions, type TestEngine, testEngine } from "../testing/engine.ts";
+import type { FakeHosts } from "../testing/fake-provider.ts";
 
 let engine: TestEngine;
 let hosts: FakeHosts;

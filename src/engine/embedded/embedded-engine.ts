@@ -3,20 +3,23 @@
  */
 
 import { resolve } from "node:path";
-import type { Configuration } from "../compiler/index.ts";
-import { createProvider, providerSchema } from "../core/index.ts";
-import { type Diagnostic, errorDiagnostic, hasErrors, warningDiagnostic } from "../diagnostics/diagnostic.ts";
-import { createSessionPool } from "../host/ssh/index.ts";
-import { defaultWorkspace } from "../values/urn.ts";
-import { openConsole } from "./console.ts";
-import { detectDrift } from "./detect-drift.ts";
-import type { EncryptionInputs } from "./encryption/load-keyring.ts";
+import type { Configuration } from "../../compiler/index.ts";
+import { createProvider, providerSchema } from "../../core/index.ts";
+import {
+  type Diagnostic,
+  errorDiagnostic,
+  hasErrors,
+  warningDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
+import { createSessionPool } from "../../host/ssh/index.ts";
+import { defaultWorkspace } from "../../values/urn.ts";
+import type { EncryptionInputs } from "../encryption/load-keyring.ts";
 import {
   checkUnencryptedFallback,
   createPlanEncryption,
   prepareStateEncryption,
   validateEncryption,
-} from "./encryption/with-encryption.ts";
+} from "../encryption/with-encryption.ts";
 import type {
   ConsoleRequest,
   Engine,
@@ -30,35 +33,37 @@ import type {
   UnlockRequest,
   UnlockResult,
   ValidateRequest,
-} from "./engine.ts";
-import { walkConfigurations } from "./evaluate/modules/module-tree.ts";
+} from "../engine.ts";
+import { walkConfigurations } from "../evaluate/modules/module-tree.ts";
 import {
   checkUnsupportedBlocks,
   findUnsupportedBlocks,
   type UnsupportedBlock,
-} from "./evaluate/unsupported-blocks.ts";
-import { withoutReads } from "./event.ts";
-import { skipUnreachableHosts } from "./hosts.ts";
+} from "../evaluate/unsupported-blocks.ts";
+import { withoutReads } from "../event.ts";
+import { openConsole } from "../inspect/console.ts";
+import { skipUnreachableHosts } from "../inspect/hosts.ts";
+import { maskConfiguredSecrets, validateConfiguration, withUnreadVariables } from "../inspect/validate.ts";
+import { defaultParallelism, type RunOptions } from "../run-options.ts";
+import { readSavedPlan, type SavedPlan } from "../saved/saved-plan.ts";
+import { normalizeSelection } from "../select/selection-options.ts";
+import { initBackend } from "../state/backend/init-backend.ts";
+import { resolveBackend } from "../state/backend/resolve-backend.ts";
+import { selectedWorkspace } from "../state/backend/workspace.ts";
+import { deleteCheckedWorkspace, selectCheckedWorkspace } from "../state/backend/workspace-changes.ts";
+import { createWorkspace, deleteWorkspace, listWorkspaces } from "../state/backend/workspace-operations.ts";
+import { editState, pushState } from "../state/edit.ts";
+import { type PendingStateEdit, prepareMoves, prepareRemoval } from "../state/instance-edits.ts";
+import { discardJournal } from "../state/journal/discard-journal.ts";
+import { peekState, type ReadStateWithoutLockResult } from "../state/read-without-lock.ts";
+import { checkNotSharded } from "../state/sharded-marker.ts";
+import type { StateFile } from "../state/state.ts";
+import type { StateBackend } from "../state/state-backend.ts";
+import { listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
+import { detectDrift } from "./detect-drift.ts";
 import { importInstance } from "./import-instance.ts";
 import { startRunAndKeepGoing } from "./keep-going.ts";
 import { type RunAwaitingApply, startRun } from "./run.ts";
-import { defaultParallelism, type RunOptions } from "./run-options.ts";
-import { readSavedPlan, type SavedPlan } from "./saved/saved-plan.ts";
-import { normalizeSelection } from "./select/selection-options.ts";
-import { initBackend } from "./state/backend/init-backend.ts";
-import { resolveBackend } from "./state/backend/resolve-backend.ts";
-import { selectedWorkspace } from "./state/backend/workspace.ts";
-import { createWorkspace, deleteWorkspace, listWorkspaces } from "./state/backend/workspace-operations.ts";
-import { editState, pushState } from "./state/edit.ts";
-import { type PendingStateEdit, prepareMoves, prepareRemoval } from "./state/instance-edits.ts";
-import { discardJournal } from "./state/journal/discard-journal.ts";
-import { peekState, type ReadStateWithoutLockResult } from "./state/read-without-lock.ts";
-import { checkNotSharded } from "./state/sharded-marker.ts";
-import type { StateFile } from "./state/state.ts";
-import type { StateBackend } from "./state/state-backend.ts";
-import { listStoredInstances, type StoredInstance } from "./state/stored-instances.ts";
-import { maskConfiguredSecrets, validateConfiguration, withUnreadVariables } from "./validate.ts";
-import { deleteCheckedWorkspace, selectCheckedWorkspace } from "./workspace-changes.ts";
 
 /** The built-in engine. It supports only Conn3x's provider. */
 export const embeddedEngine: Engine = {
