@@ -102,7 +102,7 @@ export type { Key } from "../model/key.ts";
 // Logins, for the layers that exchange objects with an external engine.
 export { normalizeLogin, trustSettings } from "../host/login/index.ts";
 export { addressChangedWarning } from "./host-lifecycle/address-change.ts";
-export { isDelegated } from "./host-lifecycle/forget-removed-host.ts";
+export { isDelegated } from "./host-lifecycle/removal-evidence.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
 export { describeRun } from "./handlers/describe-run.ts";
 export {

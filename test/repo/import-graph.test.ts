@@ -35,7 +35,7 @@ const layers = parseTable({
   revision: "model values values/schema diagnostics",
   resources: "model values values/schema diagnostics lang/regexp host/shell host/login revision",
   compiler:
-    "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory resources",
+    "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory revision resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
     resources platform/process secrets/vault host/inventory`,
   survey: "model values lang/regexp host/shell host/ssh resources core",
@@ -111,7 +111,7 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   apply: ["state", "evaluate", "maintenance", "plan"],
   procedure: ["state", "evaluate", "maintenance", "plan", "apply"],
   saved: ["state", "evaluate", "select", "plan"],
-  inspect: ["graph", "state", "evaluate", "encryption", "select", "plan"],
+  inspect: ["graph", "state", "evaluate", "encryption", "select", "plan", "apply"],
   embedded: "graph state evaluate encryption select maintenance plan apply procedure saved inspect".split(
     " ",
   ),

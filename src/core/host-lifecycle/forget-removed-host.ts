@@ -2,12 +2,9 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatEndpoint, getEndpoint, getSshBlock } from "../../host/login/index.ts";
-import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import type { ProviderContext } from "../provider-context.ts";
-
-/** Checks whether a stored object belongs to a step or handler with `run_on`. */
-export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("delegated")?.data === true;
+import { isDelegated } from "./removal-evidence.ts";
 
 /**
  * Checks whether plain OpenTofu or Terraform must forget a stored object. When Conn3x runs the engine, it applies the

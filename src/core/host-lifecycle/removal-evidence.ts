@@ -4,11 +4,13 @@
  */
 
 import { getHostIdentity, getLoginName, getSshBlock } from "../../host/login/index.ts";
-import { getStringAt } from "../../values/nested-values.ts";
+import { getFields, getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { RemovalScopes } from "../objects/removal-scopes.ts";
-import { isDelegated } from "./forget-removed-host.ts";
+
+/** Checks whether a stored object belongs to a step or handler with `run_on`. */
+export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("delegated")?.data === true;
 
 /** The requests of one plan or apply of an external engine. */
 export class RemovalEvidence {
