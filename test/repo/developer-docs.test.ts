@@ -2,7 +2,7 @@
  * Checks `docs/dev` against the code. Every cited rule must be defined, and every file that a page mentions must exist.
  */
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
 const root = join(import.meta.dirname, "../..");
@@ -12,7 +12,9 @@ const filesIn = (folder: string, ending: string): readonly string[] =>
     .filter((name) => name.endsWith(ending))
     .map((name) => join(folder, name));
 
-const defined = [...read("docs/dev/rules.md").matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!);
+const rules = read("docs/dev/rules.md") + read("docs/dev/provider-rules.md");
+const defined = [...rules.matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!);
+const sourceReadmes = ["src", "provider"].flatMap((folder) => filesIn(folder, "README.md"));
 
 /**
  * Finds rule citations such as `(C3)`, `(C1–C4)`, `(C9, C10)` and `(A1 to A3)` in comments, and `"E10, E11: …"` in test
@@ -44,4 +46,18 @@ test.each([...filesIn("docs/dev", ".md"), "CONTRIBUTING.md"])("every file mentio
     .map(([, path]) => path!)
     .filter((path) => !/KIND|COMMAND|NAME/.test(path) && !existsSync(join(root, path)));
   expect(missing).toEqual([]);
+});
+
+test.each([...filesIn("docs/dev", ".md"), ...sourceReadmes])("every file that %s links to exists", (page) => {
+  const targets = [...read(page).matchAll(/\]\((?!https?:)([^)#]+)[^)]*\)/g)].map(([, path]) => path!);
+  expect(targets.filter((path) => !existsSync(join(root, dirname(page), path)))).toEqual([]);
+});
+
+test("the table of causes has the order of decideHandlerRun", () => {
+  const table = /^\| Cause \|.*?\n\n/ms.exec(rules)![0];
+  const documented = [...table.matchAll(/^\| `(\w+)` \|/gm)].map(([, cause]) => cause);
+  const source = read("src/revision/handlers/decide-handler-run.ts");
+  const returned = [...source.matchAll(/return (?:skip|run)\("(\w+)"/g)].map(([, cause]) => cause);
+  expect(returned.slice(0, documented.length)).toEqual(documented);
+  expect(documented.length).toBeGreaterThan(10);
 });

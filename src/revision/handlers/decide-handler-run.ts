@@ -63,7 +63,8 @@ export function decideHandlerRun(change: ActionChange): HandlerRun {
   if (obstacle?.isCertain) return skip(obstacle.cause);
   if (runsBeforeAction(change)) return run("maintenance", "before_steps");
   if (action === "delete") return skip("removed");
-  if (cause !== undefined) return run(cause, own);
+  if (cause === "lost_step") return run("lost_step", own);
+  if (cause === "requested") return run("requested", own);
   if (isRecordedWithoutRunning(decision)) return skip("adopted");
   if (isSkipped(after)) return skip("not_notified");
   if (action === "update" || type === maintenanceRecordType || getActionPhase(change) === "before")

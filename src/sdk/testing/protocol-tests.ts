@@ -1,6 +1,6 @@
 /**
  * @module Contract tests for the plugin protocol's rules on unknown values, replacement and failures. See
- * docs/dev/rules.md.
+ * docs/dev/provider-rules.md.
  */
 import { expect, test } from "vitest";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";

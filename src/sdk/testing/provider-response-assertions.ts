@@ -1,5 +1,5 @@
 /**
- * @module Asserts the rules that OpenTofu Core enforces on provider responses. The codes refer to docs/dev/rules.md: E
+ * @module Asserts the rules that OpenTofu Core enforces on provider responses. The codes refer to docs/dev/provider-rules.md: E
  * for plans, A for the final plan during apply, and R for apply results.
  */
 import { expect } from "vitest";
