@@ -135,6 +135,11 @@ async function removeObject(
   try {
     const session = getSession(context, request.login ?? getSshBlock(request.prior));
     const scope = { context, session, kind };
+    const onOtherMachine = {
+      ...deletedResponse(request),
+      diagnostics: [otherMachineWarning(session, kind, prior)],
+    };
+    if (context.walk.removals.isOnReplacedMachine(request.prior)) return onOtherMachine;
     const isInPlace = !isNull(request.planned) && !request.decision?.removesFirst;
     if (isInPlace && wasUnmounted(scope, request.prior))
       return { ...deletedResponse(request), kept: true, diagnostics: [unmountedWarning(kind, prior)] };
@@ -144,11 +149,7 @@ async function removeObject(
     ]);
     // A different machine has nothing that this instance created.
     const hasNewAddress = mayBeClone(getSshBlock(request.prior), request.login, data.readAt);
-    if (
-      isAnotherMachine(data.machine, machine, hasNewAddress) ||
-      context.walk.removals.isOnReplacedMachine(request.prior)
-    )
-      return { ...deletedResponse(request), diagnostics: [otherMachineWarning(session, kind, prior)] };
+    if (isAnotherMachine(data.machine, machine, hasNewAddress)) return onOtherMachine;
     const removal: Removal = {
       context: concealLaterEdits(context, kind, request.prior, request.prior, request.plannedPrivate),
       request: { ...request, prior: restored.object },
@@ -252,28 +253,25 @@ ${cleanup.script}`;
   return operations.with(-1, { ...last, script: both });
 }
 
+const notDeletedWarning = (detail: string): Diagnostic =>
+  warningDiagnostic("object-not-deleted", "Object was not deleted", detail);
+
 const writtenByAnotherWarning = (
   { login }: ReadOnlySession,
   kind: StepKind,
   prior: PlainObject,
 ): Diagnostic =>
-  warningDiagnostic(
-    "object-not-deleted",
-    "Object was not deleted",
+  notDeletedWarning(
     `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state. To delete the object, remove the instance that now manages it.`,
   );
 
 const otherMachineWarning = ({ login }: ReadOnlySession, kind: StepKind, prior: PlainObject): Diagnostic =>
-  warningDiagnostic(
-    "object-not-deleted",
-    "Object was not deleted",
+  notDeletedWarning(
     `${formatId(kind, prior)} was only removed from the state, because ${login.host} is now another machine. If the previous machine still exists and you do not need the object, delete it there manually.`,
   );
 
 const unmountedWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>
-  warningDiagnostic(
-    "object-not-deleted",
-    "Object was not deleted",
+  notDeletedWarning(
     `${formatId(kind, prior)} was kept, because this run has already unmounted its file system. It is no longer managed. If you do not need it, mount the file system and delete it manually.`,
   );
 

@@ -38,7 +38,7 @@ export class RemovalEvidence {
       scopes.record(planned, prior);
   }
 
-  /** Records an object that the apply has created. */
+  /** Records an object that the apply is about to create. */
   recordCreated(type: string, object: Value): void {
     this.#created.add(getReplacementKey(type, object));
   }

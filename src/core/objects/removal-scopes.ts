@@ -18,8 +18,7 @@ export class RemovalScopes {
   record(planned: Value, stored?: Value): void {
     const scopes = listScopes(planned);
     const steps = scopes.map(getStepName);
-    // A module that no longer has `on_remove = "keep"` lists no steps.
-    const former = listScopes(stored).filter((one) => steps.length === 0 || steps.includes(getStepName(one)));
+    const former = listScopes(stored).filter((one) => steps.includes(getStepName(one)));
     for (const scope of [...scopes, ...former]) this.#configured.add(scope.data);
   }
 

@@ -11,7 +11,7 @@ import { lines } from "../../host/shell/script.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import { isSameKey, type Key, serializeKey, uniqueKeys } from "../../model/key.ts";
-import { computeSha256 } from "../../values/sha256.ts";
+import { computeShortHash } from "../../values/sha256.ts";
 import type { Value } from "../../values/value.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { settle } from "../concurrency.ts";
@@ -21,10 +21,8 @@ import { findTwins } from "./get-ownership.ts";
 import { getOwnerRevision } from "./host-owners.ts";
 import { getOwners, listClaimsOnHost, type StepScope } from "./step-scope.ts";
 
-const hash = (text: string): string => computeSha256(text).slice(0, 16);
-
 /** Returns the key of the records for the instance with a revision. The revision itself is the key of its own changes. */
-const getRecordKey = (revision: unknown): string => hash(`created ${revision}`);
+const getRecordKey = (revision: unknown): string => computeShortHash(`created ${revision}`);
 
 /**
  * Runs the removal of a stored object, and passes its created keys on to the instances that claim them in the same apply.
@@ -38,7 +36,7 @@ export async function withHandOver<T>(
 ): Promise<T> {
   const { context, session } = scope;
   if (context.engine === "embedded") return remove();
-  // An instance that is applied from now on inherits the keys directly.
+  // An instance that is applied from now on inherits the created parts directly.
   getOwners(scope).created.add([], created);
   const result = await remove();
   const listClaimants = (key: Key) =>
@@ -50,7 +48,10 @@ export async function withHandOver<T>(
   const names = created.flatMap((key) =>
     listClaimants(key)
       .filter(({ isChanging, revision }) => !isChanging && revision !== getOwnerRevision(prior))
-      .map(({ revision }) => `${getRecordKey(revision)}.${hash(serializeKey(key))}.${context.walk.id}`),
+      .map(
+        ({ revision }) =>
+          `${getRecordKey(revision)}.${computeShortHash(serializeKey(key))}.${context.walk.id}`,
+      ),
   );
   const records = [...new Set(names)].map((name) => writeChangeRecord(name, []));
   if (records.length > 0)
@@ -69,7 +70,7 @@ export function withInheritedKeys(scope: StepScope, stored: Value, bytes: Uint8A
   const { created, changeRecords: known } = decodePrivate(kind.schema, bytes);
   if (names === undefined || known === undefined) return bytes;
   const inherited = [ownObject, ...listClaimsOnHost(scope, stored).map(getConfiguredKey)].filter((key) =>
-    names.some((name) => name.split(".")[1] === hash(serializeKey(key))),
+    names.some((name) => name.split(".")[1] === computeShortHash(serializeKey(key))),
   );
   return updatePrivate(kind.schema, bytes, {
     created: uniqueKeys([...created, ...inherited]),

@@ -1,5 +1,5 @@
 /** @module Builds the scripts that save and restore the files of a handler. `restore-store.sh` describes the layout. */
-import { computeSha256 } from "../../../values/sha256.ts";
+import { computeShortHash } from "../../../values/sha256.ts";
 import directoriesLibrary from "../private-directories.sh";
 import { lines, raw, type Script, script } from "../script.ts";
 import { registerLibrary } from "../shared-script-fragments.ts";
@@ -13,7 +13,7 @@ const functions = lines([
 ]);
 
 /** Returns the hash under which the host stores a handler, a step or a path. */
-export const toStoreName = (name: string): string => computeSha256(name).slice(0, 16);
+export const toStoreName = (name: string): string => computeShortHash(name);
 
 /** Runs `body` for each handler that has a directory, or creates the directories first. */
 const inStores = (handlers: readonly string[], body: Script, create = false): Script =>
