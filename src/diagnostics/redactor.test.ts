@@ -83,3 +83,13 @@ test("reports a secret that is too short to be masked", () => {
   expect(hasShort()).toBe(true);
   expect(conceal("abc")).toBe("abc");
 });
+
+test.each([
+  ["APP_ENV=production\nDB_PASSWORD=Canary-1234\n", "Canary-1234"],
+  ["env: production\napi_token: 'Canary 1234'\n", "Canary 1234"],
+  ['{"env":"production","private_key":"BEGIN\\nCanary+1234\\nEND"}', "Canary+1234"],
+])("masks a credential in the sensitive document %j, but not its other values", (document, credential) => {
+  const redactor = createRedactor();
+  redactor.add(document);
+  expect(redactor.conceal(`production rejects ${credential}`)).toBe("production rejects (secret)");
+});
