@@ -64,8 +64,8 @@ function listHazards(released: ReleasedObject, declared: DeclaredObjects): reado
 /** Returns an error if the removal would delete data, and a warning otherwise. */
 function declaredObjectHazard(removed: Change, holder: Change): Diagnostic {
   const owner = holder.resource === removed.resource ? "its replacement" : "another instance";
-  const problem = `This plan removes ${describeObject(removed.type, removed.before)} and deletes it from the host, but ${owner} still declares the same object as ${describeObject(holder.type, holder.after)}.`;
-  const advice = `To keep the object, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again. If the instance was only renamed, add a moved block.`;
+  const problem = `This plan removes ${describeObject(removed.type, removed.before)} and deletes it from ${describeStoredHost(removed.before)}, but ${owner} still declares the same object as ${describeObject(holder.type, holder.after)}.`;
+  const advice = `If the instance was only renamed, add a moved block. To keep the object otherwise, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again.`;
   return removalDeletesData(removed.type, removed.before)
     ? errorDiagnostic(
         "declared-object-deletion",
