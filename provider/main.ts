@@ -3,8 +3,8 @@
  */
 import type { ApplyPhase } from "../src/core/index.ts";
 import { keepHeapSmallWhileWaiting } from "../src/platform/v8/flags.ts";
-import { detectApplyPhase, detectValidation } from "./engine-command.ts";
-import { runProviderProcess } from "./process.ts";
+import { detectApplyPhase, detectValidation } from "./adapters/engine-command.ts";
+import { runProviderProcess } from "./server/process.ts";
 
 void runProviderProcess({
   // Load these modules lazily so that the resource types and the SSH client do not delay the plugin handshake.
@@ -25,15 +25,15 @@ void runProviderProcess({
     ] = await Promise.all([
       import("../src/core/create-provider.ts"),
       import("../src/host/ssh/session-pool.ts"),
-      import("./plan-review.ts"),
-      import("./side-effect-warnings.ts"),
-      import("./adoption-warnings.ts"),
-      import("./run-warnings.ts"),
-      import("./deferred-facts.ts"),
-      import("./embedded-run-check.ts"),
-      import("./edited-content.ts"),
-      import("./local-file-changes.ts"),
-      import("./saved-plan-changes.ts"),
+      import("./adapters/plan-review.ts"),
+      import("./adapters/side-effect-warnings.ts"),
+      import("./adapters/adoption-warnings.ts"),
+      import("./adapters/run-warnings.ts"),
+      import("./adapters/deferred-facts.ts"),
+      import("./adapters/embedded-run-check.ts"),
+      import("./adapters/edited-content.ts"),
+      import("./adapters/local-file-changes.ts"),
+      import("./adapters/saved-plan-changes.ts"),
       import("../src/plugins/load-plugins.ts"),
     ]);
     // This fixes the size of the young generation, so it follows the imports, which let it grow.

@@ -15,8 +15,8 @@ import { parseArgs } from "node:util";
 const targets = {
   "proto/analyzer.proto": "src/analyzers/loaders/analyzer.generated.ts",
   "proto/resource.proto": "src/plugins/resource/resource.generated.ts",
-  "provider/wire/health.proto": "provider/wire/health.generated.ts",
-  "provider/wire/tfplugin6.proto": "provider/wire/tfplugin6.generated.ts",
+  "provider/server/wire/health.proto": "provider/server/wire/health.generated.ts",
+  "provider/server/wire/tfplugin6.proto": "provider/server/wire/tfplugin6.generated.ts",
   "src/platform/grpc/testing/examples.proto": "src/platform/grpc/testing/examples.generated.ts",
 };
 

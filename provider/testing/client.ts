@@ -5,7 +5,7 @@ import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/prot
 import { Client, credentials, type ServiceError } from "@grpc/grpc-js";
 import { type Certificate, selfSignedCertificate } from "../../src/platform/grpc/certificate.ts";
 import type { GrpcMethod } from "../../src/platform/grpc/protobuf.ts";
-import { magicCookie } from "../handshake.ts";
+import { magicCookie } from "../server/handshake.ts";
 
 /** A running provider process and the client that is connected to it. */
 export interface StartedProvider {

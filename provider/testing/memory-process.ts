@@ -1,5 +1,5 @@
 /** @module The entry point of a test provider process that serves the memory provider. */
-import { runProviderProcess } from "../process.ts";
+import { runProviderProcess } from "../server/process.ts";
 import { createMemoryProvider } from "./memory-provider.ts";
 
 void runProviderProcess({

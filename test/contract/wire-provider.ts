@@ -4,22 +4,22 @@
  */
 import { fromBinary } from "@bufbuild/protobuf";
 import { expect } from "vitest";
-import { configureProvider } from "../../provider/rpc/provider-calls.ts";
+import { configureProvider } from "../../provider/server/rpc/provider-calls.ts";
 import {
   applyResourceChange,
   planResourceChange,
   readResource,
   upgradeResourceState,
   validateResourceConfig,
-} from "../../provider/rpc/resource-calls.ts";
-import { type ProviderClient, startProvider } from "../../provider/testing/client.ts";
-import type { Diagnostic as WireDiagnostic } from "../../provider/wire/tfplugin6.generated.ts";
+} from "../../provider/server/rpc/resource-calls.ts";
+import type { Diagnostic as WireDiagnostic } from "../../provider/server/wire/tfplugin6.generated.ts";
 import {
   type AttributePath,
   PlanResourceChangeResponseSchema,
   Severity,
-} from "../../provider/wire/tfplugin6.generated.ts";
-import { fromWireValue, toWireValue } from "../../provider/wire/values.ts";
+} from "../../provider/server/wire/tfplugin6.generated.ts";
+import { fromWireValue, toWireValue } from "../../provider/server/wire/values.ts";
+import { type ProviderClient, startProvider } from "../../provider/testing/client.ts";
 import { providerSchema } from "../../src/core/create-provider.ts";
 import type { PlanRequest } from "../../src/core/provider.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { providerAddress } from "../../provider/handshake.ts";
+import { providerAddress } from "../../provider/server/handshake.ts";
 import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";

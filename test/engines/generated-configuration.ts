@@ -5,7 +5,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { providerAddress } from "../../provider/handshake.ts";
+import { providerAddress } from "../../provider/server/handshake.ts";
 import { getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { contracts } from "../contract/kinds.ts";

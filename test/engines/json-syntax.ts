@@ -1,5 +1,5 @@
 /** @module Builds configurations in the JSON syntax that both engines read (`main.tf.json`). */
-import { providerAddress } from "../../provider/handshake.ts";
+import { providerAddress } from "../../provider/server/handshake.ts";
 import type { Plain, PlainObject } from "../../src/values/plain-data.ts";
 
 export interface ResourceBlock {

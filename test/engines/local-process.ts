@@ -3,7 +3,7 @@
  * file named by `CONN3X_PEAK`.
  */
 import { appendFileSync } from "node:fs";
-import { runProviderProcess } from "../../provider/process.ts";
+import { runProviderProcess } from "../../provider/server/process.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { keepHeapSmallWhileWaiting } from "../../src/platform/v8/flags.ts";
 import { localSessions } from "./local-sessions.ts";

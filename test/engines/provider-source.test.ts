@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { providerAddress } from "../../provider/handshake.ts";
+import { providerAddress } from "../../provider/server/handshake.ts";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { reusedProgram } from "../support/program.ts";
 import { type Engine, findEngines, withTitles } from "./engine.ts";

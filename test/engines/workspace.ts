@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { providerAddress } from "../../provider/handshake.ts";
+import { providerAddress } from "../../provider/server/handshake.ts";
 import type { ProviderRegistry } from "../support/registry/provider-registry.ts";
 import type { Engine } from "./engine.ts";
 import type { PlanJson, StateJson } from "./json.ts";

@@ -324,7 +324,7 @@ test("the provider loads no kind and no protobuf message before its handshake", 
   for (const file of loaded)
     for (const [, target] of read(file).matchAll(/^(?:import|export) (?!type )[^"';]*from "(\.[^"]+\.ts)"/gm))
       loaded.add(join(dirname(file), target!));
-  expect(loaded).toContain("provider/serve.ts");
+  expect(loaded).toContain("provider/server/serve.ts");
   expect([...loaded].filter((file) => /^src\/resources\/|protobuf|\.generated\./.test(file))).toEqual([]);
 });
 
@@ -388,7 +388,7 @@ const readGate = "src/platform/files/read-regular.ts";
 
 /** These read standard input, system files or Conn3x's own files, or they do not run with `-untrusted`. */
 const ungatedReaders = [
-  "provider/engine-command.ts",
+  "provider/adapters/engine-command.ts",
   "src/analyzers/loaders/typescript-hooks.ts",
   "src/cli/commands/fmt.ts",
   "src/cli/commands/state.ts",

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { checkJournals } from "../../../provider/embedded-run-check.ts";
+import { checkJournals } from "../../../provider/adapters/embedded-run-check.ts";
 import { pushState } from "../state/edit.ts";
 import { fileBackend } from "../state/file-backend.ts";
 import { discardJournal } from "../state/journal/discard-journal.ts";

@@ -3,7 +3,7 @@
  *
  * Like OpenTofu, Conn3x takes the kernel's lock on the state file and describes the holder in a lock file. If the
  * kernel's lock is unavailable, OpenTofu can start and overwrite that lock file. Conn3x then holds a second lock file,
- * and the provider stops OpenTofu when it finds that file (`provider/embedded-run-check.ts`).
+ * and the provider stops OpenTofu when it finds that file (`provider/adapters/embedded-run-check.ts`).
  */
 import { hostname } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";

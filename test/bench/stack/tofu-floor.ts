@@ -1,7 +1,7 @@
 /** @module Measures the shortest time in which OpenTofu can create a plan and print it, whatever the provider does. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { reattachVariable } from "../../../provider/handshake.ts";
+import { reattachVariable } from "../../../provider/server/handshake.ts";
 import type { Command } from "../measure.ts";
 import { startReplayProvider } from "./replay-provider.ts";
 

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished } from "vitest";
-import { providerAddress } from "../../../provider/handshake.ts";
+import { providerAddress } from "../../../provider/server/handshake.ts";
 import { cliFile, providerFile } from "../conn3x.ts";
 import { collectFiles, type Evidence } from "./secret-traces.ts";
 

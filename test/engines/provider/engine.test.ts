@@ -4,9 +4,9 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from "vitest";
-import { reattachVariable } from "../../../provider/handshake.ts";
-import { createLog } from "../../../provider/log.ts";
-import { type ProviderServer, serve } from "../../../provider/serve.ts";
+import { reattachVariable } from "../../../provider/server/handshake.ts";
+import { createLog } from "../../../provider/server/log.ts";
+import { type ProviderServer, serve } from "../../../provider/server/serve.ts";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
 import { createSocketDirectory, type SocketDirectory } from "../../../src/platform/grpc/socket.ts";

@@ -5,9 +5,9 @@
 import { chmodSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
-import { reattachVariable } from "../../../provider/handshake.ts";
-import { createLog } from "../../../provider/log.ts";
-import { serve } from "../../../provider/serve.ts";
+import { reattachVariable } from "../../../provider/server/handshake.ts";
+import { createLog } from "../../../provider/server/log.ts";
+import { serve } from "../../../provider/server/serve.ts";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";

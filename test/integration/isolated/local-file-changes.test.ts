@@ -1,7 +1,7 @@
 /** Tests how the final plan of an instance is compared with a saved plan. */
 import { expect, test, vi } from "vitest";
-import { withLocalFileChecks } from "../../../provider/local-file-changes.ts";
-import { readSavedChanges } from "../../../provider/saved-plan-changes.ts";
+import { withLocalFileChecks } from "../../../provider/adapters/local-file-changes.ts";
+import { readSavedChanges } from "../../../provider/adapters/saved-plan-changes.ts";
 import type { PlanRequest, Provider } from "../../../src/core/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import { normalizeSettings } from "../../../src/sdk/testing/engine-simulator.ts";
@@ -9,7 +9,7 @@ import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { nullValue, Unknown, type Value } from "../../../src/values/value.ts";
 
-vi.mock("../../../provider/saved-plan-changes.ts");
+vi.mock("../../../provider/adapters/saved-plan-changes.ts");
 
 const { schema } = kinds.get("conn3x_file")!;
 const type = schemaType(schema);

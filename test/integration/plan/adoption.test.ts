@@ -1,7 +1,7 @@
 /** Tests that a plan shows which existing content is overwritten when an object is adopted. */
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { withAdoptionWarnings } from "../../../provider/adoption-warnings.ts";
+import { withAdoptionWarnings } from "../../../provider/adapters/adoption-warnings.ts";
 import { reasonData } from "../../../src/engine/json/action-names.ts";
 import { createLocalCircuit } from "./local-circuit.ts";
 import { step } from "./step-text.ts";

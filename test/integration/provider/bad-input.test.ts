@@ -7,13 +7,13 @@ import { writeFileSync } from "node:fs";
 import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { magicCookie } from "../../../provider/handshake.ts";
+import { magicCookie } from "../../../provider/server/handshake.ts";
 import {
   configureProvider,
   getMetadata,
   getProviderSchema,
   validateProviderConfig,
-} from "../../../provider/rpc/provider-calls.ts";
+} from "../../../provider/server/rpc/provider-calls.ts";
 import {
   applyResourceChange,
   importResourceState,
@@ -21,11 +21,11 @@ import {
   readResource,
   upgradeResourceState,
   validateResourceConfig,
-} from "../../../provider/rpc/resource-calls.ts";
+} from "../../../provider/server/rpc/resource-calls.ts";
+import type { Diagnostic as WireDiagnostic } from "../../../provider/server/wire/tfplugin6.generated.ts";
+import { toWireValue } from "../../../provider/server/wire/values.ts";
 import { connectProvider } from "../../../provider/testing/client.ts";
 import { useProviderProcesses } from "../../../provider/testing/process.ts";
-import type { Diagnostic as WireDiagnostic } from "../../../provider/wire/tfplugin6.generated.ts";
-import { toWireValue } from "../../../provider/wire/values.ts";
 import { providerSchema } from "../../../src/core/create-provider.ts";
 import { encodeMsgpack } from "../../../src/values/msgpack/msgpack.ts";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";

@@ -10,7 +10,7 @@ import {
   getProviderSchema,
   stopProvider,
   validateProviderConfig,
-} from "../../../provider/rpc/provider-calls.ts";
+} from "../../../provider/server/rpc/provider-calls.ts";
 import {
   applyResourceChange,
   importResourceState,
@@ -21,11 +21,11 @@ import {
   upgradeResourceState,
   validateDataResourceConfig,
   validateResourceConfig,
-} from "../../../provider/rpc/resource-calls.ts";
+} from "../../../provider/server/rpc/resource-calls.ts";
+import { BlockSchema } from "../../../provider/server/wire/tfplugin6.generated.ts";
+import { fromWireValue, toWireValue } from "../../../provider/server/wire/values.ts";
 import { createMemoryProvider } from "../../../provider/testing/memory-provider.ts";
 import { useProviderProcesses } from "../../../provider/testing/process.ts";
-import { BlockSchema } from "../../../provider/wire/tfplugin6.generated.ts";
-import { fromWireValue, toWireValue } from "../../../provider/wire/values.ts";
 import { createCodec } from "../../../src/platform/grpc/protobuf.ts";
 import { fromPlain, type Plain, toPlain } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";

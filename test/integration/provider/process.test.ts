@@ -5,9 +5,9 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { status as grpcStatus } from "@grpc/grpc-js";
 import { describe, expect, it } from "vitest";
-import { magicCookie } from "../../../provider/handshake.ts";
-import { defineRawMethod } from "../../../provider/plugin-services.ts";
-import { getMetadata } from "../../../provider/rpc/provider-calls.ts";
+import { magicCookie } from "../../../provider/server/handshake.ts";
+import { defineRawMethod } from "../../../provider/server/plugin-services.ts";
+import { getMetadata } from "../../../provider/server/rpc/provider-calls.ts";
 import { connectProvider } from "../../../provider/testing/client.ts";
 import { useProviderProcesses } from "../../../provider/testing/process.ts";
 

@@ -3,12 +3,15 @@
  * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
 
-import { checkEmbeddedLock, withConfigureDiagnostics } from "../../../../provider/embedded-run-check.ts";
-import { reattachVariable } from "../../../../provider/handshake.ts";
-import { withLocalFileChecks } from "../../../../provider/local-file-changes.ts";
-import { createLog } from "../../../../provider/log.ts";
-import { withConflictChecks } from "../../../../provider/plan-review.ts";
-import { serve } from "../../../../provider/serve.ts";
+import {
+  checkEmbeddedLock,
+  withConfigureDiagnostics,
+} from "../../../../provider/adapters/embedded-run-check.ts";
+import { withLocalFileChecks } from "../../../../provider/adapters/local-file-changes.ts";
+import { withConflictChecks } from "../../../../provider/adapters/plan-review.ts";
+import { reattachVariable } from "../../../../provider/server/handshake.ts";
+import { createLog } from "../../../../provider/server/log.ts";
+import { serve } from "../../../../provider/server/serve.ts";
 import {
   createPlannedChanges,
   createProvider,

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { toWireDiagnostics } from "../../../../provider/wire/diagnostics.ts";
+import { toWireDiagnostics } from "../../../../provider/server/wire/diagnostics.ts";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { parseTestConfiguration } from "../../testing/configuration.ts";
 import { createSubjectResolver } from "../plan/instance-identities.ts";

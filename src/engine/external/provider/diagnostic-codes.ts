@@ -5,7 +5,7 @@
  * provider runs in this process, so each diagnostic is recorded when it is sent and looked up when the engine repeats it.
  */
 
-import { onDiagnosticSent } from "../../../../provider/wire/diagnostics.ts";
+import { onDiagnosticSent } from "../../../../provider/server/wire/diagnostics.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 
 /** The fields of a diagnostic that the plug-in protocol cannot carry. */

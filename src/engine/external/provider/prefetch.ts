@@ -5,7 +5,7 @@
  * Each response is used only once, because a repeated read needs current data.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { prepareUpgradedState } from "../../../../provider/wire/upgraded-state.ts";
+import { prepareUpgradedState } from "../../../../provider/server/wire/upgraded-state.ts";
 import type { Provider, ReadRequest, ReadResponse } from "../../../core/index.ts";
 import { maxStringKeyLength } from "../../../values/memoize.ts";
 import { getPath } from "../../../values/nested-values.ts";

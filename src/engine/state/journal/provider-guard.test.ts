@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test } from "vitest";
-import { checkJournals } from "../../../../provider/embedded-run-check.ts";
+import { checkJournals } from "../../../../provider/adapters/embedded-run-check.ts";
 import { createMemoryStateServer } from "../../testing/memory-state-server.ts";
 import { lockOptions } from "../../testing/store-instances.ts";
 import { removeLine } from "./journal.ts";

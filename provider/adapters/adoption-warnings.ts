@@ -1,0 +1,59 @@
+/**
+ * @module Warns when a plan takes over an object that already exists on the host, such as a file, and overwrites its
+ * settings. OpenTofu and Terraform would show only "will be created".
+ */
+
+import type { PlanResponse, Provider } from "../../src/core/index.ts";
+import { warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { unmarkDeep } from "../../src/values/marks.ts";
+import { getFields, isWhollyKnown } from "../../src/values/nested-values.ts";
+import { isConfigurable, type ResourceSchema } from "../../src/values/schema/schema.ts";
+import { isNull, type Value } from "../../src/values/value.ts";
+import { valuesEqual } from "../../src/values/value-equality.ts";
+import { withPlanWarnings } from "./plan-diagnostics.ts";
+
+/**
+ * Wraps a provider so that its plans warn when an existing object on the host will be adopted. The warning lists
+ * setting names without values, because the plugin protocol does not indicate which values are sensitive.
+ */
+export function withAdoptionWarnings(provider: Provider): Provider {
+  return withPlanWarnings(provider, (request, response) => {
+    const { found, action } = response.decision;
+    // Skip replacements. OpenTofu plans a replacement a second time as a create, so the warning would appear twice.
+    if (found !== "different" || action === "replace") return undefined;
+    const names = findOverwrittenSettings(
+      provider.schema.resources.get(request.type)!,
+      request.config,
+      response,
+    );
+    return warningDiagnostic(
+      "object-will-be-adopted",
+      // Put the setting names in the summary, because OpenTofu and Terraform collapse warnings that have the same
+      // summary.
+      `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
+      `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run "conn3x plan -engine=tofu" (or -engine=terraform) to list all adopted objects with their differences.`,
+    );
+  });
+}
+
+/**
+ * Returns the names of the configured settings that differ from the host. A setting also counts if an attribute derived
+ * from it differs, such as the hash of a file's content.
+ */
+function findOverwrittenSettings(
+  { attributes }: ResourceSchema,
+  config: Value,
+  { planned, decision }: PlanResponse,
+): readonly string[] {
+  const [set, wanted, existing] = [config, planned, decision.existing ?? planned].map(
+    (object) => getFields(unmarkDeep(object).value)!,
+  );
+  const differing = Object.keys(attributes).filter(
+    (name) => isWhollyKnown(wanted!.get(name)!) && !valuesEqual(wanted!.get(name)!, existing!.get(name)!),
+  );
+  const followed = differing.flatMap((name) => attributes[name]!.follows ?? []);
+  return Object.entries(attributes)
+    .filter(([name, attribute]) => isConfigurable(attribute) && !isNull(set!.get(name)!))
+    .filter(([name, { writeOnly }]) => differing.includes(writeOnly ?? name) || followed.includes(name))
+    .map(([name]) => name);
+}

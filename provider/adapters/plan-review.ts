@@ -1,0 +1,154 @@
+/**
+ * @module Passes each instance that OpenTofu or Terraform plans to `reviewPlan`. The plugin protocol does not send
+ * addresses, so messages describe an instance by its type, ID and settings.
+ */
+import {
+  type Change,
+  describeDataLoss,
+  describeObject,
+  enforcedSettings,
+  PartialView,
+  type PlanRequest,
+  type PlanResponse,
+  type Provider,
+  type RealNames,
+  removalDeletesData,
+  removesObject,
+  reviewPlan,
+} from "../../src/core/index.ts";
+import { type Diagnostic, hasErrors, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../../src/host/login/index.ts";
+import { getPath } from "../../src/values/nested-values.ts";
+import { at } from "../../src/values/path.ts";
+import { isConfigurable } from "../../src/values/schema/schema.ts";
+import { isNull, type Value } from "../../src/values/value.ts";
+import { valueKey } from "../../src/values/value-lookup-key.ts";
+import { warnAboutKeptObject } from "./kept-object-warnings.ts";
+import { createWeakeningCheck } from "./weakening-warnings.ts";
+
+/**
+ * Wraps a provider that users run through OpenTofu or Terraform directly. Its plans report conflicts, the removal of
+ * objects that are still declared, and changes that delete data, weaken a host or leave an object behind.
+ */
+export function withPlanReview(provider: Provider): Provider {
+  let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+  let isApplying = false;
+  const namesFromReads = new Map<string, RealNames>();
+  const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
+  const readResource: Provider["readResource"] = async (request) => {
+    const response = await provider.readResource(request);
+    if (response.realNames !== undefined)
+      namesFromReads.set(hostObjectKey(request.type, response.state), response.realNames);
+    return response;
+  };
+  /** Terraform can plan a destroy before the refresh, and `-refresh=false` skips it. */
+  const readNamesOfDestroyed = async (
+    { type, prior, priorPrivate }: PlanRequest,
+    { decision }: PlanResponse,
+  ) =>
+    decision.action === "delete" && decision.keeps === undefined && removalDeletesData(type, prior)
+      ? (await readResource({ type, current: prior, private: priorPrivate, isEnding: true })).realNames
+      : undefined;
+  return {
+    ...provider,
+    readResource,
+    configure(config) {
+      // OpenTofu configures the provider again for the apply, in which it plans the same instances a second time.
+      [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+      return provider.configure(config);
+    },
+    applyResource(request) {
+      isApplying = true;
+      return provider.applyResource(request);
+    },
+    async planResource(request) {
+      const response = await provider.planResource(request);
+      if (hasErrors(response.diagnostics)) return response;
+      const change = {
+        ...toChange(provider, request, response),
+        realNames: response.realNames ?? findNames(request.type, response.planned),
+        priorRealNames:
+          findNames(request.type, request.prior) ?? (await readNamesOfDestroyed(request, response)),
+      };
+      const { conflicts, hazards: found } = reviewPlan([change], view);
+      // The apply plans the destroy of a deposed object, but keeps that object if its replacement has written it.
+      const isDeposed = isApplying && response.decision.action === "delete";
+      const hazards = found.filter(({ severity }) => !isDeposed || severity === "error");
+      const others = hasErrors(conflicts)
+        ? []
+        : [
+            ...warnAboutDataLoss(change),
+            ...hazards,
+            ...checkWeakening(change),
+            ...warnAboutKeptObject(request, response.decision),
+          ];
+      return { ...response, diagnostics: [...response.diagnostics, ...conflicts, ...others] };
+    },
+  };
+}
+
+/**
+ * Wraps a provider whose complete plan has been reviewed, so that the apply reports conflicts between values that were
+ * unknown in that plan.
+ *
+ * @param getView returns the view that all providers of the run share, or undefined while no check is needed
+ */
+export const withConflictChecks = (provider: Provider, getView: () => PartialView | undefined): Provider => ({
+  ...provider,
+  async planResource(request) {
+    const response = await provider.planResource(request);
+    const view = getView();
+    if (view === undefined || hasErrors(response.diagnostics)) return response;
+    const { conflicts } = reviewPlan([toChange(provider, request, response)], view);
+    return { ...response, diagnostics: [...response.diagnostics, ...conflicts] };
+  },
+});
+
+function toChange(
+  { schema }: Provider,
+  { type, config, prior }: PlanRequest,
+  { decision, planned, currentFiles, addSecrets, realNames }: PlanResponse,
+): Change {
+  const kind = schema.resources.get(type)!;
+  const wanted = enforcedSettings(kind, config);
+  const settings = [...wanted].filter(
+    (name) =>
+      isConfigurable(kind.attributes[name]!) &&
+      kind.attributes[name]!.observed &&
+      !isNull(getPath(config, at(name))!),
+  );
+  return {
+    type,
+    decision,
+    before: prior,
+    after: planned,
+    marks: [],
+    subject: {
+      address: `${describeObject(type, isNull(planned) ? prior : planned)} (${settings.join(", ")})`,
+    },
+    // A replacement is planned twice, and both calls have the same configuration.
+    resource: valueKey(config),
+    wanted,
+    currentFiles,
+    addSecrets,
+    realNames,
+  };
+}
+
+/** The summary includes the object's name, because OpenTofu and Terraform collapse warnings with the same summary. */
+function warnAboutDataLoss(change: Change): readonly Diagnostic[] {
+  const loss = describeDataLoss(change);
+  if (loss === undefined) return [];
+  const removes = change.decision.keeps === undefined && removesObject(change) === "yes";
+  return [
+    warningDiagnostic(
+      "data-will-be-deleted",
+      `Data will be deleted: ${describeObject(change.type, removes ? change.before : change.after)}`,
+      `When this plan is applied, ${loss}. If you need the data, back it up or do not apply this plan.`,
+    ),
+  ];
+}
+
+/** Returns a key that identifies an object by its type, ID and host. Other settings do not affect the key. */
+const hostObjectKey = (type: string, object: Value): string =>
+  JSON.stringify([type, getPath(object, at("id"))?.data, getHostIdentity(getPath(object, at("ssh")))]);

@@ -1,0 +1,34 @@
+/**
+ * @module States the reboots and handlers of a plan, which OpenTofu and Terraform show only as an update or a replacement.
+ * A computed attribute would not do, because the engines hide it from the second reboot on, when its value is unchanged.
+ */
+import { describeRun, describeStoredHost, type Provider } from "../../src/core/index.ts";
+import { hasErrors, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { isNull } from "../../src/values/value.ts";
+import { withPlanWarnings } from "./plan-diagnostics.ts";
+
+/** The number of hosts that get their own warning for one effect. The rest share a summary, which the engines collapse. */
+const maxNamedHosts = 3;
+
+/** Wraps a provider so that its plans warn about each reboot, and about each handler that runs. */
+export function withRunWarnings(provider: Provider): Provider {
+  const namedHosts = new Map<string, Set<string>>();
+  return withPlanWarnings(provider, (request, response) => {
+    const { decision, planned, diagnostics } = response;
+    if (decision.action === "none" || hasErrors(diagnostics)) return undefined;
+    const effect = describeRun({ type: request.type, decision, before: request.prior, after: planned });
+    if (effect === undefined) return undefined;
+    const { phrase, condition } = effect;
+    const host = describeStoredHost(isNull(planned) ? request.prior : planned);
+    const named = namedHosts.get(phrase) ?? new Set();
+    if (named.size < maxNamedHosts) namedHosts.set(phrase, named.add(host));
+    const text = `${phrase} ${named.has(host) ? host : "further hosts"}${condition && `, ${condition}`}`;
+    return warningDiagnostic(
+      "planned-run",
+      `This run ${text}`,
+      decision.action === "replace"
+        ? 'The resource runs by being replaced. It counts as "to destroy", but destroying it deletes nothing on the host.'
+        : "This happens when the change to this resource is applied.",
+    );
+  });
+}

@@ -1,0 +1,36 @@
+/** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure. */
+import {
+  describeLeftAccess,
+  describeStoredHost,
+  describeWeakening,
+  leftAccessAdvice,
+  type PlannedObjectChange,
+} from "../../src/core/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+
+/**
+ * Creates a check that reports each lost protection once per host. The provider cannot group the warnings, because it
+ * does not know which change is the last. The summaries differ, because engines collapse warnings with equal summaries.
+ */
+export function createWeakeningCheck(): (change: PlannedObjectChange) => readonly Diagnostic[] {
+  const reported = new Set<string>();
+  return (change) => [
+    ...describeLeftAccess(change).map((effect) =>
+      warningDiagnostic(
+        "account-keeps-access",
+        `Removal does not revoke access to ${describeStoredHost(change.before)}: ${effect}`,
+        leftAccessAdvice,
+      ),
+    ),
+    ...describeWeakening(change).flatMap((effect) => {
+      const loss = `${describeStoredHost(change.before)}: ${effect}`;
+      if (reported.has(loss)) return [];
+      reported.add(loss);
+      return warningDiagnostic(
+        "removal-weakens-host",
+        `Removal weakens ${loss}`,
+        'If you removed the host and it keeps running, set on_host_removed = "forget" in the circuit. If you removed a step, restore it, apply it with on_remove = "keep", and then remove it again.',
+      );
+    }),
+  ];
+}

@@ -1,0 +1,129 @@
+/**
+ * @module Declares and dispatches the RPCs of the plugin protocol. Every call gets a response, even if its handler
+ * throws.
+ */
+import type { DescMessage, MessageInitShape, MessageShape } from "@bufbuild/protobuf";
+import type { Provider } from "../../../src/core/index.ts";
+import type { Diagnostic } from "../../../src/diagnostics/diagnostic.ts";
+import { errorDiagnostic } from "../../../src/diagnostics/diagnostic.ts";
+import {
+  DisplayableError,
+  formatStackTrace,
+  internalErrorDiagnostic,
+} from "../../../src/diagnostics/internal-error.ts";
+import { createMethod, type GrpcMethod, type GrpcMethodSchema } from "../../../src/platform/grpc/protobuf.ts";
+import { type BlockSchema, schemaType } from "../../../src/values/schema/schema.ts";
+import type { Type } from "../../../src/values/type.ts";
+import type { LogWriter } from "../log.ts";
+import type { UncaughtErrorHandler } from "../uncaught-error-handler.ts";
+import { toWireDiagnostics } from "../wire/diagnostics.ts";
+import type { SchemaVariant } from "../wire/schemas.ts";
+import { WireValueError } from "../wire/values.ts";
+
+/** The provider, logger and options that all calls on one connection share. */
+export interface RpcContext {
+  readonly provider: Provider;
+  readonly log: LogWriter;
+  readonly schemaVariant?: SchemaVariant | undefined;
+}
+
+/** The implementation of one method of the service `tfplugin6.Provider`. */
+export interface RpcHandler<Request extends DescMessage, Response extends DescMessage> {
+  handle(
+    request: MessageShape<Request>,
+    context: RpcContext,
+  ): MessageInitShape<Response> | Promise<MessageInitShape<Response>>;
+  /** Builds the response when the call has failed and only diagnostics can be reported. */
+  failed(diagnostics: readonly Diagnostic[]): MessageInitShape<Response>;
+}
+
+/** Declares an RPC. Its request and response types are inferred from the generated method descriptor. */
+export const rpc = <Request extends DescMessage, Response extends DescMessage>(
+  method: GrpcMethodSchema<Request, Response>,
+  handler: NoInfer<RpcHandler<Request, Response>>,
+): GrpcMethod<Request, Response> & RpcHandler<Request, Response> => ({ ...createMethod(method), ...handler });
+
+/** An RPC with any request and response type. */
+export type AnyRpcHandler = GrpcMethod<DescMessage, DescMessage> & RpcHandler<DescMessage, DescMessage>;
+
+/** Builds a response that contains only diagnostics. */
+export const diagnosticsResponse = (diagnostics: readonly Diagnostic[]) => ({
+  diagnostics: toWireDiagnostics(diagnostics),
+});
+
+/**
+ * Decodes a request, runs its handler and returns the encoded response. The promise never rejects. Any error becomes a
+ * diagnostic, because OpenTofu reports a failed call only as "the plugin did not respond".
+ */
+export async function handleRpc(
+  call: AnyRpcHandler,
+  request: Uint8Array,
+  open: () => Promise<RpcContext>,
+  { log, faults }: { readonly log: LogWriter; readonly faults: UncaughtErrorHandler },
+): Promise<Buffer> {
+  const start = performance.now();
+  const handle = async (): Promise<Buffer> =>
+    call.response.encode(await call.handle(call.request.decode(request), await open()));
+  try {
+    const response = await faults.guard(handle());
+    log("debug", `${call.name} finished`, { milliseconds: Math.round(performance.now() - start) });
+    return response;
+  } catch (error) {
+    log("error", `${call.name} failed`, { error: formatStackTrace(error) });
+    const problem =
+      error instanceof WireValueError
+        ? invalidValueError(call.name, error)
+        : internalErrorDiagnostic(error, `handling ${call.name}`);
+    return call.response.encode(call.failed([problem]));
+  }
+}
+
+/**
+ * Creates the diagnostic for an invalid value in a request. The cause is the engine or its state file, not a bug in the
+ * provider.
+ */
+const invalidValueError = (name: string, { message, path }: WireValueError): Diagnostic =>
+  errorDiagnostic(
+    "invalid-value",
+    "Invalid value",
+    `The engine sent an invalid value in the ${name} request: ${message}.`,
+    {
+      attribute: path,
+    },
+  );
+
+const typesBySchema = new WeakMap<BlockSchema, Type>();
+
+function cachedSchemaType(schema: BlockSchema): Type {
+  let type = typesBySchema.get(schema);
+  if (type === undefined) {
+    type = schemaType(schema);
+    typesBySchema.set(schema, type);
+  }
+  return type;
+}
+
+/** Returns the object type of the provider's configuration. */
+export const providerType = ({ provider }: RpcContext): Type => cachedSchemaType(provider.schema.provider);
+
+/**
+ * Returns the value type (attribute names and types) that the schema of the named resource defines.
+ *
+ * @throws Error if the resource type does not exist. OpenTofu normally checks this first.
+ */
+export function resourceType(name: string, { provider }: RpcContext): Type {
+  const schema = provider.schema.resources.get(name);
+  if (schema === undefined) throw new DisplayableError(`unknown resource type "${name}"`);
+  return cachedSchemaType(schema);
+}
+
+/**
+ * Returns the value type (attribute names and types) that the schema of the named data source defines.
+ *
+ * @throws Error if the data source does not exist. OpenTofu normally checks this first.
+ */
+export function dataSourceType(name: string, { provider }: RpcContext): Type {
+  const schema = provider.schema.dataSources.get(name);
+  if (schema === undefined) throw new DisplayableError(`unknown data source "${name}"`);
+  return cachedSchemaType(schema);
+}
