@@ -10,29 +10,27 @@ import { getFields, isWhollyKnown } from "../../src/values/nested-values.ts";
 import { isConfigurable, type ResourceSchema } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { valuesEqual } from "../../src/values/value-equality.ts";
-import { withPlanWarnings } from "./plan-diagnostics.ts";
+import { withPlanDiagnostics } from "./plan-diagnostics.ts";
 
 /**
  * Wraps a provider so that its plans warn when an existing object on the host will be adopted. The warning lists
  * setting names without values, because the plugin protocol does not indicate which values are sensitive.
  */
 export function withAdoptionWarnings(provider: Provider): Provider {
-  return withPlanWarnings(provider, (request, response) => {
+  return withPlanDiagnostics(provider, (request, response, isApplying) => {
     const { found, action } = response.decision;
     // Skip replacements. OpenTofu plans a replacement a second time as a create, so the warning would appear twice.
-    if (found !== "different" || action === "replace") return undefined;
-    const names = findOverwrittenSettings(
-      provider.schema.resources.get(request.type)!,
-      request.config,
-      response,
-    );
-    return warningDiagnostic(
+    if (isApplying || found !== "different" || action === "replace") return [];
+    const schema = provider.schema.resources.get(request.type)!;
+    const names = findOverwrittenSettings(schema, request.config, response);
+    const warning = warningDiagnostic(
       "object-will-be-adopted",
       // Put the setting names in the summary, because OpenTofu and Terraform collapse warnings that have the same
       // summary.
       `Existing ${request.type} will be adopted${names.length === 0 ? "" : `: ${names.join(", ")}`}`,
       `The object already exists on the host. Applying this plan overwrites ${names.length === 0 ? "the settings that differ" : `its ${names.join(", ")}`}. Run "conn3x plan -engine=tofu" (or -engine=terraform) to list all adopted objects with their differences.`,
     );
+    return [warning];
   });
 }
 

@@ -19,6 +19,12 @@ import {
   remoteStatePrefix,
 } from "../../src/platform/files/state-paths.ts";
 
+/** Wraps a provider so that it reports an embedded run that is in progress, or else one that was interrupted. */
+export async function withEmbeddedRunCheck(provider: Provider): Promise<Provider> {
+  const locked = await checkEmbeddedLock(process.env);
+  return withConfigureDiagnostics(provider, locked.length > 0 ? locked : await checkJournals(process.env));
+}
+
 /** Wraps a provider so that configuring it reports the given diagnostics. The engine does so before it reads a host. */
 export const withConfigureDiagnostics = (provider: Provider, diagnostics: readonly Diagnostic[]): Provider =>
   diagnostics.length === 0

@@ -1,16 +1,28 @@
 /**
- * @module Determines why the engine plans an instance that it has not refreshed. The plugin protocol does not
- * distinguish `-refresh=false`, which should not connect to unchanged hosts, from the plan during an apply, which must.
+ * @module Reads the engine's command line, because the plugin protocol does not report the command. For example, a plan
+ * with `-refresh=false` should not connect to unchanged hosts, whereas the plan during an apply must.
  */
 import { readFileSync } from "node:fs";
 import type { ApplyPhase } from "../../src/core/index.ts";
 import { runProgramSync } from "../../src/platform/process/start.ts";
 
+let engineArguments: readonly string[] | undefined;
+const getEngineArguments = (): readonly string[] => (engineArguments ??= readEngineArguments());
+
 /** Inspects the command line of the engine that started this process. The result is `possible` if that fails. */
-export const detectApplyPhase = (): ApplyPhase => classifyCommand(readEngineArguments(), process.env);
+export const detectApplyPhase = (): ApplyPhase => classifyCommand(getEngineArguments(), process.env);
 
 /** Checks whether the engine that started this process is running `validate`. */
-export const detectValidation = (): boolean => findCommand(readEngineArguments()) === "validate";
+export const detectValidation = (): boolean => findCommand(getEngineArguments()) === "validate";
+
+/**
+ * Returns the last argument of the engine's `apply` command, which is the plan file if there is one. The engine starts
+ * providers in the directory that `-chdir` selects, so a relative path is also valid in this process.
+ */
+export function findAppliedPlanFile(): string | undefined {
+  const [command, ...operands] = getEngineArguments().filter((word) => /^[^-]/.test(word));
+  return command === "apply" ? operands.at(-1) : undefined;
+}
 
 const findCommand = (args: readonly string[]): string | undefined => args.find((arg) => !arg.startsWith("-"));
 
@@ -27,7 +39,7 @@ export function classifyCommand(args: readonly string[], environment: NodeJS.Pro
 }
 
 /** Returns the arguments of the engine that started this process, or an empty list if they are unavailable. */
-export function readEngineArguments(): readonly string[] {
+function readEngineArguments(): readonly string[] {
   try {
     const words =
       process.platform === "linux"

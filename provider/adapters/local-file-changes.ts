@@ -13,6 +13,7 @@ import { at } from "../../src/values/path.ts";
 import { indexPlannedObjects, type PlannedObjectIndex } from "../../src/values/planned-object-index.ts";
 import { type BlockSchema, schemaType } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
+import { findAppliedPlanFile } from "./engine-command.ts";
 import { createPinnedValueRestorer } from "./pinned-values.ts";
 import type { SavedChange, SavedChangeLookup } from "./saved-plan-changes.ts";
 
@@ -26,10 +27,7 @@ const readPlanFile = async (path: string | undefined): Promise<SavedChangeLookup
  *
  * @param findPlanFile returns the path of that plan, or undefined if there is none. It is called at most once.
  */
-export function withLocalFileChecks(
-  provider: Provider,
-  findPlanFile: () => Promise<string | undefined>,
-): Provider {
+export function withLocalFileChecks(provider: Provider, findPlanFile = findAppliedPlanFile): Provider {
   let reading: Promise<SavedChangeLookup | undefined> | undefined;
   const byType = new Map<
     string,
@@ -40,7 +38,7 @@ export function withLocalFileChecks(
     async planResource(request) {
       const fresh = await provider.planResource(request);
       if (isNull(request.config) || hasErrors(fresh.diagnostics)) return fresh;
-      reading ??= findPlanFile().then(readPlanFile);
+      reading ??= readPlanFile(findPlanFile());
       const lookUp = await reading;
       if (lookUp === undefined) return fresh;
 

@@ -1,17 +1,18 @@
-/** @module Adds warnings to the plan that the user reviews. */
-import type { PlanResponse, Provider } from "../../src/core/index.ts";
+/** @module Adds diagnostics to planned changes, which is the only way to show more information in an engine's plan. */
+import type { PlanRequest, PlanResponse, Provider } from "../../src/core/index.ts";
 import type { Diagnostic } from "../../src/diagnostics/diagnostic.ts";
 
 /**
- * Wraps a provider so that each planned instance gets the warning that `findWarning` returns, if any. The apply plans each
- * instance again, so no warnings are added once it has begun.
+ * Wraps a provider so that each planned instance gets the diagnostics that `check` returns. The apply plans each instance
+ * again, so `isApplying` reports whether the first change has been requested.
  */
-export function withPlanWarnings(
+export function withPlanDiagnostics(
   provider: Provider,
-  findWarning: (
-    request: Parameters<Provider["planResource"]>[0],
+  check: (
+    request: PlanRequest,
     response: PlanResponse,
-  ) => Diagnostic | undefined,
+    isApplying: boolean,
+  ) => readonly Diagnostic[] | Promise<readonly Diagnostic[]>,
 ): Provider {
   let isApplying = false;
   return {
@@ -22,8 +23,10 @@ export function withPlanWarnings(
     },
     async planResource(request) {
       const response = await provider.planResource(request);
-      const warning = isApplying ? undefined : findWarning(request, response);
-      return warning ? { ...response, diagnostics: [...response.diagnostics, warning] } : response;
+      const added = await check(request, response, isApplying);
+      return added.length === 0
+        ? response
+        : { ...response, diagnostics: [...response.diagnostics, ...added] };
     },
   };
 }

@@ -24,6 +24,7 @@ import { isConfigurable } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { valueKey } from "../../src/values/value-lookup-key.ts";
 import { warnAboutKeptObject } from "./kept-object-warnings.ts";
+import { withPlanDiagnostics } from "./plan-diagnostics.ts";
 import { createWeakeningCheck } from "./weakening-warnings.ts";
 
 /**
@@ -32,7 +33,6 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
  */
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
-  let isApplying = false;
   const namesFromReads = new Map<string, RealNames>();
   const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
   const readResource: Provider["readResource"] = async (request) => {
@@ -49,42 +49,32 @@ export function withPlanReview(provider: Provider): Provider {
     decision.action === "delete" && decision.keeps === undefined && removalDeletesData(type, prior)
       ? (await readResource({ type, current: prior, private: priorPrivate, isEnding: true })).realNames
       : undefined;
-  return {
-    ...provider,
-    readResource,
-    configure(config) {
-      // OpenTofu configures the provider again for the apply, in which it plans the same instances a second time.
-      [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
-      return provider.configure(config);
-    },
-    applyResource(request) {
-      isApplying = true;
-      return provider.applyResource(request);
-    },
-    async planResource(request) {
-      const response = await provider.planResource(request);
-      if (hasErrors(response.diagnostics)) return response;
-      const change = {
-        ...toChange(provider, request, response),
-        realNames: response.realNames ?? findNames(request.type, response.planned),
-        priorRealNames:
-          findNames(request.type, request.prior) ?? (await readNamesOfDestroyed(request, response)),
-      };
-      const { conflicts, hazards: found } = reviewPlan([change], view);
-      // The apply plans the destroy of a deposed object, but keeps that object if its replacement has written it.
-      const isDeposed = isApplying && response.decision.action === "delete";
-      const hazards = found.filter(({ severity }) => !isDeposed || severity === "error");
-      const others = hasErrors(conflicts)
-        ? []
-        : [
-            ...warnAboutDataLoss(change),
-            ...hazards,
-            ...checkWeakening(change),
-            ...warnAboutKeptObject(request, response.decision),
-          ];
-      return { ...response, diagnostics: [...response.diagnostics, ...conflicts, ...others] };
-    },
+  const configure: Provider["configure"] = (config) => {
+    // OpenTofu configures the provider again for the apply, in which it plans the same instances a second time.
+    [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+    return provider.configure(config);
   };
+  const observed = { ...provider, readResource, configure };
+  return withPlanDiagnostics(observed, async (request, response, isApplying) => {
+    if (hasErrors(response.diagnostics)) return [];
+    const change = {
+      ...toChange(provider, request, response),
+      realNames: response.realNames ?? findNames(request.type, response.planned),
+      priorRealNames:
+        findNames(request.type, request.prior) ?? (await readNamesOfDestroyed(request, response)),
+    };
+    const { conflicts, hazards } = reviewPlan([change], view);
+    if (hasErrors(conflicts)) return conflicts;
+    // The apply plans the destroy of a deposed object, but keeps that object if its replacement has written it.
+    const isDeposed = isApplying && response.decision.action === "delete";
+    return [
+      ...conflicts,
+      ...warnAboutDataLoss(change),
+      ...hazards.filter(({ severity }) => !isDeposed || severity === "error"),
+      ...checkWeakening(change),
+      ...warnAboutKeptObject(request, response.decision),
+    ];
+  });
 }
 
 /**
@@ -93,16 +83,12 @@ export function withPlanReview(provider: Provider): Provider {
  *
  * @param getView returns the view that all providers of the run share, or undefined while no check is needed
  */
-export const withConflictChecks = (provider: Provider, getView: () => PartialView | undefined): Provider => ({
-  ...provider,
-  async planResource(request) {
-    const response = await provider.planResource(request);
+export const withConflictChecks = (provider: Provider, getView: () => PartialView | undefined): Provider =>
+  withPlanDiagnostics(provider, (request, response) => {
     const view = getView();
-    if (view === undefined || hasErrors(response.diagnostics)) return response;
-    const { conflicts } = reviewPlan([toChange(provider, request, response)], view);
-    return { ...response, diagnostics: [...response.diagnostics, ...conflicts] };
-  },
-});
+    if (view === undefined || hasErrors(response.diagnostics)) return [];
+    return reviewPlan([toChange(provider, request, response)], view).conflicts;
+  });
 
 function toChange(
   { schema }: Provider,

@@ -11,7 +11,6 @@ import { readZipEntry } from "../../src/platform/files/zip.ts";
 import { decodeMsgpack } from "../../src/values/msgpack/msgpack.ts";
 import type { Type } from "../../src/values/type.ts";
 import type { Value } from "../../src/values/value.ts";
-import { readEngineArguments } from "./engine-command.ts";
 
 /** The planned change of one resource instance in a plan file. */
 export interface SavedChange {
@@ -26,15 +25,6 @@ export type SavedChangeLookup = (name: string, type: Type) => readonly SavedChan
 const field = { resourceChanges: 3, address: 13, change: 9, action: 1, values: 2, msgpack: 1 };
 const createAndUpdateActions = [1, 3];
 const replaceActions = [6, 7, 10];
-
-/**
- * Returns the last argument of the engine's `apply` command, which is the plan file if there is one. The engine starts
- * providers in the directory that `-chdir` selects, so a relative path is also valid in this process.
- */
-export async function findAppliedPlanFile(): Promise<string | undefined> {
-  const [command, ...operands] = readEngineArguments().filter((word) => /^[^-]/.test(word));
-  return command === "apply" ? operands.at(-1) : undefined;
-}
 
 /** Reads a plan file. The objects of a resource type are decoded when they are looked up. */
 export async function readSavedChanges(path: string): Promise<SavedChangeLookup> {

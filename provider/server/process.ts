@@ -12,13 +12,6 @@ import { createLog } from "./log.ts";
 import { type ProviderServer, serve } from "./serve.ts";
 import { createUncaughtErrorHandler } from "./uncaught-error-handler.ts";
 
-export interface ProviderProcessOptions {
-  /** Creates the provider. It is called after the handshake, so it does not delay startup. */
-  readonly openProvider: () => Provider | Promise<Provider>;
-  /** Returns the provider's version, which is printed if a user runs the executable directly. */
-  readonly loadVersion: () => Promise<string>;
-}
-
 /**
  * The time limit for a graceful shutdown, in milliseconds. go-plugin kills a process two seconds after its shutdown
  * request.
@@ -27,14 +20,17 @@ const shutdownTimeoutMs = 1500;
 /** The interval between checks that the parent process is still running, in milliseconds. */
 const parentCheckIntervalMs = 2000;
 
-/** Starts serving the plugin protocol. The process keeps running until the engine requests a shutdown or exits. */
-export async function runProviderProcess({
-  openProvider,
-  loadVersion,
-}: ProviderProcessOptions): Promise<void> {
+/**
+ * Starts serving the plugin protocol. The process keeps running until the engine requests a shutdown or exits.
+ *
+ * @param openProvider creates the provider. It is called after the handshake, so it does not delay startup.
+ */
+export async function runProviderProcess(openProvider: () => Provider | Promise<Provider>): Promise<void> {
   const handshake = readHandshake(process.env);
   if (handshake === undefined) {
-    process.stderr.write(directRunMessage(await loadVersion()));
+    // A static import would have to go through `src/core/index.ts`, which loads every resource type.
+    const { version } = await import("../../src/core/version.ts");
+    process.stderr.write(directRunMessage(version));
     process.exitCode = 1;
     return;
   }

@@ -2,7 +2,4 @@
 import { runProviderProcess } from "../server/process.ts";
 import { createMemoryProvider } from "./memory-provider.ts";
 
-void runProviderProcess({
-  openProvider: () => createMemoryProvider(process.env.CONN3X_MEMORY_HOST ?? "/dev/null"),
-  loadVersion: async () => "test",
-});
+void runProviderProcess(() => createMemoryProvider(process.env.CONN3X_MEMORY_HOST ?? "/dev/null"));

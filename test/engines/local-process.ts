@@ -15,7 +15,4 @@ process.on("exit", () => {
   if (process.env.CONN3X_PEAK !== undefined) appendFileSync(process.env.CONN3X_PEAK, `${peakMemory()}\n`);
 });
 
-void runProviderProcess({
-  openProvider: () => createProvider({ sessions: localSessions() }),
-  loadVersion: async () => "test",
-});
+void runProviderProcess(() => createProvider({ sessions: localSessions() }));

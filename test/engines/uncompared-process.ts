@@ -6,7 +6,4 @@ import { runProviderProcess } from "../../provider/server/process.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 
-void runProviderProcess({
-  openProvider: () => createProvider({ sessions: createSessionPool() }),
-  loadVersion: async () => "test",
-});
+void runProviderProcess(() => createProvider({ sessions: createSessionPool() }));

@@ -33,7 +33,7 @@ async function planAgain(config: PlainObject, computed: PlainObject): Promise<re
     planResource: async () => ({ planned, diagnostics: [] }),
   } as unknown as Provider;
   const request = { type: "conn3x_file", config: file(settings), prior: nullValue(type) } as PlanRequest;
-  const { diagnostics } = await withLocalFileChecks(provider, async () => "tfplan").planResource(request);
+  const { diagnostics } = await withLocalFileChecks(provider, () => "tfplan").planResource(request);
   return diagnostics.map(({ detail }) => detail);
 }
 

@@ -19,7 +19,7 @@ describe("a provider that is started manually", () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [program()], { encoding: "utf8" });
     expect(status).toBe(1);
     expect(stdout).toBe("");
-    expect(stderr).toContain("the Conn3x provider for OpenTofu and Terraform, version test");
+    expect(stderr).toContain("the Conn3x provider for OpenTofu and Terraform, version 0.0.0");
   });
 });
 
@@ -31,7 +31,7 @@ describe("a provider that is started without Node.js on the PATH", () => {
       "Conn3x's provider needs Node.js 20 or newer, and there is no node on the PATH\n",
     ]);
     const { PATH } = process.env;
-    expect(spawnSync(program(), { env: { PATH }, encoding: "utf8" }).stderr).toContain("version test");
+    expect(spawnSync(program(), { env: { PATH }, encoding: "utf8" }).stderr).toContain("version 0.0.0");
   });
 });
 

@@ -117,7 +117,7 @@ export async function attachProvider(
       engine: "attached",
       getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });
-    const checked = withLocalFileChecks(created, async () => appliedPlanFile);
+    const checked = withLocalFileChecks(created, () => appliedPlanFile);
     const provider = withConflictChecks(checked, () => applyView);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };

@@ -1,0 +1,44 @@
+/** @module Combines the core and the adapters into the provider that plain OpenTofu and Terraform use. */
+import { createProvider, type Provider } from "../src/core/index.ts";
+import { createSessionPool } from "../src/host/ssh/index.ts";
+import { loadPlugins } from "../src/plugins/load-plugins.ts";
+import { withAdoptionWarnings } from "./adapters/adoption-warnings.ts";
+import { withDeferredFacts } from "./adapters/deferred-facts.ts";
+import { withoutEditedFileSizes } from "./adapters/edited-content.ts";
+import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
+import { detectApplyPhase, detectValidation } from "./adapters/engine-command.ts";
+import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
+import { withPlanReview } from "./adapters/plan-review.ts";
+import { withRunWarnings } from "./adapters/run-warnings.ts";
+import { withSideEffectWarnings } from "./adapters/side-effect-warnings.ts";
+
+/** The adapters, in the order in which a response from the core passes through them. */
+const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[] = [
+  // These change values, so they precede the checks of those values.
+  withoutEditedFileSizes,
+  withDeferredFacts,
+  // The review precedes the warnings, so that a run that it refuses is not announced.
+  withPlanReview,
+  withSideEffectWarnings,
+  withAdoptionWarnings,
+  withRunWarnings,
+  // This compares the finished response with the saved plan.
+  withLocalFileChecks,
+  // This only affects `configure`, so its position does not matter.
+  withEmbeddedRunCheck,
+];
+
+/** Creates the provider for one connection from an engine. */
+export async function openProvider(): Promise<Provider> {
+  // OpenTofu and Terraform start providers in the root module's directory, so load plug-ins from there.
+  const { problems } = await loadPlugins(process.cwd(), process.env);
+  const sessions = createSessionPool();
+  let provider = createProvider({
+    sessions,
+    problems,
+    engine: "standalone",
+    getApplyPhase: detectApplyPhase,
+  });
+  for (const adapt of adapters) provider = await adapt(provider);
+  return { ...provider, isValidating: detectValidation };
+}
