@@ -5,6 +5,7 @@ import {
   describeStoredHost,
   grantsAccess,
   isKeptOnRemoval,
+  isLocalAccount,
   type PlanRequest,
 } from "../../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
@@ -12,7 +13,7 @@ import type { Decision, KeepOnHostReason } from "../../src/revision/plan-decisio
 import { getFields } from "../../src/values/nested-values.ts";
 
 const stepAdvice =
-  'To delete it, apply its resource with on_remove = "delete" before you remove it. To keep it without this warning, use "keep" instead.';
+  'To delete it, apply its resource with on_remove = "delete" before you remove it, or delete it on the host. To keep it without this warning, apply on_remove = "keep".';
 
 /** The other reasons are explicit settings, or have a warning for the whole host. */
 const explanations: Partial<Record<KeepOnHostReason, string>> = {
@@ -24,26 +25,28 @@ const explanations: Partial<Record<KeepOnHostReason, string>> = {
     "host_id has changed. If the previous machine still exists and you do not need the object, delete it there manually.",
 };
 
-/** An account has its own warning if it can still log in, and a group alone gives no access. */
-const localAccountTypes = ["conn3x_user", "conn3x_group"];
+/** The number of objects on previous machines that get their own summary. Engines collapse the warnings for the others. */
+const maxNamedOnPreviousMachines = 20;
 
-/** Returns the warning for a removal that leaves access in effect, or that the provider has decided not to carry out. */
-export function warnAboutKeptObject(
-  { type, prior, priorPrivate }: PlanRequest,
-  { keeps }: Decision,
-): readonly Diagnostic[] {
-  const explanation = keeps && explanations[keeps];
-  if (explanation === undefined || !getFields(prior)!.has("on_remove") || declaresAbsence(type, prior))
-    return [];
-  const leavesAccess = grantsAccess(type, prior) && !localAccountTypes.includes(type);
-  const isExplicit = getFields(prior)!.get("on_remove")!.data === "keep";
-  if (isExplicit || (!leavesAccess && isKeptOnRemoval(type, prior, priorPrivate))) return [];
-  const [object, host] = [describeObject(type, prior), describeStoredHost(prior)];
-  const detail = `${object} is removed from the state but stays on ${host}, because ${explanation}`;
-  // Engines collapse warnings with equal summaries, which suits the many objects of a replaced machine.
-  return [
-    keeps === "host_replaced"
-      ? warningDiagnostic("object-not-deleted", `Objects stay on the previous machine at ${host}`, detail)
-      : warningDiagnostic("object-not-deleted", `Object stays on ${host}: ${object}`, detail),
-  ];
+/** Creates a check that reports a removal that leaves access in effect, or that the provider has decided not to carry out. */
+export function createKeptObjectCheck(): (request: PlanRequest, decision: Decision) => readonly Diagnostic[] {
+  let onPreviousMachines = 0;
+  return (request, { keeps }) => {
+    const explanation = keeps && explanations[keeps];
+    if (explanation === undefined || !needsWarning(request, keeps)) return [];
+    const [object, host] = [describeObject(request.type, request.prior), describeStoredHost(request.prior)];
+    const detail = `${object} is removed from the state but stays on ${host}, because ${explanation}`;
+    return [
+      keeps === "host_replaced" && ++onPreviousMachines > maxNamedOnPreviousMachines
+        ? warningDiagnostic("object-not-deleted", "Further objects stay on a previous machine", detail)
+        : warningDiagnostic("object-not-deleted", `Object stays on ${host}: ${object}`, detail),
+    ];
+  };
+}
+
+function needsWarning({ type, prior, priorPrivate }: PlanRequest, keeps: Decision["keeps"]): boolean {
+  if (!getFields(prior)!.has("on_remove") || declaresAbsence(type, prior)) return false;
+  // An account that is kept by default has its own warning if it can still log in, and a group alone gives no access.
+  const leavesAccess = grantsAccess(type, prior) && !(keeps === "default" && isLocalAccount(type));
+  return leavesAccess || !isKeptOnRemoval(type, prior, priorPrivate);
 }

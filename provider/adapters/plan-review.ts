@@ -23,7 +23,7 @@ import { at } from "../../src/values/path.ts";
 import { isConfigurable } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { valueKey } from "../../src/values/value-lookup-key.ts";
-import { warnAboutKeptObject } from "./kept-object-warnings.ts";
+import { createKeptObjectCheck } from "./kept-object-warnings.ts";
 import { withPlanDiagnostics } from "./plan-diagnostics.ts";
 import { createWeakeningCheck } from "./weakening-warnings.ts";
 
@@ -33,6 +33,7 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
  */
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+  const checkKeptObject = createKeptObjectCheck();
   const namesFromReads = new Map<string, RealNames>();
   const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
   const readResource: Provider["readResource"] = async (request) => {
@@ -72,7 +73,7 @@ export function withPlanReview(provider: Provider): Provider {
       ...warnAboutDataLoss(change),
       ...hazards.filter(({ severity }) => !isDeposed || severity === "error"),
       ...checkWeakening(change),
-      ...warnAboutKeptObject(request, response.decision),
+      ...checkKeptObject(request, response.decision),
     ];
   });
 }

@@ -30,6 +30,7 @@ export const fixedSet = findTestFiles([
   "test/e2e/claims/access-handover",
   "test/e2e/logins/current-login",
   "test/e2e/logins/guards",
+  "test/e2e/stories/plain-edits",
 
   // Lost handlers
   "test/contract/interrupted-run",

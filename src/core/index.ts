@@ -121,6 +121,7 @@ export {
   grantsAccess,
   hasCheckScript,
   isCheck,
+  isLocalAccount,
   isOpenAssertion,
   isReboot,
   leavesHostUnchanged,

@@ -109,6 +109,9 @@ export function declaresAbsence(type: string, object: Value): boolean {
   );
 }
 
+/** Checks whether a resource type manages a user or a group of the host. */
+export const isLocalAccount = isTypeOf("group user");
+
 const isAccessType =
   isTypeOf(`acl authorized_key capabilities firewall_rule firewall_rules group mysql_grant mysql_user
   postgresql_grant postgresql_role sshd sudoers user`);

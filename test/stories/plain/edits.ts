@@ -33,7 +33,7 @@ type Edit = (editor: Editor) => string | undefined | Promise<string | undefined>
 
 export const objectKey = (host: LabHost, name: string): string => `${host.address} ${name}`;
 
-export const listObjectKeys = (instances: readonly Instance[]): readonly string[] =>
+const listObjectKeys = (instances: readonly Instance[]): readonly string[] =>
   instances.flatMap(({ machine, objects }) => objects.map((name) => objectKey(machine.host, name)));
 
 export const listDeclared = ({ blocks }: Configuration): readonly string[] =>
