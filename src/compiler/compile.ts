@@ -8,6 +8,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors, sortByLocation } from "../
 import { quoted } from "../diagnostics/quote-names.ts";
 import { createOverlapTest } from "../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../diagnostics/source.ts";
+import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import { checkTopLevelCalls, warnAboutUncalledCircuits } from "./calls/check-module-calls.ts";
 import { generateModuleInterface } from "./calls/module-interface.ts";
 import { lowerNamedMoves } from "./calls/named-moves.ts";
@@ -33,8 +34,12 @@ import {
   withResultChecks,
 } from "./check/unavailable-results.ts";
 import { warnAboutAnalyzersInModule } from "./declare/analyzer.ts";
-import { type DirectoryDeclarations, declareAll } from "./declare/collect-declarations.ts";
-import type { KindRegistry } from "./declare/declaration.ts";
+import {
+  type DeclarationContext,
+  type DirectoryDeclarations,
+  declareAll,
+} from "./declare/collect-declarations.ts";
+import type { CircuitHostsReference, KindRegistry } from "./declare/declaration.ts";
 import { declareFleet } from "./declare/fleet.ts";
 import { formatFileAndLine, removeDuplicateNames } from "./declare/labels.ts";
 import { orderEncryptionBlocks } from "./declare/opentofu-blocks/encryption-blocks.ts";
@@ -49,6 +54,7 @@ import type {
   CompiledMembers,
   Configuration,
   NamedExpression,
+  ParsedFile,
   SkippedDeclarations,
 } from "./model.ts";
 import { overrideCompiledBlocks } from "./overrides/override-compiled-blocks.ts";
@@ -85,24 +91,37 @@ export interface CompileOptions {
   readonly procedure?: ProcedureSummary | undefined;
 }
 
-/** Returns the first backend block. A second block is reported as an error, as in OpenTofu. */
-function selectBackend(
-  [first, second]: readonly BackendBlock[],
-  report: DiagnosticCallback,
-): BackendBlock | undefined {
-  if (second !== undefined)
-    report(
-      errorDiagnostic(
-        "duplicate-backend",
-        "Duplicate backend configuration",
-        "A configuration can have only one backend. Remove one of the blocks.",
-        {
-          range: second.range,
-        },
-      ),
-    );
-  return first;
+/** The input that all passes share. */
+interface CompileContext extends DeclarationContext {
+  readonly options: CompileOptions;
+  readonly files: readonly SourceFile[];
+  /** The diagnostics so far, to which `report` adds. */
+  readonly diagnostics: readonly Diagnostic[];
+  /** Whether blocks may be missing, because a file could not be read or parsed. */
+  readonly incomplete: boolean;
+  /** The ranges that have syntax errors, including those of called modules. */
+  readonly gaps: readonly SourceRange[];
 }
+
+interface ExpandedSources {
+  readonly sources: readonly ParsedFile[];
+  readonly hostsReferences: readonly CircuitHostsReference[];
+  readonly stepReferences: ReadonlyMap<string, Expression>;
+}
+
+interface LoweredCircuits {
+  readonly circuits: readonly CircuitCompileResult[];
+  readonly members: CompiledMembers;
+  /** The members without the changes of override files, if there are any. */
+  readonly beforeOverrides: CompiledMembers | undefined;
+}
+
+type LinkedObjects = DeclaredObjects & Pick<Configuration, "circuits" | "moved" | "beforeOverrides">;
+
+type DirectorySettings = Pick<
+  Configuration,
+  "providers" | "providerSettings" | "procedures" | "backend" | "fleet" | "encryption"
+>;
 
 /**
  * Compiles the parsed files of one directory. Errors are returned in the diagnostics of the result.
@@ -110,94 +129,165 @@ function selectBackend(
  * @param parsed the files in load order, excluding files that the compiler generated
  */
 export function compileSources(parsed: ParsedSources, options: CompileOptions): Configuration {
-  const { sources } = parsed;
-  const files = sources.map((source) => source.file);
-  const diagnostics: Diagnostic[] = [...(options.diagnostics ?? []), ...parsed.diagnostics];
+  const context = createContext(parsed, options);
+
+  const expanded = expandSources(parsed.merged.sources, context);
+  const declarations = readDeclarations(expanded, context);
+  const lowered = lowerCircuits(declarations, expanded, parsed.merged.unmatched, context);
+  const objects = linkObjects(declarations, lowered, context);
+  const settings = compileSettings(declarations, lowered, objects, context);
+
+  const { files, gaps } = context;
+  const { stepReferences } = expanded;
+  const { removed, imports, skipped } = declarations;
+  const modules = [...context.modules.values()];
+  const diagnostics = [...context.diagnostics, ...modules.flatMap((module) => module.diagnostics)];
+  return {
+    directory: options.directory,
+    files,
+    sources: parsed.sources,
+    ...objects,
+    ...settings,
+    removed,
+    imports,
+    diagnostics: sortByLocation(deduplicateDiagnostics(diagnostics), files),
+    incomplete: context.incomplete || modules.some((module) => module.incomplete),
+    ...(stepReferences.size > 0 && { stepReferences }),
+    ...(gaps.length > 0 && { gaps }),
+    ...(skipped.blocks.size + skipped.members.size > 0 && { skipped }),
+  };
+}
+
+function createContext(parsed: ParsedSources, options: CompileOptions): CompileContext {
+  const { kinds, modules = new Map<string, Configuration>(), procedure } = options;
+  const files = parsed.sources.map((source) => source.file);
+  const diagnostics = [...(options.diagnostics ?? []), ...parsed.diagnostics];
   const incomplete = options.incomplete === true || parsed.unclear.size > 0;
-  const modules = options.modules ?? new Map();
   const gaps = [
-    ...sources.flatMap(({ body }) => findGaps(body)),
+    ...parsed.sources.flatMap(({ body }) => findGaps(body)),
     ...[...modules.values()].flatMap((module) => module.gaps ?? []),
   ];
   const add: DiagnosticCallback = (diagnostic) => void diagnostics.push(diagnostic);
   const report =
     incomplete || hasErrors(parsed.diagnostics) ? suppressFollowUpErrors(parsed, gaps, add) : add;
   parsed.merged.diagnostics.forEach(report);
-  const context = { kinds: options.kinds, modules, report, procedure: options.procedure?.block };
-  const written = parsed.merged.sources;
-  const prepared = prepareJinjaSteps(options.isModule ? withModulePaths(written, options.kinds) : written, {
-    ...context,
-    isModule: options.isModule === true,
-  });
-  const { sources: withSteps, stepReferences } = resolveCircuitSteps(prepared, context);
-  const resolved = resolveCircuitHosts(withSteps, context);
-  const found = declareAll(resolved.sources, context);
-  const { skipped } = found;
-  if (incomplete) skipped.blocks.add("anything");
-  const circuits = compileCircuits(found, resolved, options, report);
-  const members = collectMembers(circuits, found.locals);
-  const overridden = overrideCompiledBlocks(members, parsed.merged.unmatched, found, context);
+  const declarationContext = { kinds, modules, report, procedure: procedure?.block };
+  return { ...declarationContext, options, files, diagnostics, incomplete, gaps };
+}
+
+/** Pass 1: rewrites module paths, Jinja templates and `circuit.NAME` references as ordinary expressions. */
+function expandSources(files: readonly ParsedFile[], context: CompileContext): ExpandedSources {
+  const { kinds, isModule = false } = context.options;
+  const withPaths = isModule ? withModulePaths(files, kinds) : files;
+  const withTemplates = prepareJinjaSteps(withPaths, { ...context, isModule });
+  const { sources: withSteps, stepReferences } = resolveCircuitSteps(withTemplates, context);
+  const { sources, references: hostsReferences } = resolveCircuitHosts(withSteps, context);
+  return { sources, hostsReferences, stepReferences };
+}
+
+/** Pass 2: reads each block into a declaration. */
+function readDeclarations({ sources }: ExpandedSources, context: CompileContext): DirectoryDeclarations {
+  const declarations = declareAll(sources, context);
+  if (context.incomplete) declarations.skipped.blocks.add("anything");
+  return declarations;
+}
+
+/** Pass 3: converts steps and handlers to resources, and compiles a copy of each module that has per-host arguments. */
+function lowerCircuits(
+  declarations: DirectoryDeclarations,
+  expanded: ExpandedSources,
+  overrides: ParsedSources["merged"]["unmatched"],
+  context: CompileContext,
+): LoweredCircuits {
+  const { directory, kinds, procedure, missingModules } = context.options;
+  const circuits = lowerEachCircuit(declarations, expanded, context);
+  const members = collectMembers(circuits, declarations.locals);
+  const overridden = overrideCompiledBlocks(members, overrides, declarations, context);
   const calls = overridden.calls.map((call) =>
     specialiseCall(call, {
       ...context,
-      directory: options.directory,
-      isMissing: (source) => options.missingModules?.has(source) === true,
-      compile: (copy, own) =>
-        compileSources(copy, { ...own, kinds: options.kinds, procedure: options.procedure, isModule: true }),
+      directory,
+      isMissing: (source) => missingModules?.has(source) === true,
+      compile: (copy, own) => compileSources(copy, { ...own, kinds, procedure, isModule: true }),
     }),
   );
-  const declared = mergeDeclarations(found, circuits, { ...overridden, calls }, files, report);
-  const reported = new Set(diagnostics.map(positionKey));
-  const reportNew: DiagnosticCallback = (problem) => {
-    if (!reported.has(positionKey(problem))) report(problem);
-  };
-  const results = checkReferences(declared, skipped, options.kinds, { report, reportNew });
-  const withSecretChecks = createSkippedSecretChecks(results, declared);
-  const addChecks = <T extends Pick<CompiledMembers, "resources">>(objects: T): T => ({
-    ...objects,
-    resources: objects.resources.map((one) =>
-      withResultChecks(withSecretChecks(one), results, options.kinds),
-    ),
+  const beforeOverrides = overrides.length > 0 ? members : undefined;
+  return { circuits, members: { ...overridden, calls }, beforeOverrides };
+}
+
+/** Pass 4: merges the generated objects with the hand-written ones, and checks the references between them. */
+function linkObjects(
+  declarations: DirectoryDeclarations,
+  lowered: LoweredCircuits,
+  context: CompileContext,
+): LinkedObjects {
+  const { kinds, report } = context;
+  const objects = mergeDeclarations(declarations, lowered, context);
+  const results = checkReferences(objects, declarations.skipped, context);
+  const withSecretChecks = createSkippedSecretChecks(results, objects);
+  const addChecks = <T extends Pick<CompiledMembers, "resources">>(owner: T): T => ({
+    ...owner,
+    resources: owner.resources.map((one) => withResultChecks(withSecretChecks(one), results, kinds)),
   });
-  const compiled = circuits.map(({ circuit }) => {
-    const { moves } = found.circuits.find(({ name }) => name === circuit.name)!;
+
+  const circuits = lowered.circuits.map(({ circuit }) => {
+    const { moves } = declarations.circuits.find(({ name }) => name === circuit.name)!;
     const named = moves.filter((move) => move.of === "name");
-    return { ...circuit, moved: [...circuit.moved, ...lowerNamedMoves(named, declared, report)] };
+    return { ...circuit, moved: [...circuit.moved, ...lowerNamedMoves(named, objects, report)] };
   });
-  const moved = [...compiled.flatMap((circuit) => circuit.moved), ...found.moved];
+  const moved = [...circuits.flatMap((circuit) => circuit.moved), ...declarations.moved];
+
   checkMoved(moved, report);
-  checkCreateBeforeDestroy(declared).forEach(report);
-  checkTopLevelCalls([...declared.modules.values()], report);
-  if (options.isModule) warnAboutAnalyzersInModule(declared.analyzers, report);
-  else warnAboutUncalledCircuits({ circuits: compiled, modules: declared.modules }, report);
-  const providerSettings = buildProviderSettings(circuits, declared, options);
-  const providers = withProviderSettings(found.providers, providerSettings, report);
-  const procedures = listProcedures(found.procedures, options.isModule === true, report);
-  const backend = selectBackend(found.backends, report);
-  const fleet = declareFleet(found.fleets, { backend, isModule: options.isModule === true }, report);
-  for (const module of modules.values()) diagnostics.push(...module.diagnostics);
+  checkCreateBeforeDestroy(objects).forEach(report);
+  checkTopLevelCalls([...objects.modules.values()], report);
+  if (context.options.isModule) warnAboutAnalyzersInModule(objects.analyzers, report);
+  else warnAboutUncalledCircuits({ circuits, modules: objects.modules }, report);
+  const { beforeOverrides } = lowered;
   return {
-    directory: options.directory,
-    files,
-    sources,
-    circuits: compiled,
-    ...(procedures.length > 0 && { procedures }),
-    ...(stepReferences.size > 0 && { stepReferences }),
-    ...addChecks(declared),
-    ...(parsed.merged.unmatched.length > 0 ? { beforeOverrides: addChecks(members) } : {}),
+    ...addChecks(objects),
+    ...(beforeOverrides && { beforeOverrides: addChecks(beforeOverrides) }),
+    circuits,
     moved,
-    removed: found.removed,
-    imports: found.imports,
-    backend,
-    ...(fleet && { fleet }),
-    ...(found.encryption.length > 0 && { encryption: orderEncryptionBlocks(found.encryption, report) }),
+  };
+}
+
+/** Pass 5: compiles the blocks that configure a whole run, such as `provider` and `backend`. */
+function compileSettings(
+  declarations: DirectoryDeclarations,
+  { circuits }: LoweredCircuits,
+  objects: DeclaredObjects,
+  { options, report }: CompileContext,
+): DirectorySettings {
+  const { isModule = false } = options;
+  const providerSettings = buildProviderSettings(circuits, objects, options);
+  const providers = withProviderSettings(declarations.providers, providerSettings, report);
+  const procedures = listProcedures(declarations.procedures, isModule, report);
+  const backend = selectBackend(declarations.backends, report);
+  const fleet = declareFleet(declarations.fleets, { backend, isModule }, report);
+  const { encryption } = declarations;
+  return {
     providers,
     providerSettings,
-    diagnostics: sortByLocation(deduplicateDiagnostics(diagnostics), files),
-    incomplete: incomplete || [...modules.values()].some((module) => module.incomplete),
-    ...(gaps.length > 0 ? { gaps } : {}),
-    ...(skipped.blocks.size + skipped.members.size > 0 ? { skipped } : {}),
+    backend,
+    ...(procedures.length > 0 && { procedures }),
+    ...(fleet && { fleet }),
+    ...(encryption.length > 0 && { encryption: orderEncryptionBlocks(encryption, report) }),
   };
+}
+
+/** Returns the first backend block. A second block is reported as an error, as in OpenTofu. */
+function selectBackend(
+  [first, second]: readonly BackendBlock[],
+  report: DiagnosticCallback,
+): BackendBlock | undefined {
+  const detail = "A configuration can have only one backend. Remove one of the blocks.";
+  if (second !== undefined)
+    report(
+      errorDiagnostic("duplicate-backend", "Duplicate backend configuration", detail, {
+        range: second.range,
+      }),
+    );
+  return first;
 }
 
 /** Returns the resources and module calls of all circuits. */
@@ -211,32 +301,27 @@ function collectMembers(
   return { resources: adaptSharedFacts({ resources, calls }, allLocals), calls };
 }
 
-/**
- * Merges the hand-written and generated declarations. Duplicate names are reported, and only the first declaration is
- * kept.
- */
+/** Merges the hand-written and generated declarations. Of those with the same name, only the first is kept. */
 function mergeDeclarations(
-  found: DirectoryDeclarations,
-  circuits: readonly CircuitCompileResult[],
-  members: CompiledMembers,
-  files: readonly SourceFile[],
-  report: DiagnosticCallback,
+  declarations: DirectoryDeclarations,
+  { circuits, members }: LoweredCircuits,
+  { files, report }: CompileContext,
 ): DeclaredObjects {
-  const all = [...members.resources, ...found.resources];
+  const all = [...members.resources, ...declarations.resources];
   const inOrder = sortBySourceOrder(all, files);
   const resources = [...indexByName(inOrder, (resource) => resource.address, "resource", report).values()];
-  const generated = generateModuleInterface(found);
-  const calls = [...members.calls, ...found.modules];
+  const generated = generateModuleInterface(declarations);
+  const calls = [...members.calls, ...declarations.modules];
   const allLocals = [
     ...generated.locals,
     ...circuits.flatMap((lowered) => [lowered.hosts, ...lowered.callLocals, ...lowered.ownLocals]),
-    ...found.locals,
+    ...declarations.locals,
   ];
   const locals = indexByName(allLocals, (local) => local.name, "local value", report);
   const cycles = findCycles(resources, locals.values());
   cycles.diagnostics.forEach(report);
   const ephemeral = indexByName(
-    found.ephemeralResources,
+    declarations.ephemeralResources,
     ({ address }) => address,
     "ephemeral resource",
     report,
@@ -245,32 +330,35 @@ function mergeDeclarations(
     resources,
     ...(ephemeral.size > 0 && { ephemeralResources: [...ephemeral.values()] }),
     variables: indexByName(
-      [...generated.variables, ...found.variables],
+      [...generated.variables, ...declarations.variables],
       (variable) => variable.name,
       "variable",
       report,
     ),
     locals: new Map([...locals].map(([name, local]) => [name, breakLocalCycle(local, cycles)])),
-    outputs: indexByName([...generated.outputs, ...found.outputs], (output) => output.name, "output", report),
+    outputs: indexByName(
+      [...generated.outputs, ...declarations.outputs],
+      (output) => output.name,
+      "output",
+      report,
+    ),
     modules: indexByName(calls, (call) => call.name, "module", report),
-    checks: [...indexByName(found.checks, (check) => check.name, "check", report).values()],
-    analyzers: [...indexByName(found.analyzers, ({ name }) => name, "analyzer", report).values()],
-    unsupportedBlocks: found.unsupportedBlocks,
+    checks: [...indexByName(declarations.checks, (check) => check.name, "check", report).values()],
+    analyzers: [...indexByName(declarations.analyzers, ({ name }) => name, "analyzer", report).values()],
+    unsupportedBlocks: declarations.unsupportedBlocks,
   };
 }
 
-/**
- * Reports invalid references. `reportNew` skips source locations that already have a diagnostic, to avoid duplicate
- * errors.
- */
+/** Reports invalid references. An undeclared name is not reported at a location that already has a diagnostic. */
 function checkReferences(
   declared: DeclaredObjects,
   skipped: SkippedDeclarations,
-  kinds: KindRegistry,
-  { report, reportNew }: { readonly report: DiagnosticCallback; readonly reportNew: DiagnosticCallback },
+  { kinds, diagnostics, report }: CompileContext,
 ): ResultReferences {
   const expressions = collectAllExpressions(declared);
-  findUndeclared(declared, expressions, skipped).forEach(reportNew);
+  const reported = new Set(diagnostics.map(positionKey));
+  for (const problem of findUndeclared(declared, expressions, skipped))
+    if (!reported.has(positionKey(problem))) report(problem);
   findUndeclaredDependencies(declared, skipped).forEach(report);
   const completeResources = declared.resources.filter(({ name }) => !skipped.members.has(name));
   findInvalidInstanceReferences(expressions, completeResources, kinds).forEach(report);
@@ -293,27 +381,20 @@ function suppressFollowUpErrors(
   };
 }
 
-/**
- * Wraps `report` to drop errors about references to unknown `circuit` blocks. The block may exist but have been skipped
- * after an earlier error.
- */
-const suppressUnknownCircuits =
-  (report: DiagnosticCallback): DiagnosticCallback =>
-  (diagnostic) => {
-    if (diagnostic.code !== "unknown-circuit") report(diagnostic);
-  };
-
 /** Replaces the expression of a local value that is part of a cycle with an error placeholder. */
 const breakLocalCycle = (local: NamedExpression, { members }: DependencyCycles): NamedExpression =>
   members.has(`local.${local.name}`) ? { ...local, expression: buildAt(local.range).broken() } : local;
 
-function compileCircuits(
+function lowerEachCircuit(
   { circuits: declared, variables, locals, ephemeralResources, skipped }: DirectoryDeclarations,
-  { references, sources }: ReturnType<typeof resolveCircuitHosts>,
-  { kinds, isModule = false, hostValues, procedure }: CompileOptions,
-  reportAll: DiagnosticCallback,
+  { hostsReferences, sources }: ExpandedSources,
+  context: CompileContext,
 ): readonly CircuitCompileResult[] {
-  const report = skipped.blocks.size === 0 ? reportAll : suppressUnknownCircuits(reportAll);
+  const { kinds, isModule = false, hostValues, procedure } = context.options;
+  // A circuit that seems unknown may exist, but have been skipped after an earlier error.
+  const report: DiagnosticCallback = (diagnostic) => {
+    if (skipped.blocks.size === 0 || diagnostic.code !== "unknown-circuit") context.report(diagnostic);
+  };
   const unique = removeDuplicateNames(declared, "circuit", report).map((circuit) => ({
     ...withModuleHandlers(
       removeConflictingLocals(procedure ? adaptToProcedure(circuit, report) : circuit, locals, report),
@@ -321,7 +402,7 @@ function compileCircuits(
       report,
     ),
     hostValues,
-    hostsReferences: references.filter((reference) => reference.circuit === circuit.name),
+    hostsReferences: hostsReferences.filter((reference) => reference.circuit === circuit.name),
   }));
   const circuits = removeCircuitCycles(new Map(unique.map((circuit) => [circuit.name, circuit])), report);
   // The analyses of logins must see that `circuit.NAME.hosts` depends on the other circuit's hosts and facts.
@@ -358,14 +439,9 @@ function indexByName<T extends { readonly range: SourceRange }>(
     const first = found.get(name);
     if (first === undefined) found.set(name, item);
     else {
-      report(
-        errorDiagnostic(
-          "duplicate-declaration",
-          `Duplicate ${category} ${quoted(name)}`,
-          `This name is already declared at ${formatFileAndLine(first.range)}. Names must be unique within a module, so rename one of the two.`,
-          { range: item.range },
-        ),
-      );
+      const summary = `Duplicate ${category} ${quoted(name)}`;
+      const detail = `This name is already declared at ${formatFileAndLine(first.range)}. Names must be unique within a module, so rename one of the two.`;
+      report(errorDiagnostic("duplicate-declaration", summary, detail, { range: item.range }));
     }
   }
   return found;
