@@ -1,20 +1,24 @@
 /**
  * @module The messages between the orchestrator of a run, its activities and its clients. Temporal stores all of them
  * in clear text, so they contain only IDs, counts, digests and signatures. Everything else is in the state backend.
+ * The workflow imports only the types of this file.
  */
+import * as v from "valibot";
+import { count, type Infer } from "../../values/json/json-schemas.ts";
 import type { ShardReference } from "../shard.ts";
 
 /** Identifies a run and its inputs. */
-export interface RunReference {
-  readonly id: string;
-  readonly workspace: string;
+export type RunReference = Infer<typeof runReferenceSchema>;
+export const runReferenceSchema = v.object({
+  id: v.string(),
+  workspace: v.string(),
   /** The version of Conn3x that started the run. */
-  readonly version: string;
+  version: v.string(),
   /** The digest of the signed bundle. It is empty in a run with `-local`. */
-  readonly bundle: string;
+  bundle: v.string(),
   /** The name of the schedule, if the run is one of its drift checks. */
-  readonly schedule?: string;
-}
+  schedule: v.exactOptional(v.string()),
+});
 
 /** The argument of the orchestrator. */
 export interface RunInput {
@@ -26,26 +30,27 @@ export interface RunInput {
 }
 
 /** Permits the workers to apply a plan. */
-export interface Approval {
+export type Approval = Infer<typeof approvalSchema>;
+export const approvalSchema = v.strictObject({
   /** The digest of the combined plan. */
-  readonly plan: string;
+  plan: v.string(),
   /** The stage from which the approval applies, if it is a further approval after a canary batch. */
-  readonly stage?: number;
+  stage: v.exactOptional(count),
   /** The signature over the run, the digest and the stage. It is empty in a run with `-local`. */
-  readonly signature: string;
-}
+  signature: v.string(),
+});
 
-export interface ShardTask {
-  readonly run: RunReference;
-  readonly shard: string;
-}
+export type ShardTask = Infer<typeof shardTaskSchema>;
+export const shardTaskSchema = v.strictObject({ run: runReferenceSchema, shard: v.string() });
 
-export interface StageTask extends ShardTask {
-  readonly stage: number;
-  readonly approval: Approval;
+export type StageTask = Infer<typeof stageTaskSchema>;
+export const stageTaskSchema = v.strictObject({
+  ...shardTaskSchema.entries,
+  stage: count,
+  approval: approvalSchema,
   /** Set if the run has been cancelled, so that only the `finally` steps of a procedure start. */
-  readonly isCancelled?: true;
-}
+  isCancelled: v.exactOptional(v.literal(true)),
+});
 
 /**
  * The work that the orchestrator delegates. Each activity can be repeated safely. It resolves even if planning or
@@ -104,20 +109,22 @@ export interface StageResult {
 }
 
 /** The progress of a run. */
-export interface RunStatus {
+export type RunStatus = Infer<typeof runStatusSchema>;
+export const runStatusSchema = v.object({
   /** While the run awaits an approval, `completedStages` is the stage that needs it. */
-  readonly phase: "planning" | "awaiting_approval" | "applying" | "finished";
+  phase: v.picklist(["planning", "awaiting_approval", "applying", "finished"]),
   /** The digest of the combined plan, once it exists. */
-  readonly plan?: string;
+  plan: v.exactOptional(v.string()),
   /** The number of stages, once the plan exists. */
-  readonly stages?: number;
-  readonly completedStages: number;
+  stages: v.exactOptional(count),
+  completedStages: count,
   /** How the run ended. With `incomplete`, all stages have run, but some changes have failed or were not applied. */
-  readonly result?: "planned" | "applied" | "incomplete" | "failed" | "cancelled";
-}
+  result: v.exactOptional(v.picklist(["planned", "applied", "incomplete", "failed", "cancelled"])),
+});
 
 /** The events of a run that the webhook receives. */
-export type RunEvent = "failed" | "expired" | "awaiting_approval";
+export type RunEvent = v.InferOutput<typeof runEventSchema>;
+export const runEventSchema = v.picklist(["failed", "expired", "awaiting_approval"]);
 
 /** The data from which an apply can continue between two stages. */
 export interface RunProgress {

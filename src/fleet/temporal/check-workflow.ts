@@ -18,13 +18,12 @@ import type {
 } from "../check/check-protocol.ts";
 import { mapLimited } from "../run/map-limited.ts";
 import { listZones, type ShardReference } from "../shard.ts";
+import type { RunMemo, WorkflowStatus } from "./message-shapes.ts";
 import {
   getZoneQueue,
   maxHistoryEvents,
   maxWaitMs,
-  type RunMemo,
   type WorkflowInput,
-  type WorkflowStatus,
   workflowIdPrefix,
   workflowType,
 } from "./workflow-contract.ts";

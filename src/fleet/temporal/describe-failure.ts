@@ -3,7 +3,7 @@ import { version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { RunReference } from "../run/protocol.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
-import type { WorkerFailure } from "./workflow-contract.ts";
+import type { WorkerFailure } from "./message-shapes.ts";
 
 /** Returns the diagnostic that the worker has stored in the backend, or a general one for the failure's code. */
 export async function describeFailure(

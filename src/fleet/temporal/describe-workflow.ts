@@ -1,10 +1,11 @@
 /** @module Reads the status of runs from Temporal. This needs no worker. */
 
 import { BackendError } from "../../engine/state/state-backend.ts";
+import type { RunMemo, WorkflowStatus } from "./message-shapes.ts";
 import { isRunMemo } from "./message-shapes.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import type { PendingWork } from "./unserved-zones.ts";
-import { type RunMemo, type WorkflowStatus, workflowIdPrefix, workflowType } from "./workflow-contract.ts";
+import { workflowIdPrefix, workflowType } from "./workflow-contract.ts";
 
 export interface RunDescription extends RunMemo {
   readonly status: WorkflowStatus;

@@ -27,15 +27,13 @@ import type {
   ShardTask,
 } from "../run/protocol.ts";
 import { listZones } from "../shard.ts";
+import type { RunMemo, WorkerFailure, WorkflowStatus } from "./message-shapes.ts";
 import {
   formatActivityId,
   getZoneQueue,
   maxWaitMs,
   messageNames,
-  type RunMemo,
-  type WorkerFailure,
   type WorkflowInput,
-  type WorkflowStatus,
   workflowQueue,
   type ZoneActivities,
 } from "./workflow-contract.ts";

@@ -12,11 +12,11 @@ import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { signApproval } from "../trust/approval.ts";
 import { storeBundle } from "../trust/bundle.ts";
 import { loadSigner } from "../trust/signer.ts";
+import type { RunMemo } from "./message-shapes.ts";
 import { rethrowTrustError } from "./rethrow-trust-error.ts";
 import { startWorkflow } from "./start-workflow.ts";
 import { connectToTemporal } from "./temporal-client.ts";
 import { readTemporalSettings } from "./temporal-settings.ts";
-import type { RunMemo } from "./workflow-contract.ts";
 import { WorkflowRunHandle } from "./workflow-run-handle.ts";
 
 export interface WorkflowRunStart {

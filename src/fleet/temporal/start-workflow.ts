@@ -2,11 +2,11 @@
 
 import type { RunInput } from "../run/protocol.ts";
 import { listZones } from "../shard.ts";
+import type { RunMemo } from "./message-shapes.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import {
   maxHistoryEvents,
   maxWaitMs,
-  type RunMemo,
   type WorkflowInput,
   workflowIdPrefix,
   workflowQueue,

@@ -55,40 +55,6 @@ export interface WorkflowInput extends RunInput {
   readonly progress?: RunProgress;
 }
 
-/** The memo of a workflow. Clients can read it without a worker. */
-export interface RunMemo {
-  readonly run: RunReference;
-  readonly operation: RunInput["operation"];
-  /** The command that has started the run, if it is not the operation. */
-  readonly command?: "drift" | "destroy" | "refresh";
-  /** The zones of the shards. */
-  readonly zones: readonly string[];
-  /** The start of the run in RFC 3339 format. A continue-as-new resets Temporal's own start time. */
-  readonly startTime: string;
-  readonly status?: WorkflowStatus;
-}
-
-export interface WorkflowStatus extends RunStatus {
-  readonly isPaused?: boolean;
-  readonly isCancelled?: boolean;
-  /** Whether the run has ended because it was not approved in time. */
-  readonly isExpired?: boolean;
-  /** The failure that has ended the run. */
-  readonly failure?: WorkerFailure;
-}
-
-/** Describes a failed activity without its message, which can contain values. */
-export interface WorkerFailure {
-  /** The code of the diagnostic. */
-  readonly code: string;
-  /** The identity of the worker, as `PID@HOST`. It is missing if the activity has timed out. */
-  readonly worker?: string;
-  /** The worker's version of Conn3x. */
-  readonly version?: string;
-  /** The key of the object in the backend that contains the diagnostic, if the worker could store it. */
-  readonly key?: string;
-}
-
 /** The activities on the task queue of a zone. */
 export interface ZoneActivities extends RunActivities {
   /** Rejects if the worker does not accept the approval. */

@@ -11,9 +11,10 @@ import type { FleetStorage } from "../storage/fleet-storage.ts";
 import type { Client } from "./client-library.ts";
 import { describeFailure } from "./describe-failure.ts";
 import { describeWorkflow, type RunDescription } from "./describe-workflow.ts";
+import type { WorkerFailure } from "./message-shapes.ts";
 import type { TemporalClient } from "./temporal-client.ts";
 import { createUnservedZoneDetector, createUnservedZoneWarning, type PendingWork } from "./unserved-zones.ts";
-import { getActivityZone, messageNames, type WorkerFailure, workflowIdPrefix } from "./workflow-contract.ts";
+import { getActivityZone, messageNames, workflowIdPrefix } from "./workflow-contract.ts";
 
 export interface WorkflowRunOptions {
   /** The handle closes this client. */

@@ -3,8 +3,8 @@
 import { version } from "../../core/index.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import type { WorkerFailure } from "../temporal/message-shapes.ts";
 import { isActivityTask } from "../temporal/message-shapes.ts";
-import type { WorkerFailure } from "../temporal/workflow-contract.ts";
 import type { WorkerLibrary } from "./load-worker-package.ts";
 import { type ActivityCall, type ActivityOutcome, sharedActivities } from "./process-messages.ts";
 import type { ProcessPool } from "./process-pool.ts";

@@ -5,10 +5,9 @@ import type { SharedCheckActivities, ZoneCheckActivities } from "../check/check-
 import type { RunReference } from "../run/protocol.ts";
 import type { SharedActivities, ZoneActivities } from "../temporal/workflow-contract.ts";
 
-export type ActivityName = keyof (ZoneActivities &
-  SharedActivities &
-  ZoneCheckActivities &
-  SharedCheckActivities);
+export type Activities = ZoneActivities & SharedActivities & ZoneCheckActivities & SharedCheckActivities;
+
+export type ActivityName = keyof Activities;
 
 /** The activities that every worker serves. They are short, and load no bundle. */
 export const sharedActivities: readonly ActivityName[] = [
