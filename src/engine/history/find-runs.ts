@@ -2,10 +2,11 @@
 import { isHostSelected } from "../evaluate/hosts/host-pattern.ts";
 import { createStepMatcher, parseStepPath } from "../select/step-pattern.ts";
 import { BackendError } from "../state/state-backend.ts";
+import { mayHaveStarted } from "./change-groups.ts";
 import { isEncrypted } from "./encrypted-store.ts";
 import { type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
-import { parsePart, type RecordContent } from "./record-format.ts";
-import { type ChangeGroup, mayHaveStarted, type RunIndex, type RunSummary } from "./run-record.ts";
+import { parsePart } from "./record-format.ts";
+import type { ChangeGroup, RecordContent, RunIndex, RunSummary } from "./run-record.ts";
 
 /** Selects changes with the patterns of `-limit` and `-step`. An empty list selects everything. */
 export interface ChangeFilter {

@@ -1,5 +1,8 @@
 /** @module The data of a recorded run. A record contains names and results, but no values of settings and no output. */
+import * as v from "valibot";
 import type { Reason } from "../../revision/plan-decision.ts";
+import { count, type Infer, listOf, mapOf, openEnum, timestamp } from "../../values/json/json-schemas.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 
 /** The outcome of a run. A run is `incomplete` until it finishes, so a killed run keeps that status. */
 export type RunStatus = "succeeded" | "failed" | "interrupted" | "incomplete";
@@ -30,96 +33,98 @@ export type ChangeResult =
   | "pending"
   | "unreachable";
 
+const strings = listOf(v.string());
+
 /** The part of a record that a list of runs shows. Its size does not depend on the number of hosts. */
-export interface RunSummary {
+export type RunSummary = Infer<typeof summarySchema>;
+const summarySchema = v.object({
   /** The run ID, which consists of 12 hexadecimal characters. */
-  readonly id: string;
+  id: v.string(),
   /** The type of run, such as `apply`, `destroy` or `state rm`. */
-  readonly operation: string;
-  readonly status: RunStatus;
+  operation: v.string(),
+  status: openEnum<RunStatus>(),
   /** The start and end times, in RFC 3339 format. */
-  readonly started: string;
-  readonly finished?: string;
-  readonly user: string;
+  started: timestamp,
+  finished: v.exactOptional(timestamp),
+  user: v.string(),
   /** The host name of the machine on which Conn3x ran. */
-  readonly machine: string;
+  machine: v.string(),
   /** The arguments after the program name, with secrets removed. It is empty for a run that a program started. */
-  readonly command: readonly string[];
-  readonly engine: string;
-  readonly workspace: string;
+  command: strings,
+  engine: v.string(),
+  workspace: v.string(),
   /** The version of Conn3x. */
-  readonly version: string;
+  version: v.string(),
   /** The checked-out commit. `dirty` is absent if it could not be determined. */
-  readonly git?: { readonly commit: string; readonly dirty?: boolean };
-  readonly approval: RunApproval;
-  readonly approver?: string;
+  git: v.exactOptional(v.object({ commit: v.string(), dirty: v.exactOptional(v.boolean()) })),
+  approval: openEnum<RunApproval>(),
+  approver: v.exactOptional(v.string()),
   /** The number of hosts that have at least one change that was not skipped. */
-  readonly hosts: number;
+  hosts: count,
   /** The number of changes with each result. */
-  readonly results: Readonly<Partial<Record<ChangeResult, number>>>;
+  results: mapOf(v.string(), count) as v.GenericSchema<Readonly<Partial<Record<ChangeResult, number>>>>,
   /** The titles of the first errors of the run. */
-  readonly errors: readonly string[];
-}
+  errors: strings,
+});
 
 /** A reason of the plan, with the names of settings instead of paths, and step paths instead of addresses. */
 export type RecordedReason = Omit<Reason, "paths"> & { readonly settings?: readonly string[] };
+const reasonSchema: v.GenericSchema<RecordedReason> = v.object({
+  kind: openEnum<Reason["kind"]>(),
+  aspect: v.exactOptional(v.string()),
+  settings: v.exactOptional(strings),
+  dependencies: v.exactOptional(strings),
+});
+
+/** Changes that differ only in their host. */
+export type ChangeGroup = Infer<typeof changeGroupSchema>;
+const changeGroupSchema = v.object({
+  /** The path of the step, such as `web/config`, or the address of a resource that is not a step. */
+  step: v.string(),
+  /** The list is empty for a resource that is not a step. */
+  hosts: strings,
+  /** The resource type, such as `conn3x_file`. */
+  type: v.optional(v.string()),
+  /** A verb, such as `create`, `update`, `delete` or `run`. */
+  action: v.string(),
+  reasons: v.optional(listOf(reasonSchema)),
+  result: openEnum<ChangeResult>(),
+  /** A one-line description of the failure. */
+  error: v.optional(v.string()),
+  /** The other end of a move in the state. */
+  movedFrom: v.optional(v.string()),
+});
 
 /** The change of one step on one host. */
-export interface RecordedChange {
-  /** The path of the step, such as `web/config`, or the address of a resource that is not a step. */
-  readonly step: string;
-  readonly host?: string | undefined;
-  /** The resource type, such as `conn3x_file`. */
-  readonly type?: string | undefined;
-  /** A verb, such as `create`, `update`, `delete` or `run`. */
-  readonly action: string;
-  readonly reasons?: readonly RecordedReason[] | undefined;
-  readonly result: ChangeResult;
-  /** A one-line description of the failure. */
-  readonly error?: string | undefined;
-  /** The other end of a move in the state. */
-  readonly movedFrom?: string | undefined;
-}
-
-/** Changes that differ only in their host. `hosts` is empty for a resource that is not a step. */
-export type ChangeGroup = Omit<RecordedChange, "host"> & { readonly hosts: readonly string[] };
-
-/** The distinct hosts and steps of the changes that were not skipped, which filters read instead of the changes. */
-export interface RunIndex {
-  readonly hosts: readonly string[];
-  readonly steps: readonly string[];
-  readonly coverage?: CheckCoverage | undefined;
-}
+export type RecordedChange = Omit<ChangeGroup, "hosts"> & { readonly host?: string | undefined };
 
 /** The hosts of a drift check, including those without findings. */
-export interface CheckCoverage {
-  readonly hosts: readonly string[];
+export type CheckCoverage = Infer<typeof coverageSchema>;
+const coverageSchema = v.object({
+  hosts: strings,
   /** Identifies the options that have selected the steps. It is empty if all steps were checked. */
-  readonly scope: string;
+  scope: v.string(),
   /** Whether the hosts were also surveyed for unmanaged objects. The default is false. */
-  readonly isSurvey?: boolean;
-}
+  isSurvey: v.exactOptional(v.boolean()),
+});
 
-/** Checks whether a change may have started. Only such changes are counted and searched in a list of runs. */
-export const mayHaveStarted = ({ result }: Pick<RecordedChange, "result">): boolean => result !== "skipped";
+/** The distinct hosts and steps of the changes that were not skipped, which filters read instead of the changes. */
+export type RunIndex = Infer<typeof indexSchema>;
+const indexSchema = v.object({ hosts: strings, steps: strings, coverage: v.optional(coverageSchema) });
 
-/** Groups the changes that differ only in their host, in the order of their first occurrence. */
-export const groupChanges = (changes: Iterable<RecordedChange>): readonly ChangeGroup[] =>
-  mergeChangeGroups(toSingleGroups(changes));
+const maintenanceSchema: v.GenericSchema<HostInMaintenance> = v.object({
+  circuit: v.string(),
+  block: v.string(),
+  host: v.string(),
+});
 
-/** Is a generator, so that the changes of a large run are never in memory together. */
-function* toSingleGroups(changes: Iterable<RecordedChange>): Iterable<ChangeGroup> {
-  for (const { host, ...change } of changes) yield { ...change, hosts: host === undefined ? [] : [host] };
-}
-
-/** Merges the groups that differ only in their hosts, in the order of their first occurrence. */
-export function mergeChangeGroups(parts: Iterable<ChangeGroup>): readonly ChangeGroup[] {
-  const groups = new Map<string, ChangeGroup & { readonly hosts: string[] }>();
-  for (const { hosts, ...change } of parts) {
-    const key = JSON.stringify(change);
-    const group = groups.get(key) ?? { ...change, hosts: [] };
-    groups.set(key, group);
-    for (const host of hosts) group.hosts.push(host);
-  }
-  return [...groups.values()];
-}
+/** The content of each part of a record. */
+export type RecordContent = {
+  readonly [Part in keyof typeof partSchemas]: Infer<(typeof partSchemas)[Part]>;
+};
+export const partSchemas = {
+  summary: summarySchema,
+  index: indexSchema,
+  changes: listOf(changeGroupSchema),
+  maintenance: listOf(maintenanceSchema),
+};

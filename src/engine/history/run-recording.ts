@@ -11,20 +11,13 @@ import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import { listSecretVariableStrings } from "../inspect/static-evaluation.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
+import { groupChanges, mayHaveStarted } from "./change-groups.ts";
 import type { RecordedCheck } from "./check-summary.ts";
 import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
 import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
-import {
-  type ChangeGroup,
-  type CheckCoverage,
-  groupChanges,
-  mayHaveStarted,
-  type RecordedChange,
-  type RunStatus,
-  type RunSummary,
-} from "./run-record.ts";
+import type { ChangeGroup, CheckCoverage, RecordedChange, RunStatus, RunSummary } from "./run-record.ts";
 
 /** The description of a run that is about to start. */
 export interface RunDescription

@@ -8,15 +8,10 @@ import type { EventSink } from "../event.ts";
 import { ApplyEventRecorder } from "../json/apply-results.ts";
 import { type Plan, planHasChanges } from "../plan.ts";
 import { getApplyOperation, listAppliedChanges } from "./apply-recorder.ts";
+import { groupChanges, mergeChangeGroups } from "./change-groups.ts";
 import type { RecordedCheck } from "./check-summary.ts";
 import type { HistoryStore } from "./history-store.ts";
-import {
-  type ChangeGroup,
-  groupChanges,
-  mergeChangeGroups,
-  type RunStatus,
-  type RunSummary,
-} from "./run-record.ts";
+import type { ChangeGroup, RunStatus, RunSummary } from "./run-record.ts";
 import { findRecordSummary, listErrorTitles, removeExpiredRecords, saveRecord } from "./run-recording.ts";
 
 /** Identifies a run. `user` has the form `USER@MACHINE`. */
