@@ -86,7 +86,7 @@ function startConfiguredSession(
   );
   const analyzeDeployment = async (deployment: AnalyzablePlan): Promise<PlanAnalysisResult> => {
     const violations = await requests.finish(isWhole ? deployment.document() : deployment.snapshot);
-    checkViolations(violations, analyzer.rules, deployment.instances);
+    if (violations.length > 0) checkViolations(violations, analyzer.rules, deployment.instances);
     const findings = violations.flatMap((violation) => {
       const rule = active.get(violation.rule);
       if (rule === undefined || (violation.undecided && settings.undecided === "off")) return [];

@@ -1,12 +1,13 @@
 /** @module Parses the arguments of an `analyzer` block into common settings and analyzer-specific settings. */
 
-import { isJsonObject } from "../values/json/json-tree.ts";
+import { type GenericSchema, message, nonEmpty, optional, pipe, string, trim } from "valibot";
+import { mapOf } from "../values/json/json-schemas.ts";
 import { isWhollyKnown } from "../values/nested-values.ts";
 import { toPlain } from "../values/plain-data.ts";
 import type { Value } from "../values/value.ts";
 import type { JsonObject, RuleDescription } from "./analyzer.ts";
 import { AnalyzerError } from "./loaded-analyzer.ts";
-import { checkFields, type FieldValidators, oneOf, optional } from "./loaders/validation.ts";
+import { checkFields, severityField } from "./loaders/validation.ts";
 
 export interface AnalyzerSettings {
   /** The severity overrides, keyed by rule ID. */
@@ -27,15 +28,6 @@ export interface AnalyzerSettings {
 /** The timeout for loading an analyzer, and the default timeout for each request, in seconds. */
 export const defaultTimeout = 60;
 
-const severities = oneOf("error", "warning", "off");
-
-const reasons: FieldValidators[string] = [
-  (value) =>
-    isJsonObject(value) &&
-    Object.values(value).every((reason) => typeof reason === "string" && reason.trim() !== ""),
-  "a map from addresses to reasons",
-];
-
 /**
  * Validates the evaluated arguments of an `analyzer` block and applies the defaults.
  *
@@ -55,11 +47,17 @@ export function parseAnalyzerSettings(
     timeout = defaultTimeout,
     ...ruleSettings
   } = Object.fromEntries(entries);
-  const byRule = (field: FieldValidators[string]): FieldValidators =>
-    Object.fromEntries(rules.map(({ id }) => [id, optional(field)]));
-  checkFields('The "severity" setting', severity, byRule(severities));
-  checkFields("The analyzer block", { undecided }, { undecided: severities });
-  checkFields('The "exceptions" setting', exceptions, byRule(reasons));
+  // Every plan runs the security rules without arguments, and must not load valibot for that.
+  if (entries.length > 0) {
+    const byRule = (field: GenericSchema) => Object.fromEntries(rules.map(({ id }) => [id, optional(field)]));
+    const reasons = message(
+      mapOf(string(), pipe(string(), trim(), nonEmpty())),
+      "a map from addresses to reasons",
+    );
+    checkFields('The "severity" setting', severity, byRule(severityField));
+    checkFields("The analyzer block", { undecided }, { undecided: severityField });
+    checkFields('The "exceptions" setting', exceptions, byRule(reasons));
+  }
   if (typeof timeout !== "number" || timeout <= 0 || timeout > 86_400)
     throw new AnalyzerError(
       'The "timeout" setting must be a number of seconds that is greater than 0 and at most 86400.',

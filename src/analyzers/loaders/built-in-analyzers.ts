@@ -56,11 +56,10 @@ export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new
 export const loadBuiltInAnalyzer = (rules: readonly BuiltInRule[]): LoadedAnalyzer => ({
   rules,
   async analyze(request) {
-    checkFields(
-      "The analyzer block",
-      request.settings,
-      Object.assign({}, ...rules.map(({ settings }) => settings)),
-    );
+    if (Object.keys(request.settings).length > 0) {
+      const fields = Object.assign({}, ...rules.map((rule) => rule.settings?.()));
+      checkFields("The analyzer block", request.settings, fields);
+    }
     return runRules(rules, request, describeErrorLocation);
   },
 });

@@ -6,11 +6,12 @@
  * still need a timeout, because nested loops over many hosts can take hours.
  */
 
+import * as v from "valibot";
 import { providerSchema } from "../../core/index.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import { kinds } from "../../resources/index.ts";
-import { asArray, asObject } from "../../values/json/json-tree.ts";
-import type { RuleDescription, Violation } from "../analyzer.ts";
+import { asObject } from "../../values/json/json-tree.ts";
+import type { Violation } from "../analyzer.ts";
 import {
   type AnalysisRequest,
   AnalyzerError,
@@ -22,39 +23,28 @@ import {
 import { runWithTimeout } from "../timeouts.ts";
 import { toCelInstance, toCelObject, toCelValue } from "./cel-input.ts";
 import type { CelInput, CelProgram } from "./cel-library.ts";
-import { type FieldValidators, nonEmptyString, oneOf, optional, validateRules } from "./validation.ts";
-
-interface CelRuleDefinition extends RuleDescription {
-  readonly scope?: "resource" | "removal" | "deployment";
-  readonly types?: readonly string[];
-  readonly match?: string;
-  readonly expression: string;
-  readonly message?: string;
-  readonly messageExpression?: string;
-  readonly fieldPath?: string;
-  readonly onUnknown?: "warn" | "fail" | "pass";
-}
+import { nonEmptyString, oneOf, type RuleWith, validateRules } from "./validation.ts";
 
 /**
- * Checks whether a value is a plausible resource type. Conn3x types must exist, because a misspelled type would match
+ * Checks whether a name is a plausible resource type. Conn3x types must exist, because a misspelled type would match
  * nothing and the rule would always pass. Types from other providers cannot be verified.
  */
-const isResourceType = (value: unknown): boolean =>
-  typeof value === "string" &&
-  (kinds.has(value) || (/^(?!conn3x_)\w+_/.test(value) && !kinds.has(`conn3x_${value}`)));
+const isResourceType = (name: string): boolean =>
+  kinds.has(name) || (/^(?!conn3x_)\w+_/.test(name) && !kinds.has(`conn3x_${name}`));
 
-const fields: FieldValidators = {
-  scope: optional(oneOf("resource", "removal", "deployment")),
-  types: optional([
-    (value) => asArray(value).length > 0 && asArray(value).every(isResourceType),
+type CelRuleDefinition = RuleWith<typeof fields>;
+const fields = {
+  scope: v.optional(oneOf("resource", "removal", "deployment")),
+  types: v.message(
+    v.optional(v.pipe(v.array(v.pipe(v.string(), v.check(isResourceType))), v.nonEmpty())),
     "a list of one or more resource types, such as conn3x_file",
-  ]),
-  match: optional(nonEmptyString),
+  ),
+  match: v.optional(nonEmptyString),
   expression: nonEmptyString,
-  message: optional(nonEmptyString),
-  messageExpression: optional(nonEmptyString),
-  fieldPath: optional(nonEmptyString),
-  onUnknown: optional(oneOf("warn", "fail", "pass")),
+  message: v.optional(nonEmptyString),
+  messageExpression: v.optional(nonEmptyString),
+  fieldPath: v.optional(nonEmptyString),
+  onUnknown: v.optional(oneOf("warn", "fail", "pass")),
 };
 
 /**
@@ -67,7 +57,7 @@ export async function loadCelAnalyzer(source: string): Promise<LoadedAnalyzer> {
   const document = parseOrThrow("The policy file is not valid YAML", () =>
     parse(source, { logLevel: "error" }),
   );
-  const policies = validateRules<CelRuleDefinition>(asObject(document).rules, fields);
+  const policies = validateRules(asObject(document).rules, fields);
   policies.forEach(checkPresenceTests);
   const rules = policies.map((policy) => createCelRule(policy, compilePolicy(policy, compileCel)));
   return {

@@ -5,9 +5,10 @@
 import { register } from "node:module";
 import { join, relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
+import * as v from "valibot";
 import type { Rule } from "../analyzer.ts";
 import { type AnalysisRequest, AnalyzerError, runRules } from "../loaded-analyzer.ts";
-import { optional, validateRules } from "./validation.ts";
+import { validateRules } from "./validation.ts";
 
 export type ScriptAnalyzerResponse<T> = { readonly result: T } | { readonly failure: string };
 
@@ -40,14 +41,14 @@ async function respond(work: () => Promise<unknown>): Promise<void> {
 async function loadRules(file: string): Promise<readonly Rule[]> {
   if (file.endsWith("ts")) register(pathToFileURL(join(__dirname, "conn3x-typescript.cjs")));
   const loaded = await import(pathToFileURL(file).href);
-  const callable = optional([(value) => typeof value === "function", "a function"]);
+  const callable = v.optional(v.function("a function"));
   // When tsc compiles a module to CommonJS, the default export is nested one level deeper.
   const exported = loaded.default?.default ?? loaded.default ?? loaded;
-  const rules = validateRules<Rule>(exported.rules, { analyze: callable, analyzeResource: callable });
+  const rules = validateRules(exported.rules, { analyze: callable, analyzeResource: callable });
   const emptyRule = rules.find(({ analyze, analyzeResource }) => (analyze ?? analyzeResource) === undefined);
   if (emptyRule !== undefined)
     throw new AnalyzerError(`Rule "${emptyRule.id}" must define an analyze or analyzeResource function.`);
-  return rules;
+  return rules as readonly Rule[];
 }
 
 /** Formats an error with its source location, for example `TypeError: x is not a function (policy/house.ts:12)`. */

@@ -2,61 +2,55 @@
  * @module Validates the rules and violations that third-party analyzers return, so that a malformed response is never
  * treated as a pass.
  */
+import * as v from "valibot";
+import type { Infer } from "../../values/json/json-schemas.ts";
 import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
+import type { RuleDescription } from "../analyzer.ts";
 import { AnalyzerError, type LoadedRule, type RuleViolation } from "../loaded-analyzer.ts";
 
-/** Maps each field name to a validation function and a description of the expected value. */
-export type FieldValidators = Readonly<
-  Record<string, readonly [isValid: (value: unknown) => boolean, expected: string]>
->;
-type FieldValidator = FieldValidators[string];
-
-export const nonEmptyString: FieldValidator = [
-  (value) => typeof value === "string" && value !== "",
-  "a non-empty string",
-];
-export const booleanField: FieldValidator = [(value) => typeof value === "boolean", "true or false"];
-export const oneOf = (...words: readonly string[]): FieldValidator => [
-  (value) => words.some((word) => word === value),
-  `one of ${words.join(", ")}`,
-];
-export const optional = ([isValid, expected]: FieldValidator): FieldValidator => [
-  (value) => value === undefined || isValid(value),
-  expected,
-];
-export const listOf = ([isValid, expected]: FieldValidator): FieldValidator => [
-  (value) => Array.isArray(value) && value.every(isValid),
-  `a list in which each element is ${expected}`,
-];
+const nonEmpty = v.pipe(v.string(), v.nonEmpty());
+export const nonEmptyString = v.message(nonEmpty, "a non-empty string");
+export const nonEmptyStrings = v.message(v.array(nonEmpty), "a list of non-empty strings");
+export const booleanField = v.boolean("true or false");
+export const oneOf = <const Word extends string>(...words: readonly Word[]) =>
+  v.picklist(words, `one of ${words.join(", ")}`);
+export const severityField = oneOf("error", "warning", "off");
 
 /**
  * Checks that a value is an object whose fields are all known and valid.
  *
  * @param subject the name of the object at the start of an error message, such as `Rule 2`
+ * @param fields the schema of each field. Its message completes the sentence "The value must be".
  * @throws AnalyzerError if the object is invalid
  */
-export function checkFields(subject: string, input: unknown, fields: FieldValidators): void {
+export function checkFields(subject: string, input: unknown, fields: v.ObjectEntries): void {
   if (!isJsonObject(input)) throw new AnalyzerError(`${subject} must be an object.`);
-  for (const [name, [isValid, expected]] of Object.entries(fields))
-    if (!isValid(input[name]))
-      throw new AnalyzerError(`${subject} has an invalid "${name}" field. The value must be ${expected}.`);
-  const unknownField = Object.keys(input).find((name) => !Object.hasOwn(fields, name));
-  if (unknownField !== undefined)
+  const [issue] = v.safeParse(v.strictObject(fields), input).issues ?? [];
+  if (issue === undefined) return;
+  const name = String(issue.path?.[0].key);
+  if (!Object.hasOwn(fields, name))
     throw new AnalyzerError(
-      `${subject} has the unknown field "${unknownField}". The supported fields are: ${Object.keys(fields).join(", ")}.`,
+      `${subject} has the unknown field "${name}". The supported fields are: ${Object.keys(fields).join(", ")}.`,
     );
+  // The issue for a missing field does not have the message of the field's schema.
+  const expected = v.safeParse(fields[name]!, input[name]).issues?.[0].message;
+  throw new AnalyzerError(`${subject} has an invalid "${name}" field. The value must be ${expected}.`);
 }
 
-const commonRuleFields: FieldValidators = {
-  id: [
-    (value) => typeof value === "string" && /^[\w.-]+$/.test(value),
+const commonRuleFields = {
+  id: v.message(
+    v.pipe(v.string(), v.regex(/^[\w.-]+$/)),
     "a string of letters, digits, dashes, underscores and dots",
-  ],
+  ),
   description: nonEmptyString,
-  severity: optional(oneOf("error", "warning", "off")),
-  needsPlan: optional(booleanField),
-  help: optional(nonEmptyString),
+  severity: v.optional(severityField),
+  needsPlan: v.optional(booleanField),
+  help: v.optional(nonEmptyString),
 };
+
+/** A rule that has the common fields and `Extra`. */
+export type RuleWith<Extra extends v.ObjectEntries> = RuleDescription &
+  Infer<v.ObjectSchema<Extra, undefined>>;
 
 /**
  * Validates an analyzer's list of rules and returns it.
@@ -64,10 +58,10 @@ const commonRuleFields: FieldValidators = {
  * @param extraFields the additional rule fields that this type of analyzer supports
  * @throws AnalyzerError if the list is empty, a rule is invalid or an ID is duplicated
  */
-export function validateRules<R extends LoadedRule>(
+export function validateRules<Extra extends v.ObjectEntries>(
   input: unknown,
-  extraFields: FieldValidators,
-): readonly R[] {
+  extraFields: Extra,
+): readonly RuleWith<Extra>[] {
   if (!Array.isArray(input) || input.length === 0)
     throw new AnalyzerError('The analyzer must define a non-empty "rules" list.');
   const seen = new Set<string>();
@@ -96,17 +90,17 @@ export function checkViolations(
   rules: readonly LoadedRule[],
   addresses: ReadonlyMap<string, unknown>,
 ): void {
-  const fields: FieldValidators = {
+  const fields = {
     rule: oneOf(...rules.map(({ id }) => id)),
     message: nonEmptyString,
-    address: optional([
-      (value) => typeof value === "string" && addresses.has(value),
-      "the address of an instance in the plan",
-    ]),
-    path: optional(
-      listOf([(step) => typeof step === "string" || Number.isInteger(step), "a name or an index"]),
+    address: v.optional(
+      v.custom((value) => addresses.has(value as string), "the address of an instance in the plan"),
     ),
-    undecided: optional(booleanField),
+    path: v.message(
+      v.optional(v.array(v.union([v.string(), v.pipe(v.number(), v.integer())]))),
+      "a list in which each element is a name or an index",
+    ),
+    undecided: v.optional(booleanField),
   };
   for (const violation of violations)
     checkFields(`A violation of rule "${violation.rule}"`, violation, fields);

@@ -1,8 +1,10 @@
 /** @module The `database-restart` rule reports plans that restart a database on all hosts at once. */
+
+import { optional } from "valibot";
 import { groupBy } from "../../values/group-by.ts";
 import { asArray } from "../../values/json/json-tree.ts";
 import type { ResourceChange } from "../analyzer.ts";
-import { listOf, nonEmptyString, optional } from "../loaders/validation.ts";
+import { nonEmptyStrings } from "../loaders/validation.ts";
 import {
   getHostName,
   getServiceName,
@@ -24,7 +26,7 @@ export const databaseRestart: BuiltInRule = {
     "This rule applies to circuits with two or more hosts. It reports a handler or command that restarts a database on all hosts at the same time. No replica is available during the restart, and a configuration error takes all replicas down. " +
     "Add `rollout { batch = 1 }` to the circuit, or use `-limit`. The rule skips a database that the same plan installs, because that database is not in service yet. " +
     'Common database services are recognised automatically. List additional services in the `analyzer` block: `databases = ["ledger"]`.',
-  settings: { databases: optional(listOf(nonEmptyString)) },
+  settings: () => ({ databases: optional(nonEmptyStrings) }),
   *analyze({ resource_changes, conn3x }, settings) {
     const named = asArray(settings.databases).map((name) => getServiceName(String(name)));
     const isDatabase = (name: string) => knownDatabase.test(name) || named.includes(name);

@@ -1,5 +1,5 @@
 /** @module The `fleet-share` rule reports plans that change more than a configured percentage of all hosts. */
-import { optional } from "../loaders/validation.ts";
+import { maxValue, message, minValue, number, optional, pipe } from "valibot";
 import { getHostName, getKindName } from "./instance-helpers.ts";
 import type { BuiltInRule } from "./rule.ts";
 
@@ -26,12 +26,12 @@ export const fleetShare: BuiltInRule = {
     `This rule reports a plan that changes too large a percentage of the configured hosts. Set the limit with \`max_changed_percent\` in the \`analyzer\` block (default ${defaultPercent}). ` +
     "A change to a single host is always accepted. Use `-limit` to apply the change in stages, or add `allow_findings` to a step that is safe to change everywhere. " +
     "If you set the limit from a variable, you can raise it temporarily for the initial apply or a destroy run.",
-  settings: {
-    max_changed_percent: optional([
-      (value) => typeof value === "number" && value >= 0 && value <= 100,
+  settings: () => ({
+    max_changed_percent: message(
+      optional(pipe(number(), minValue(0), maxValue(100))),
       "a number from 0 to 100",
-    ]),
-  },
+    ),
+  }),
   *analyze({ resource_changes, conn3x }, { max_changed_percent: limit = defaultPercent }) {
     const changing = resource_changes.filter(
       (one) =>

@@ -3,9 +3,10 @@
  * Puppet.
  */
 
-import { asObject, isJsonObject } from "../../values/json/json-tree.ts";
+import { message, optional, pipe, startsWith, string } from "valibot";
+import { mapOf } from "../../values/json/json-schemas.ts";
+import { asObject } from "../../values/json/json-tree.ts";
 import { asPlainString } from "../input/redact.ts";
-import { optional } from "../loaders/validation.ts";
 import { fileKinds, getStringSetting, isPresentResource } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
@@ -56,14 +57,12 @@ export const foreignFile: BuiltInRule = {
     "Two tools that write the same file overwrite each other's changes. The rule recognises common generated files, such as `/etc/resolv.conf` and `grub.cfg`. " +
     "During a plan, the rule also reports a `file` step that would overwrite a file whose header contains a notice such as `Ansible managed` or `managed by Puppet`. " +
     'List additional files and directories in the `analyzer` block: `foreign_paths = { "/etc/datadog-agent" = "Puppet" }`.',
-  settings: {
-    foreign_paths: optional([
-      (value) =>
-        isJsonObject(value) &&
-        Object.entries(value).every(([path, tool]) => path.startsWith("/") && typeof tool === "string"),
+  settings: () => ({
+    foreign_paths: message(
+      optional(mapOf(pipe(string(), startsWith("/")), string())),
       "a map from absolute paths to tool names",
-    ]),
-  },
+    ),
+  }),
   example: {
     wrong: exampleStep("timeout", "line", { path: '"/boot/grub/grub.cfg"', line: '"set timeout=1"' }),
     right: exampleStep("timeout", "line", { path: '"/etc/default/grub"', line: '"GRUB_TIMEOUT=1"' }),

@@ -2,14 +2,14 @@
  * @module Defines the interface for built-in analyzer rules. The rule reference in the documentation is generated from
  * its fields.
  */
+import type { ObjectEntries } from "valibot";
 import type { Rule } from "../analyzer.ts";
-import type { FieldValidators } from "../loaders/validation.ts";
 
 export interface BuiltInRule extends Rule {
   readonly severity: "error" | "warning";
   readonly help: string;
-  /** The arguments of the `analyzer` block that the rule reads. */
-  readonly settings?: FieldValidators;
+  /** Returns the schemas of the `analyzer` arguments that the rule reads. It is a function so that valibot loads late. */
+  readonly settings?: () => ObjectEntries;
   /** An HCL example that violates the rule, and its corrected version. The tests check both. */
   readonly example?: { readonly wrong: string; readonly right: string };
 }

@@ -3,9 +3,10 @@
  * only the packages listed in the `pinned_packages` setting.
  */
 
+import { optional } from "valibot";
 import { asArray } from "../../values/json/json-tree.ts";
 import { asPlainString } from "../input/redact.ts";
-import { listOf, nonEmptyString, optional } from "../loaders/validation.ts";
+import { nonEmptyStrings } from "../loaders/validation.ts";
 import { getStringSetting, isPresentResource, isSet } from "./instance-helpers.ts";
 import { type BuiltInRule, exampleStep } from "./rule.ts";
 
@@ -16,7 +17,7 @@ export const unpinnedPackage: BuiltInRule = {
   help:
     "Without a `version`, hosts that are set up at different times may install different versions of a package. The rule checks only the packages that are listed in the " +
     '`analyzer` block: `pinned_packages = ["nginx", "postgresql-*"]`. A trailing `*` matches any suffix. A step with `state = "latest"` counts as unpinned. The rule does not check `package_upgrade` steps, which skip the packages that their own circuit pins. Set `hold = true` to protect a version from all other upgrades.',
-  settings: { pinned_packages: optional(listOf(nonEmptyString)) },
+  settings: () => ({ pinned_packages: optional(nonEmptyStrings) }),
   example: {
     wrong: exampleStep("nginx", "package", { name: '"nginx"' }),
     right: exampleStep("nginx", "package", { name: '"nginx"', version: '"1.22.*"' }),

@@ -59,6 +59,7 @@ test.each([
   expect(
     loaded.filter(({ name }) => /^src\/resources\/(?:software|databases|containers)\//.test(name)),
   ).toEqual([]);
+  expect(loaded.map(({ name }) => name)).not.toContain("package:valibot");
 });
 
 test("an installation that only plans gets a code cache, which remains valid in a copy and recovers from damage", async () => {
