@@ -1,5 +1,5 @@
 /**
- * @module Simulates hosts in memory behind the real provider, with two test step kinds and the built-in service action.
+ * @module Simulates hosts in memory behind the real provider, with two test step kinds and the built-in service kinds.
  * Tests use it to exercise the compiler, the engine and the provider together.
  */
 import { isDeepStrictEqual } from "node:util";
@@ -18,6 +18,7 @@ import { emptyQuery, type ReadResult } from "../../resources/framework/fact-quer
 import type { Kind } from "../../resources/framework/kind.ts";
 import { onRemove } from "../../resources/framework/settings.ts";
 import { stepTriggers } from "../../resources/framework/triggers.ts";
+import { serviceKind } from "../../resources/services/service/service.ts";
 import { serviceActionKind } from "../../resources/services/service_action/service-action.ts";
 import { string } from "../../values/schema/schema.ts";
 
@@ -82,24 +83,24 @@ const runnerKind = defineStep({
 });
 
 /**
- * The kinds available on in-memory hosts, keyed by resource type: `thing`, `runner`, the built-in `service` handler,
- * the record of a `maintenance` block, and `facts`.
+ * The kinds available on in-memory hosts, keyed by resource type: `thing`, `runner`, the built-in `service` step and
+ * handler, the record of a `maintenance` block, and `facts`.
  */
 export const memoryKinds: ReadonlyMap<string, Kind> = new Map(
-  [thingKind, runnerKind, serviceActionKind, maintenanceActionKind, factsKind].map((kind) => [
+  [thingKind, runnerKind, serviceKind, serviceActionKind, maintenanceActionKind, factsKind].map((kind) => [
     kind.type,
     kind,
   ]),
 );
 
-/** Simulates the output of `systemctl show` for the units in a script. Every unit is running and can be reloaded. */
-const simulateSystemctlShow = (command: string): string => {
+/** Simulates the output of `systemctl show` for the units in a script. Every unit can be reloaded. */
+const simulateSystemctlShow = (command: string, isStopped = false): string => {
+  const state = isStopped ? "ActiveState=inactive\nSubState=dead" : "ActiveState=active\nSubState=running";
   const units = [...new Set(command.match(/\bunit\d+\b/g))];
   return [
     "systemd\nlinks",
     ...units.map(
-      (unit) =>
-        `Id=${unit}.service\nLoadState=loaded\nActiveState=active\nSubState=running\nUnitFileState=enabled\nCanReload=yes`,
+      (unit) => `Id=${unit}.service\nLoadState=loaded\n${state}\nUnitFileState=enabled\nCanReload=yes`,
     ),
   ].join("\n\n");
 };
@@ -108,6 +109,8 @@ export interface MemoryHost {
   /** The contents of the host's `thing` objects, keyed by name. */
   readonly things: Map<string, string>;
   isDown: boolean;
+  /** Whether the units are reported as stopped instead of running. */
+  hasStoppedUnits?: boolean;
   /** The prefix of the commands that should fail, such as `put t0` or `service unit0`. */
   fails?: string;
   /** The password that logins must provide. If it is undefined, every login succeeds. */
@@ -136,7 +139,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
   const done: string[] = [];
   const reads: string[] = [];
   const execute = (address: string, command: string): string => {
-    const { things, machineId } = hosts.get(address)!;
+    const { things, machineId, hasStoppedUnits } = hosts.get(address)!;
     const [verb, name, content] = command.split(" ");
     switch (verb) {
       case "look":
@@ -158,7 +161,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         return "";
       default:
         // Actions have no object on a host (rule C10), but planning a reload reads the status of the service.
-        if (command.includes("systemctl show")) return simulateSystemctlShow(command);
+        if (command.includes("systemctl show")) return simulateSystemctlShow(command, hasStoppedUnits);
         if (command === factsScript.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
         if (!command.includes("/etc/machine-id")) throw new Error(`Unexpected command: ${command}`);
         return machineId === undefined ? "" : `machine ${machineId},,\n`;
