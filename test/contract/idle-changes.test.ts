@@ -2,7 +2,7 @@
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import { classifyEffect } from "../../src/engine/json/index.ts";
+import { ApplyEventRecorder, classifyEffect } from "../../src/engine/json/index.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 
 let embedded: EmbeddedFixture;
@@ -71,6 +71,15 @@ test.each<[string, Steps, Steps]>([
 ])("shows no change and runs no handler for %s", async (_, before, after) => {
   await apply(before);
   expect(await apply(after)).toEqual({ effects: [], runs: 1 });
+});
+
+test("does not report a run of a command that is disabled", async () => {
+  const step = (when: boolean) => `step "a" {\nwhen = ${when}\ncommand { run = "true" }\n}`;
+  await embedded.apply(step(true));
+  const outcome = await embedded.apply(step(false));
+  const recorder = new ApplyEventRecorder();
+  for (const event of embedded.events) recorder.event(event);
+  expect(recorder.results(outcome.plan, outcome).map(({ effect }) => effect)).toEqual(["forgotten"]);
 });
 
 test("shows only the earlier step if it changes another path", async () => {

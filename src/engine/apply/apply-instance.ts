@@ -5,6 +5,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type ApplyRequest, type ApplyResponse, runsOnce } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
 import { splitResourceAddress } from "../../values/address.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
 import { isObservable } from "../../values/schema/schema.ts";
@@ -213,7 +214,11 @@ export function handleApplyResponse(
       response.idle === "not_needed" ||
       (isSkippedHandler === true && (updates || decision.runEvidence?.cause !== undefined)),
     isUnplannedRun:
-      updates && runsOnce(type.name) && isIdle(decision) && !performedNoOperation(response.idle),
+      updates &&
+      runsOnce(type.name) &&
+      isIdle(decision) &&
+      !isSkipped(response.state) &&
+      !performedNoOperation(response.idle),
     ...(isSkippedHandler && { as: "update" }),
   });
 }
