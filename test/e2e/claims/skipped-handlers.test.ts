@@ -35,4 +35,19 @@ describeLab("a restart handler", () => {
     await expectSkip({ ...removed, conf: ["file", conf, "when = false"] }, "the service does not exist");
     await expectSkip({ ...removed, conf: ["file", conf] }, "the service does not exist");
   });
+
+  test("is skipped if systemd still runs a unit whose file has been removed", async () => {
+    const { run } = createStepRunner(lab, handler);
+    const file = unit.replace('name = "', 'path = "/etc/systemd/system/');
+    const steps = (meta: string): Steps => ({
+      file: ["file", file, meta],
+      app: ["service", 'name = "app"; running = true', meta],
+    });
+    const readPid = () => lab.hosts[0]!.must("systemctl show -p MainPID app");
+    await run(steps(""), "apply -auto-approve");
+    const pid = await readPid();
+    await run(steps("when = false"), "apply -auto-approve");
+    expect(await readPid()).toBe(pid);
+    await run(steps("when = false"), "plan -detailed-exitcode");
+  });
 });

@@ -19,6 +19,8 @@ export interface ServiceFacts {
    */
   readonly isLocalAlias?: true;
   readonly exists: boolean;
+  /** Whether the unit exists only until the next daemon-reload, because its file has been deleted. */
+  readonly isDeleted?: true;
   /**
    * The most similar unit name on the host, for a "did you mean" hint. It is set only if the service does not exist.
    */

@@ -1,4 +1,5 @@
 /** @module Manages systemd services with `systemctl`. See systemd.unit(5) and org.freedesktop.systemd1(5). */
+import { posix } from "node:path";
 import {
   excerpt,
   findClosestName,
@@ -27,8 +28,8 @@ export const offlineUnitsFunction = registerFragment(raw(offlineUnitsLibrary));
 const directories = script`${managedUnits} ${vendorUnits}`;
 
 /**
- * Returns a script that lists the host's unit files as `unit PATH` lines, for "did you mean" suggestions. It prints
- * nothing if all the given units exist.
+ * Returns a script that lists the host's unit files as `unit PATH` lines, for "did you mean" suggestions and
+ * {@link isDeleted}. It prints nothing if all the given units have a file.
  */
 const printUnitFiles = (units: readonly string[]): Script => script`[ ! -d /run/systemd/system ] ||
 for name in ${units.filter((unit) => !unit.includes("@"))}; do
@@ -45,6 +46,16 @@ function findSimilarUnit(unit: string, text: string): string | undefined {
   const files = [...text.matchAll(/^unit .*\/([\w:.-]+)$/gm)].map(([, name = ""]) => name);
   const near = findClosestName(short(unit), files.map(short));
   return unit.endsWith(".service") ? files.find((name) => short(name) === near) : near;
+}
+
+/**
+ * Checks whether the file of a loaded unit is gone, given the output of {@link printUnitFiles}. A pattern without matches
+ * is printed literally, so the output shows which directories and suffixes it covers.
+ */
+function isDeleted(fragment: string, text: string): boolean {
+  const files = [...text.matchAll(/^unit (.*)$/gm)].map(([, path = ""]) => posix.parse(path));
+  const { dir, base, ext } = posix.parse(fragment);
+  return files.some((one) => one.dir === dir && one.ext === ext) && files.every((one) => one.base !== base);
 }
 
 const properties = [
@@ -346,7 +357,10 @@ function parseSystemd(output: string, units: readonly string[]): readonly Servic
   }
   const linked = parseRunLevelLinks(links);
   return units.map((unit, i) => {
-    const facts = toServiceFacts(parseUnitProperties(blocks[i]!), linked, unit.replace(/\.service$/, ""));
+    const name = unit.replace(/\.service$/, "");
+    const facts = toServiceFacts(parseUnitProperties(blocks[i]!), linked, name);
+    if (facts.fragment && !linked.scripts.has(name) && isDeleted(facts.fragment, links))
+      return { ...facts, isDeleted: true };
     const similar = facts.exists ? undefined : findSimilarUnit(unit, links);
     return similar === undefined ? facts : { ...facts, similar };
   });

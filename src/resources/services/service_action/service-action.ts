@@ -139,12 +139,15 @@ function checkReload({
 const missingServiceError = (name: string, facts: ServiceFacts): Diagnostic =>
   errorAt("name", "service-not-found", "Service not found", describeMissingService(name, facts));
 
+/** An action begins with a daemon-reload, after which a running unit without a file is not found. */
+const isAvailable = ({ exists, isDeleted }: ServiceFacts): boolean => exists && !isDeleted;
+
 function listNeeds({
   config: { name, user_scope },
 }: ValidateRequest<ServiceActionSettings>): readonly HandlerNeed[] {
   if (typeof name !== "string" || user_scope instanceof Unknown) return [];
   const evaluate = (found: ReadResult<ServiceFacts>) =>
-    found.state === "present" && !found.facts.exists ? [missingServiceError(name, found.facts)] : [];
+    found.state === "present" && !isAvailable(found.facts) ? [missingServiceError(name, found.facts)] : [];
   const unit = qualifyName(name, { user_scope });
   return [
     { claims: [needRunningUnit(unit)], reason: "the configuration stops the service" },
@@ -179,7 +182,7 @@ function needRunningService({
   if (typeof name !== "string" || user_scope instanceof Unknown) return undefined;
   const reason = "the service is not running";
   const evaluate = (found: ReadResult<ServiceFacts>) =>
-    found.state === "present" && !(found.facts.exists && found.facts.running)
+    found.state === "present" && !(isAvailable(found.facts) && found.facts.running)
       ? [errorAt("name", "service-not-found", "Service not found", reason)]
       : [];
   return {
