@@ -3,7 +3,7 @@
  * an in-memory host, and then observes one more run.
  */
 import { expect, test } from "vitest";
-import { withRunWarnings } from "../../../provider/run-warnings.ts";
+import { withRunWarnings } from "../../../provider/adapters/run-warnings.ts";
 import { describeRowAction, type PlanRowContext } from "../../cli/render/circuits/planned-action-text.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getFields } from "../../values/nested-values.ts";
