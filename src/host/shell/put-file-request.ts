@@ -26,6 +26,8 @@ export interface PutFileRequest {
   readonly isSecret?: boolean;
   /** Whether to fail instead of writing a file whose content a later read would withhold (see `safety-checks.sh`). */
   readonly mustBeReadable?: boolean;
+  /** The user for whom the content adds an SSH key. The write fails if the file belongs to another account. */
+  readonly keyUser?: string;
   /** Whether to write to the target of a symbolic link at `path`. If false, the link itself is replaced. */
   readonly follow: boolean;
   /**

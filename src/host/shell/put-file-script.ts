@@ -155,7 +155,7 @@ trap 'exit 1' HUP INT TERM PIPE
 ${enterParent(path, follow, parents)}
 ${requireNoSquattedParent(request.directoryOwner ?? owner)}
 name=./$c3x_name
-${raw(inspectOldFile)}${request.isSecret ? distrustOldFile(owner) : raw("")}
+${raw(inspectOldFile)}${request.isSecret ? distrustOldFile(owner) : raw("")}${request.keyUser ? requireKeyOwner(request.keyUser) : raw("")}
 ${inPlace ? refuseInPlace : raw("")}
 umask 077
 ${sweep([path])}
@@ -189,6 +189,11 @@ export const hashContent = (content: ExpectedFileContent): string =>
 const refuseInPlace = raw(
   `[ -z "$c3x_shared" ] || [ -z "$old" ] || refuse "overwriting it in place is unsafe, because $(c3x_explain_writers)"`,
 );
+
+const requireKeyOwner = (user: string): Script => script`
+c3x_find_id passwd ${user}
+! c3x_find_key_owner "\${old_owner%:*}" || [ "$c3x_id" = " $c3x_key_owner" ] ||
+  refuse "it now belongs to another user (UID $c3x_key_owner). Find out who changed its path"`;
 
 const requireReadable = raw(`
 # shellcheck disable=SC2046 # Each field of the output is an argument.

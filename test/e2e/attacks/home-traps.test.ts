@@ -1,5 +1,5 @@
 /** A user who sabotages their own key file stops neither the loss of their access nor changes to other accounts (rule X6). */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";
@@ -98,11 +98,68 @@ describeLab("traps in a home directory", () => {
     const keys = trap.includes("site/keys") ? "mkdir keys && ln -s keys .ssh" : "mkdir .ssh";
     await sh(`set -e; useradd -m mal; chmod 755 ~mal; useradd -m -d /home/mal/site bob
       su - bob -c '${keys} && echo ${oldKey} >.ssh/authorized_keys'; su - mal -c '${trap}'; usermod -d ${home} mal`);
-    const path = `path = "${home}/.ssh/authorized_keys"`;
-    const byPath = keyStep("mal", newKey).replace("user =", `${path}\n user =`);
-    for (const step of [keyStep("mal", newKey), byPath])
+    for (const step of [keyStep("mal", newKey), keyStepAt(`${home}/.ssh/authorized_keys`)])
       expect(await run(step, 1)).toMatch(/symbolic\s+link/);
     expect(await readKeys("mal/site")).toBe(oldKey);
+  });
+
+  const nestedHomes = `set -e; useradd -m mal; chmod 755 ~mal; useradd -m -d /home/mal/site bob
+    usermod -d /home/mal/home mal; cd /home/mal`;
+  const keyFile = "/home/mal/home/.ssh/authorized_keys";
+  const fileStep = (path: string) => `step "f" {\n file {\n path = "${path}"\n content = "${newKey}"\n}\n}\n`;
+  const keyStepAt = (path: string) => keyStep("mal", newKey).replace("user =", `path = "${path}"\n user =`);
+
+  test("a link does not create .ssh in another account's home", async () => {
+    await sh(`${nestedHomes}; ln -s site home; chown -h mal home`);
+    const before = await sh("stat -c %y ~bob");
+    const directoryStep = 'step "d" {\n directory { path = "/home/mal/home/.ssh" }\n}\n';
+    const treeStep = 'step "t" {\n tree {\n path = "/home/mal/home/.ssh"\n source = "keys"\n}\n}\n';
+    mkdirSync(join(directory, "keys"));
+    writeFileSync(join(directory, "keys/authorized_keys"), newKey);
+    for (const step of [fileStep(keyFile), directoryStep, treeStep, keyStep("mal", newKey)]) {
+      const output = await run(step, 1);
+      expect(await sh("stat -c %y ~bob")).toBe(before);
+      expect(output).toMatch(/\.ssh\s+directory\s+of\s+the\s+user\s+bob/);
+    }
+  });
+
+  test.each([
+    ["a renamed home", "mv site home", keyStep("mal", newKey)],
+    ["a renamed home with root's .ssh", "chown -R root site/.ssh; mv site home", keyStepAt(keyFile)],
+    ["a renamed home without .ssh", "rm -r site/.ssh; mv site home", keyStepAt(keyFile)],
+    [
+      "a link with another name",
+      "mv site/.ssh site/k; ln -s site/k k",
+      keyStepAt("/home/mal/k/authorized_keys"),
+    ],
+  ])("%s does not add a key to another account", async (_, trap, step) => {
+    await sh(`${nestedHomes}; su - bob -c 'mkdir .ssh; echo ${oldKey} >.ssh/authorized_keys'; ${trap}`);
+    const refusal = /belongs\s+to\s+the\s+user\s+"?bob/;
+    expect(await run(step, step.includes("path") ? 1 : 0, "plan")).toMatch(refusal);
+    expect(await run(step, 1)).toMatch(refusal);
+    expect(await sh(`grep -rl '${newKey}' /home/mal || :`)).toBe("");
+  });
+
+  test("a home that is renamed just before the write does not receive the key", async () => {
+    // Conn3x runs chmod on the new .ssh directory, between its last read and the write.
+    await sh(`${nestedHomes}; install -d -o mal home; su - bob -c 'mkdir .ssh'
+      printf '%s\\n' '#!/bin/sh' '[ "$*" != "0700 ." ] || (cd /home/mal; mv home old; mv site home)' 'exec /bin/chmod "$@"' >/usr/local/bin/chmod
+      /bin/chmod 755 /usr/local/bin/chmod`);
+    const output = await run(keyStep("mal", newKey), 1).finally(() => sh("rm /usr/local/bin/chmod"));
+    expect(output).toMatch(/belongs\s+to\s+another\s+user/);
+    expect(await sh("ls -A /home/mal/home/.ssh /home/mal/old/.ssh | grep -c keys || :")).toBe("0");
+  });
+
+  test("revokes a key in a file of another account", async () => {
+    await sh(`${nestedHomes}; su - bob -c 'mkdir .ssh; echo ${newKey} >.ssh/authorized_keys'; mv site home`);
+    await run(keyStep("mal", newKey).replace("user =", 'state = "absent"\n user ='), 0);
+    expect(await readKeys("mal/home")).toBe("");
+  });
+
+  test("follows a link to root's .ssh in the user's own directory", async () => {
+    await sh("useradd -m mal && su - mal -c 'mkdir r1 && ln -s r1 current' && mkdir ~mal/r1/.ssh");
+    await run(fileStep("/home/mal/current/.ssh/known_hosts"), 0);
+    expect(await sh("cat ~mal/r1/.ssh/known_hosts")).toBe(newKey);
   });
 
   test("follows a link to the user's own directory", async () => {

@@ -24,6 +24,15 @@ c3x_is_trusted() {
   return 1
 }
 
+# c3x_find_key_owner [UID]
+# Sets $c3x_key_owner to the account for which sshd accepts a key file in the working directory: the file's owner UID, or for a
+# missing file or root's, the nearest owner of a directory. Fails if there is none, or if only trusted users can change the file.
+c3x_find_key_owner() {
+  c3x_key_owner=$c3x_nearest_owner
+  [ "${1:-0}" = 0 ] || c3x_key_owner=$1
+  [ -n "$c3x_key_owner" ] && { [ -n "$c3x_shared" ] || ! c3x_is_trusted "$c3x_key_owner"; }
+}
+
 # c3x_trust USERS
 # Also trusts these names or UIDs, which are separated by colons. Call it in a subshell.
 c3x_trust() { c3x_trusted_users=${c3x_trusted_users-}:$1 c3x_protected_uids=; }

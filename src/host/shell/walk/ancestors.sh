@@ -44,6 +44,7 @@ $c3x_f_names"
 #   c3x_owner           The UID of the directory's owner.
 #   c3x_directory_mode  Its mode in hexadecimal.
 #   c3x_nearest_user    The UID of the nearest untrusted owner, who may have chosen the default ACL and the group, or empty.
+#   c3x_nearest_owner   The UID of the nearest owner other than root, trusted or not, or empty.
 #   c3x_ancestors       The relative paths of the inspected directories.
 #   c3x_restricted      A word UID:GID:SEARCH for each directory that not every user may search, from DIR up to the last
 #                       directory that an untrusted user can modify. SEARCH is "x" if the group may search it.
@@ -62,7 +63,7 @@ c3x_check_ancestors() {
   set -- $(c3x_exec_stat "$c3x_f_uid_mode %g" "$@")
   [ $# -eq $((3 * c3x_levels)) ] || return 1
   c3x_owner=$1 c3x_directory_mode=$2 c3x_restricted="" c3x_passed="" c3x_enclosed="" c3x_squatters=
-  c3x_nearest_user=
+  c3x_nearest_user="" c3x_nearest_owner=
   c3x_clear_writers
   # Each iteration checks one directory: $1 is its UID, $2 its mode and $3 its GID. $c3x_below is the owner of the
   # subdirectory that was checked before it.
@@ -71,6 +72,7 @@ c3x_check_ancestors() {
     if [ -n "$c3x_below" ] && [ $((0x$2 & 0x200)) -ne 0 ]; then c3x_add_writers "$1" 0 "$3" "$c3x_at"
     else c3x_add_writers "$1" "$2" "$3" "$c3x_at" "$c3x_level"; fi
     [ -z "$c3x_added" ] || c3x_is_trusted "$1" || c3x_nearest_user=${c3x_nearest_user:-$1}
+    [ "$1" = 0 ] || c3x_nearest_owner=${c3x_nearest_owner:-$1}
     [ -z "$c3x_added" ] || c3x_restricted=$c3x_restricted$c3x_passed c3x_passed=
     if [ -n "$c3x_below" ] && c3x_is_squatter "$c3x_below" "$1" "$2"; then
       c3x_squatters="$c3x_squatters $c3x_below:${c3x_level%/..}"

@@ -43,16 +43,16 @@ c3x_enter() {
 # Like c3x_enter, for the directory that c3x_resolve has reached. It also fails if a user's link may not lead there.
 c3x_cd_physical() { c3x_enter "$1" && c3x_check_user_links; }
 
-# c3x_cd DIR
+# c3x_cd DIR [NAME]
 # Enters DIR and follows only safe links. Sets $c3x_reached to the physical path, and the variables of c3x_check_ancestors.
 # Returns 1 if DIR is unsafe or inaccessible, and 2 if it does not exist. Both set $c3x_reason. After status 2, $c3x_reached is the
-# part of the path that exists and $c3x_rest is the missing part.
-c3x_cd() { c3x_followed=0 c3x_user_links=; c3x_continue_to "$1"; }
+# part of the path that exists and $c3x_rest is the missing part. NAME is the entry of DIR that the caller is going to use.
+c3x_cd() { c3x_followed=0 c3x_user_links="" c3x_leaf=${2-}; c3x_continue_to "$1"; }
 
 # c3x_continue_to DIR
 # Like c3x_cd, but the links that have led to DIR still count.
 c3x_continue_to() {
-  c3x_reached=$1
+  c3x_reached=$1 c3x_rest=
   if cd -P -- "${1:-/}" 2>/dev/null && [ "$PWD" = "${1:-/}" ]; then c3x_check_ancestors "$1" && c3x_check_user_links; return; fi
   if c3x_resolve "$1"; then c3x_cd_physical "$c3x_reached"; return; else set -- $? "$c3x_reason"; fi
   # A user's link must not reveal which paths exist in a place that it may not lead to.
@@ -116,14 +116,14 @@ c3x_read_link() {
   c3x_note_link "$@"
 }
 
-# c3x_cd_create DIR
+# c3x_cd_create DIR [NAME]
 # Like c3x_cd, but creates missing directories with mode 0755 and counts them in $c3x_created. Returns 1 on failure.
 # If root creates a directory inside a user's directory, it transfers ownership to that user. This is safe because the
 # new directory is still empty and is the working directory.
 # If other users could have swapped the new directory, its owner and mode are verified. A non-empty directory is not
 # counted as created, because a concurrent step may have filled it.
 c3x_cd_create() {
-  c3x_cd "$1"
+  c3x_cd "$@"
   c3x_r=$?
   if [ $c3x_r -ne 2 ]; then return $c3x_r; fi
   [ ! -e "$c3x_reached/${c3x_rest%%/*}" ] && c3x_cd_physical "$c3x_reached" || return 1
@@ -144,7 +144,7 @@ c3x_cd_create() {
     if ! c3x_is_empty; then c3x_created=0
     elif [ -n "$c3x_new_owner" ]; then chown -- "$c3x_new_owner" . || return 1; fi
   done
-  c3x_check_ancestors "$c3x_reached"
+  c3x_check_ancestors "$c3x_reached" && c3x_check_user_links
 }
 
 # c3x_report_created NAME
@@ -169,13 +169,13 @@ c3x_remove_created() {
 # The other variables and the exit status are those of c3x_cd.
 c3x_cd_parent() {
   c3x_name=${1##*/} c3x_linked=
-  ${3:-c3x_cd} "${1%/*}" || return
+  ${3:-c3x_cd} "${1%/*}" "$c3x_name" || return
   while [ "$2" = y ] && [ -L "./$c3x_name" ]; do
     c3x_linked=y c3x_created=0
     c3x_read_link "$c3x_reached" "$c3x_name" || return
     case $c3x_link_target in /*) ;; *) c3x_link_target=$c3x_reached/$c3x_link_target ;; esac
     while :; do case $c3x_link_target in ?*/) c3x_link_target=${c3x_link_target%/} ;; *) break ;; esac; done
-    c3x_name=${c3x_link_target##*/}
+    c3x_name=${c3x_link_target##*/} c3x_leaf=${c3x_link_target##*/}
     # A user's link may lead to that user's directory in one of root's, so the directory itself is checked.
     [ -z "$c3x_user_links" ] || [ ! -d "$c3x_link_target" ] || c3x_name=.
     case $c3x_name in

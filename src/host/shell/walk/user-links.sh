@@ -5,7 +5,7 @@
 # because the user cannot rename it. The destination is checked from inside, so a race cannot change it.
 #
 # A .ssh directory is an exception, because sshd checks its owner: a user who can replace another account's key file still
-# cannot add a key to it. A path through .ssh must therefore end in a directory of the link's owner.
+# cannot add a key to it. A path through .ssh, even one that does not exist yet, must therefore not end in another account's directory.
 #
 # $c3x_user_links has a word for each such link on the current path. It lists the places that the link may lead to between
 # commas, each as a UID or as the DEVICE:INODE of a directory, and ".ssh" if the link is or is in such a directory.
@@ -54,11 +54,15 @@ c3x_refuse_link() { c3x_reason="resolves through the symbolic link $c3x_link_ref
 # $c3x_links_lead_anywhere for a path that Conn3x does not open itself.
 c3x_check_user_links() {
   [ -n "$c3x_links_lead_anywhere" ] || for c3x_places in $c3x_user_links; do
-    case $c3x_user_links$PWD/ in
-      *[,/].ssh[,/]*) case $c3x_places in *",$c3x_owner,"*) ;; *) c3x_refuse_link; return ;; esac ;;
-    esac
     # shellcheck disable=SC2046,SC2086 # Word splitting is intended: the names consist of dots, and stat prints four words for each.
     c3x_is_below_place $(c3x_exec_stat "$c3x_f_uid_mode %g %d:%i" $c3x_ancestors) || c3x_refuse_link || return
+    case $c3x_user_links$PWD/$c3x_rest/$c3x_leaf/ in *[,/].ssh[,/]*) ;; *) continue ;; esac
+    # The added comma lets an empty owner match, which means that all directories belong to root.
+    case ,$c3x_places in *",$c3x_nearest_owner,"*) continue ;; esac
+    c3x_x=$(c3x_print_account passwd "$c3x_nearest_owner") c3x_cause=unsafe-path
+    c3x_x=${c3x_x:-$c3x_nearest_owner}
+    c3x_reason="resolves through another user's symbolic link to a .ssh directory of the user ${c3x_x%%:*}, which could grant a login as that user. Use the path without the link, or give $PWD to the link's owner"
+    return 1
   done
 }
 

@@ -59,6 +59,7 @@ import {
 } from "./additional-key-files.ts";
 import { claimKeys } from "./claims.ts";
 import {
+  addsLines,
   editKeys,
   findDeclaredEntries,
   formatKeyOptions,
@@ -181,13 +182,26 @@ function checkSettings(settings: Config<AuthorizedKeySettings>): readonly Diagno
   return [errorAt("key", "conflicting-key-options", "Conflicting key options", detail)];
 }
 
+const isUntrustedHome = ({ user, path }: Pick<AuthorizedKeyStepValues, "user" | "path">, login?: string) =>
+  path === null && user !== "root" && user !== login;
+
+/** Refuses to add a key to another account's file, which sshd would accept for that account instead of the user. */
+function checkFileOwner(
+  { ownerNames = [], lines }: UserAuthorizedKeysFiles,
+  desired: AuthorizedKeyStepValues,
+) {
+  if (ownerNames.length === 0 || ownerNames.includes(desired.user) || !addsLines(lines, desired))
+    return undefined;
+  const detail = `The key cannot be added, because ${locateKeyFile(desired)} or its directory belongs to the user ${excerpt(ownerNames[0]!)}, so the key could grant a login as that user. Check the path, and make ${desired.user} the owner if it is correct.`;
+  return errorAt("user", "file-edit-blocked", "Cannot edit the file", detail);
+}
+
 /** A user can make their own file unreadable, so the plan only warns about that file. The apply then fails for this step. */
 function reportUnreadableKeyFile(request: ReadFailureRequest<AuthorizedKeySettings>) {
   const { settings, failure, phase, context } = request;
   if (phase === "delete" && !addsKeys(settings)) return [];
   const problems = refuseUnreadableFile(locateKeyFile(settings), request);
-  const isTrusted = settings.user === "root" || settings.user === context?.login?.user;
-  if (phase !== "plan" || settings.path !== null || isTrusted) return problems;
+  if (phase !== "plan" || !isUntrustedHome(settings, context?.login?.user)) return problems;
   if (failure.state !== "unreadable" || failure === notKnownYet || failure.cause === "search-denied")
     return problems;
   const detail = `On the host, ${locateKeyFile(settings)} ${failure.why}. The keys cannot be changed until this is fixed.`;
@@ -208,6 +222,10 @@ function checkPlan({
   if (!hasKnownKeySettings(planned)) return warnAboutSharedPath(facts, planned);
   const existing = checkExistingKeyOptions(facts, planned, prior);
   if (existing !== undefined) return [existing];
+  const foreign = checkFileOwner(facts, planned);
+  // A user who renames their home directory must not block the plan for other accounts (rule X6).
+  if (foreign !== undefined)
+    return [isUntrustedHome(planned, context.login?.user) ? { ...foreign, severity: "warning" } : foreign];
   return [
     ...warnAboutLoginKey(planned, facts, context, prior),
     ...warnAboutOtherSteps(planned, context),
@@ -270,8 +288,8 @@ function applyKeys({
   prior,
   ownership,
 }: ApplyRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
-  const existing = checkExistingKeyOptions(facts, desired, prior);
-  if (existing !== undefined) return [asRefusal(existing)];
+  const problem = checkExistingKeyOptions(facts, desired, prior) ?? checkFileOwner(facts, desired);
+  if (problem !== undefined) return [asRefusal(problem)];
   if (desired.state !== "absent" || !isHomeMissing(facts))
     return writeKeys(desired, facts, prior && withCreatedKeys(prior, facts, ownership), ownership);
   const advice = 'If the user has no home directory, set "path" to the authorized keys file.';
@@ -341,7 +359,9 @@ function writeKeys(
   const removesLines = filesWithRevokedKeys.length > 0 || facts.lines.some(({ text }) => !after.has(text));
   const problem = checkRevocation(facts, desired, getPriorForFile(facts.path));
   return [
-    ...edits,
+    ...edits.map((edit) =>
+      edit.do === "put" && addsLines(facts.lines, desired) ? { ...edit, keyUser: desired.user } : edit,
+    ),
     ...filesWithRevokedKeys.flatMap(({ path, found }) =>
       found.state === "present"
         ? editSshFile(path, found.facts, (lines) => revokeKeys(lines, desired, getPriorForFile(path)))

@@ -78,6 +78,12 @@ export function editKeys(
   return insertLines(remainingLines, [...desiredLines]);
 }
 
+/** Checks whether {@link editKeys} adds a line, as opposed to only revoking keys. */
+export const addsLines = (lines: readonly TextLine[], desired: AuthorizedKeysEditSettings): boolean =>
+  desired.state !== "absent" &&
+  subtractStrings(parseDeclaredKeys(desired).map(formatKeyLine), parseKeyEntries(lines).map(formatKeyLine))
+    .length > 0;
+
 /**
  * Removes revoked keys from a secondary key file, such as `authorized_keys2`. If the step restricts a key with options
  * such as `from=`, copies of that key with different options are removed too, because they would bypass the

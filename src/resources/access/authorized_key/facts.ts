@@ -57,6 +57,8 @@ export interface UserAuthorizedKeysFiles extends OpensshFileFacts {
   readonly others: readonly AdditionalKeyFile[];
   /** Whether sshd ignores the managed key file because `AuthorizedKeysFile` does not list it. */
   readonly isIgnored: boolean;
+  /** The names of the account that the file belongs to, if that may be another one than the step's user. */
+  readonly ownerNames?: readonly string[];
   /** The paths whose owner or mode makes sshd ignore the managed key file. They are not read if the step sets `path`. */
   readonly unsafePaths?: readonly UnsafeKeyPath[];
   /**
@@ -76,7 +78,7 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
         const [user] = splitHomeLocation(location) ?? [];
         return lines([
           buildSshFileQuery(location),
-          ...(user ? [script`c3x_print_other_key_files ${user}`] : []),
+          user ? script`c3x_print_other_key_files ${user}` : script`c3x_print_key_owner ${location}`,
         ]);
       }),
       lines([sshFileFunctions, raw(otherKeyFilesLibrary)]),
@@ -90,6 +92,7 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
         facts: {
           ...primaryFile.facts,
           others: parseOtherKeyFiles(record, primaryFile.facts),
+          ownerNames: record.lines("owner"),
           isIgnored: record.has("ignored"),
           unsafePaths: record.has("lax") || record.has("ignored") ? [] : parseUnsafePaths(record),
         },

@@ -4,6 +4,16 @@
 # sshd is given a dummy client address (RFC 5737) so that Match Address blocks do not apply. Globs in the paths are
 # expanded, as in OpenSSH 10.
 
+# c3x_print_key_owner PATH [UID]
+# Prints the section "owner" with all names of the account that c3x_find_key_owner finds for PATH, unless it has this UID.
+c3x_print_key_owner() (
+  c3x_cd_parent "$1" y || { [ $? -eq 2 ] && c3x_enter "$c3x_reached"; } || exit 0
+  c3x_find_key_owner "$([ -n "$c3x_rest" ] || c3x_exec_stat %u "./$c3x_name" 2>/dev/null)" || exit 0
+  [ "$c3x_key_owner" != "${2-}" ] || exit 0
+  c3x_section owner
+  { grep "^[^:]*:[^:]*:$c3x_key_owner:" /etc/passwd || getent passwd "$c3x_key_owner" || echo "$c3x_key_owner"; } | cut -d: -f1
+)
+
 # c3x_print_other_key_files USER
 # Prints the additional key files that sshd reads for USER, such as authorized_keys2. For each file, the output section
 # "other" contains SCOPE PATH, and "other N" contains the content if the file exists. Prints the section "ignored" if
@@ -12,6 +22,7 @@
 c3x_print_other_key_files() {
   [ -n "$c3x_entry" ] || return 0
   c3x_key_user=$1 c3x_number=0 c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys
+  c3x_print_key_owner "$c3x_own" "${c3x_entry%%:*}"
   c3x_patterns=$(sshd -T -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>/dev/null </dev/null |
     sed -n -e 's/^authorizedkeysfile //p' -e 's/^strictmodes no$/%lax/p')
   case $c3x_patterns in *%lax*) c3x_section lax; c3x_patterns=${c3x_patterns%%"%lax"*}${c3x_patterns#*"%lax"} ;; esac
