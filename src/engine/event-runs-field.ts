@@ -1,7 +1,7 @@
 /** @module Determines the `runs` field of a handler's progress events, for every engine. */
 
 import { unmarkIdle } from "../revision/forecast.ts";
-import { decideHandlerRun } from "../revision/handlers/decide-handler-run.ts";
+import { decideHandlerRun, runsInDeletion } from "../revision/handlers/decide-handler-run.ts";
 import type { ActionChange } from "../revision/handlers/maintenance-change.ts";
 
 /**
@@ -15,10 +15,10 @@ export function getHandlerRunsField(
   event: "create" | "update" | "delete",
   wasAdopted: boolean,
 ): boolean | undefined {
+  if (event === "delete") return runsInDeletion(decideHandlerRun(change)) || undefined;
   // An idle handler runs after all if a step changes the host. If it does not, its event is an update.
   const { onboarding, ...decision } = unmarkIdle(change.decision);
   const { outcome, moment, obstacle } = decideHandlerRun({ ...change, decision });
-  if (event === "delete") return moment === "before_steps" || moment === "after_steps" || undefined;
   if (outcome === "skipped" && obstacle?.isCertain) return false;
   if (event === "update") return moment === "update" || undefined;
   if (onboarding?.outcome === "recorded") return moment === "create" && !wasAdopted;

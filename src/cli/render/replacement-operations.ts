@@ -38,6 +38,8 @@ const isReplaced = ({ decision }: PlannedChange): boolean => decision.action ===
 function getActionVerb(change: PlannedChange): string {
   const { action } = change.decision;
   if (change.role === "handler")
-    return decideHandlerRun(change).outcome === "skipped" ? "update (without running)" : "run";
+    return action === "update" && decideHandlerRun(change).outcome === "skipped"
+      ? "update (without running)"
+      : "run";
   return action === "replace" ? "create the new object of" : action;
 }

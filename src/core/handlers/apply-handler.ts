@@ -11,7 +11,6 @@ import { runsInPlace } from "../../revision/handlers/compare-triggers.ts";
 import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { hasOnlyOnboardedRevisions } from "../../revision/handlers/markers.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
-import type { Decision } from "../../revision/plan-decision.ts";
 import { assignRevision } from "../../revision/revision.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -44,23 +43,23 @@ export async function applyHandler(
   kind: ActionKind,
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
-  const { planned, decision } = request;
-  const isFinal = decideAtApply(request, decision?.runEvidence).cause === "final_run";
-  await discardAbandonedFiles(context, request, isFinal);
-  if (isFinal) return applyFinalRun(context, kind, request);
+  const { planned } = request;
+  const { outcome, cause } = decideAtApply(request);
+  await discardAbandonedFiles(context, request, cause === "final_run");
+  if (cause === "final_run") return applyFinalRun(context, kind, request);
   if (isNull(planned)) return deleteAction(context, kind, request);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   try {
-    const notified = decideAtApply(request);
-    const isPending = notified.outcome !== "skipped";
-    const run = isPending ? decideAtApply(request, await confirmObstacle(context, kind, request)) : notified;
+    const isPending = outcome !== "skipped";
     const settings = withWriteOnly(kind.schema, plainObject(planned), request.config);
-    const skip =
-      run.outcome === "skipped"
-        ? isPending && notNeeded
+    const skip = !isPending
+      ? undefined
+      : (await hasObstacle(context, kind, request))
+        ? notNeeded
         : await runAction(context, kind, request, { settings, login: getSshBlock(planned) }, progress);
     await discardSavedFiles(context, request, isPending);
-    const recorded = await recordAction(context, kind, request, !isPending);
+    // The revision of a new `before` action triggers the `after` actions, so it must pass on a change.
+    const recorded = await recordAction(context, kind, request, !isPending && cause !== "state_only");
     return { ...recorded, diagnostics: progress.warnings, ...skip };
   } catch (error) {
     return prependDiagnostics(progress.warnings, failureResponse(request, toDiagnostic(error)));
@@ -69,23 +68,30 @@ export async function applyHandler(
 
 /**
  * Repeats the decision of the plan with the final triggers. A replacement arrives as a deletion and a creation, and plain
- * OpenTofu and Terraform send no decision.
+ * OpenTofu and Terraform send no decision. The obstacle is left to {@link hasObstacle}.
  */
-function decideAtApply(request: ApplyRequest, found?: RunEvidence): HandlerRun {
-  const { type, prior: before, planned: after, decision: planned } = request;
+function decideAtApply({ type, prior: before, planned: after, decision: planned }: ApplyRequest): HandlerRun {
   const action = isNull(after) ? "delete" : isNull(before) ? "create" : "update";
+  const { cause, isFinal, obstacle } = planned?.runEvidence ?? {};
   const hasLostStep =
     action === "update" && !isBeforeAction(after) && runsInPlace(plainObject(before), plainObject(after));
-  const cause = hasLostStep ? "lost_step" : action === "create" ? planned?.runEvidence?.cause : undefined;
+  const runEvidence: RunEvidence = {
+    cause: hasLostStep ? "lost_step" : action === "create" ? cause : undefined,
+    ...(isFinal && !obstacle?.isCertain && { isFinal }),
+  };
+  const decision = { ...noChangeDecision, action, runEvidence } as const;
   // A step that has changed the host contrary to the plan still notifies its handlers.
-  const onboarding =
+  const isUnchanged =
     action === "create" &&
     planned?.onboarding?.outcome === "recorded" &&
-    hasOnlyOnboardedRevisions(getFields(after)!.get("triggers")!)
-      ? { onboarding: planned.onboarding }
-      : {};
-  const decision: Decision = { ...noChangeDecision, ...onboarding, action, runEvidence: { ...found, cause } };
-  return decideHandlerRun({ type, before, after, decision });
+    hasOnlyOnboardedRevisions(getFields(after)!.get("triggers")!);
+  const onboarding = isUnchanged ? planned.onboarding : undefined;
+  return decideHandlerRun({
+    type,
+    before,
+    after,
+    decision: onboarding ? { ...decision, onboarding } : decision,
+  });
 }
 
 async function recordAction(
@@ -134,17 +140,16 @@ async function applyFinalRun(
   }
 }
 
-/** Returns the obstacle of the plan with its certainty now. For an unmet need with a check, the host decides (rule C20). */
-async function confirmObstacle(
+/** Checks whether the obstacle that the plan has found holds. For an unmet need with a check, the host decides (rule C20). */
+async function hasObstacle(
   context: ProviderContext,
   kind: ActionKind,
   { decision, planned }: ApplyRequest,
-): Promise<RunEvidence> {
-  const obstacle = decision?.runEvidence?.obstacle;
-  if (obstacle?.need === undefined) return obstacle ? { obstacle } : {};
-  const check = kind.needs!(toConfigRequest(kind, plainObject(planned)))[obstacle.need]?.check;
-  const isCertain = check ? await reportsProblem(context, getSshBlock(planned), check) : obstacle.isCertain;
-  return { obstacle: { ...obstacle, isCertain } };
+): Promise<boolean> {
+  const { need, isCertain = false } = decision?.runEvidence?.obstacle ?? {};
+  const check =
+    need === undefined ? undefined : kind.needs!(toConfigRequest(kind, plainObject(planned)))[need]?.check;
+  return check ? reportsProblem(context, getSshBlock(planned), check) : isCertain;
 }
 
 async function reportsProblem(

@@ -2,7 +2,7 @@
 
 import { toDisplayed } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
-import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
+import { decideHandlerRun, runsInDeletion } from "../../revision/handlers/decide-handler-run.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
@@ -26,9 +26,9 @@ export function describeRun(change: PlannedObjectChange): RunEffect | undefined 
   const { type, before, after } = change;
   const kind = kinds.get(type);
   if (kind === undefined || leavesHostUnchanged(type)) return undefined;
-  const moment = kind.role === "action" ? decideHandlerRun(change).moment : undefined;
-  if (moment === undefined && !reboots(change)) return undefined;
-  const fields = getFields(moment === "before_steps" || moment === "after_steps" ? before : after)!;
+  const run = kind.role === "action" ? decideHandlerRun(change) : undefined;
+  if (run ? run.outcome === "skipped" : !reboots(change)) return undefined;
+  const fields = getFields(run && runsInDeletion(run) ? before : after)!;
   const entries = [...fields].map(([name, value]) => [
     name,
     isUnknown(value) ? "(known after apply)" : toPlain(value),

@@ -50,6 +50,7 @@ need in doubt      | may_run first_run create      | create                   | 
 image              | skipped image                 | create:false             | yes   | 0    | will be skipped because the host is an image
 first before       | skipped state_only            | create:false             | no    | 0    | only the state will be updated
 before             | runs maintenance before_steps | delete:true create:false | yes   | 1    | will run first because conf will change
+idle before        | skipped idle                  | delete update            | yes   | 0    | will be skipped because its "when" condition is false
 after              | runs triggers create          | delete create            | yes   | 1    | will run to end the maintenance
 `;
 
@@ -128,6 +129,10 @@ const cases: Record<string, Case> = {
   image: { run: image },
   "first before": { run: maintained(1, "before") },
   before: { given: [maintained(1, "before")], run: maintained(2, "before") },
+  "idle before": {
+    given: [maintained(1, "before")],
+    run: maintained(1, "before").replace("maintenance ", `${unit(true)}maintenance `),
+  },
   after: { given: [maintained(1, "after")], run: maintained(2, "after") },
 };
 

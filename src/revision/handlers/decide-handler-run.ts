@@ -77,3 +77,7 @@ export function decideHandlerRun(change: ActionChange): HandlerRun {
     own,
   );
 }
+
+/** Checks whether the deletion of an instance runs the handler, which then has only its stored settings. */
+export const runsInDeletion = ({ moment }: HandlerRun): boolean =>
+  moment === "before_steps" || moment === "after_steps";
