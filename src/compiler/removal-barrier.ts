@@ -11,7 +11,7 @@ import { findReferences } from "../lang/eval/references.ts";
 import { printExpression } from "../lang/hcl/print/print.ts";
 import type { Expression } from "../lang/hcl/syntax-tree.ts";
 import { memoize } from "../values/memoize.ts";
-import { computeSha256 } from "../values/sha256.ts";
+import { computeShortHash } from "../values/sha256.ts";
 import { getLocalValues, isStaticExpression } from "./check/provider-dependency.ts";
 import { hostsLocalName } from "./generated-names.ts";
 import { buildAt } from "./lower/syntax-builder.ts";
@@ -62,7 +62,7 @@ export function buildBarrierInput(circuit: Circuit, configuration: Configuration
     names.push(`${address} ${text}`);
     if (isListed) keys.set(text, listKeys(forEach));
   }
-  const steps = build.string(computeSha256(names.join("\n")).slice(0, 16));
+  const steps = build.string(computeShortHash(names.join("\n")));
   return keys.size === 0
     ? steps
     : build.call("sha1", build.call("jsonencode", build.tuple([steps, ...keys.values()])));

@@ -262,6 +262,10 @@ const pendingWork: Partial<Record<ChangeReasonKind, { readonly name: string; rea
 export const getPendingWork = ({ reasons }: Decision) =>
   reasons.map(({ kind }) => pendingWork[kind]).find(Boolean);
 
+/** Checks whether `-replace` names the instance. */
+export const isRequested = ({ reasons }: Decision): boolean =>
+  reasons.some(({ kind }) => kind === "requested");
+
 /** Checks whether `-replace` deletes an object and creates it again under the same identity. */
 export const recreatesObject = (decision: Decision | undefined): boolean =>
-  decision?.requiresReplace.length === 0 && decision.reasons.some(({ kind }) => kind === "requested");
+  decision?.requiresReplace.length === 0 && isRequested(decision);

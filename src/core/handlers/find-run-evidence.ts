@@ -12,6 +12,7 @@ import {
 } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
+import { isRequested } from "../../revision/plan-decision.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
@@ -106,9 +107,7 @@ function listNeeds(change: Change): readonly HandlerNeed[] {
   const { type, decision, after, mayContradict } = change;
   const kind = kinds.get(type);
   if (kind?.role !== "action" || kind.needs === undefined || mayContradict || isNull(after)) return [];
-  const isRequired =
-    !isNull(getFields(after)!.get("maintenance")!) ||
-    decision.reasons.some(({ kind }) => kind === "requested");
+  const isRequired = !isNull(getFields(after)!.get("maintenance")!) || isRequested(decision);
   return appliesObject(change) && !isRequired ? kind.needs(toConfigRequest(kind, plainObject(after))) : [];
 }
 

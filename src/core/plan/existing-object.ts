@@ -1,6 +1,5 @@
 /** @module Describes an object that a planned create finds on the host. */
 
-import { createHash } from "node:crypto";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -8,6 +7,7 @@ import { buildApplyOperations, observeObject } from "../../resources/framework/s
 import { containsAnyMark, withMark } from "../../values/marks.ts";
 import { isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { computeShortHash } from "../../values/sha256.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import {
   findIgnoredOnAdoption,
@@ -18,7 +18,7 @@ import { getExistence } from "../read/step-facts.ts";
 import type { PlanCheckResult } from "./plan-check-result.ts";
 
 const hashNames = (names: readonly string[]): string =>
-  names.length === 0 ? "" : createHash("sha256").update(JSON.stringify(names)).digest("hex").slice(0, 16);
+  names.length === 0 ? "" : computeShortHash(JSON.stringify(names));
 
 /**
  * Determines whether the object to be created already exists on the host and, if so, whether it is in the desired

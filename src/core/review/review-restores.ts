@@ -3,7 +3,7 @@
 import { kinds } from "../../resources/index.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
 import type { RunObstacle } from "../../revision/handlers/run-evidence.ts";
-import { unrestorableNote } from "../../revision/plan-decision.ts";
+import { isRequested, unrestorableNote } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { appliesObject } from "../forecast/instance-transition.ts";
@@ -41,7 +41,7 @@ export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip
       if (listRestoringHandlers(step.before)?.includes(name)) yield markUnrestorable(step);
     const isReverted =
       steps.length > 0 && steps.every((one) => one.decision.isRestored && isUpToDate(one.decision));
-    if (canSkip && isReverted && !decision.reasons.some(({ kind }) => kind === "requested"))
+    if (canSkip && isReverted && !isRequested(decision))
       yield [handler, { runEvidence: { ...decision.runEvidence, obstacle } }] as const;
   }
 }

@@ -6,12 +6,11 @@ import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
 import { ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isCertainlyKept, recreatesObject } from "../../revision/plan-decision.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter } from "../event.ts";
-import { drainsRemovedHost } from "../maintenance/actions.ts";
 import { isFinalRun, objectName, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import { goneHostAdvice, isOnGoneHost } from "../plan/stored/plan-deletions.ts";
 import {

@@ -3,11 +3,10 @@
  * follow, ordered by step, by host batch or by host. Deposed objects are deleted last.
  */
 
-import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
-import { drainsRemovedHost } from "../maintenance/actions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun, toActionChange } from "../plan/planned-instance.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";

@@ -2,14 +2,17 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { getActionPhase, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import {
+  drainsRemovedHost,
+  getActionPhase,
+  runsBeforeAction,
+} from "../../revision/handlers/maintenance-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, isUnknown } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
-import { drainsRemovedHost } from "../maintenance/actions.ts";
 import { describeHostsInMaintenance, warnPerBlock } from "../maintenance/block-warnings.ts";
 import {
   findHostsInMaintenance,

@@ -1,9 +1,12 @@
 /** @module Adds the hosts that an apply has left in maintenance to its outcome. */
 
-import { getActionPhase, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import {
+  drainsRemovedHost,
+  getActionPhase,
+  runsBeforeAction,
+} from "../../revision/handlers/maintenance-change.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
-import { drainsRemovedHost } from "./actions.ts";
 import { summarizeMaintenance } from "./block-warnings.ts";
 import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
 

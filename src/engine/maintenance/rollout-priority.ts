@@ -2,13 +2,12 @@
 
 import { providerSchema } from "../../core/index.ts";
 import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
-import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
+import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries } from "../../values/schema/schema.ts";
 import { isNull } from "../../values/value.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
-import { drainsRemovedHost } from "./actions.ts";
 import { type ChangeOnHost, findPendingAfterActions, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**

@@ -8,6 +8,7 @@ import type { Resource } from "../../compiler/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withRunEvidence } from "../../revision/handlers/run-evidence.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
+import { isRequested } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { unmarkDeep } from "../../values/marks.ts";
 import { getPath, isWhollyKnown, setPath } from "../../values/nested-values.ts";
@@ -15,8 +16,6 @@ import { at } from "../../values/path.ts";
 import { displayName } from "../../values/step-name.ts";
 import { nullValue, type Value } from "../../values/value.ts";
 import type { PlannedChange } from "../plan.ts";
-
-const isRequested = ({ reasons }: Decision): boolean => reasons.some(({ kind }) => kind === "requested");
 
 /** Returns a planned handler without the attributes that only the apply determines. */
 const withoutGeneratedValues = (planned: Value): Value =>

@@ -5,6 +5,7 @@
 
 import { isIdle } from "../forecast.ts";
 import { isRecordedWithoutRunning } from "../onboarding-decision.ts";
+import { isRequested } from "../plan-decision.ts";
 import { hasUnknownCondition, isSkipped } from "../skipped-instances.ts";
 import { maintenanceRecordType } from "./maintenance-action.ts";
 import { type ActionChange, getActionPhase, runsBeforeAction } from "./maintenance-change.ts";
@@ -70,7 +71,7 @@ export function decideHandlerRun(change: ActionChange): HandlerRun {
   if (action === "update" || type === maintenanceRecordType || getActionPhase(change) === "before")
     return skip("state_only");
   // Any other creation runs the handler (rule C9).
-  if (reasons.some(({ kind }) => kind === "requested")) return run("requested", own);
+  if (isRequested(decision)) return run("requested", own);
   if (reasons.some(({ kind }) => kind === "pending" || kind === "maintenance")) return run("pending", own);
   return run(
     action === "create" && reasons.every(({ kind }) => kind === "create") ? "first_run" : "triggers",

@@ -35,3 +35,7 @@ export function runsBeforeAction(change: Omit<ActionChange, "after">): boolean {
     type.endsWith("_action") && getMaintenancePhase(before) === "before" && !wasSkipped(getFields(before))
   );
 }
+
+/** Checks whether a change runs a `before` action for a host that leaves its circuit or is destroyed. */
+export const drainsRemovedHost = (change: Omit<ActionChange, "after">): boolean =>
+  change.decision.action === "delete" && runsBeforeAction(change);

@@ -5,9 +5,9 @@
 
 import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
+import { drainsRemovedHost } from "../../../revision/handlers/maintenance-change.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
-import { drainsRemovedHost } from "../../maintenance/actions.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import { toTargetAddresses } from "../plan/targets.ts";

@@ -1,6 +1,7 @@
 /** @module Names and creates the tables that Conn3x keeps next to the state table. OpenTofu ignores them. */
-import { createHash } from "node:crypto";
+
 import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
+import { computeShortHash } from "../../../values/sha256.ts";
 import { getSqlState, type PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 import { formatTableName } from "./pg-table.ts";
@@ -26,7 +27,7 @@ const rowSecurityQuery = "SELECT 1 FROM pg_class WHERE oid = $1::regclass AND re
 export function formatCompanionName(settings: PgSettings, { suffix }: CompanionTable): string {
   const name = `${settings.table}_conn3x_${suffix}`;
   if (Buffer.byteLength(name) <= 63) return formatTableName({ ...settings, table: name });
-  const hash = createHash("sha256").update(settings.table).digest("hex").slice(0, 16);
+  const hash = computeShortHash(settings.table);
   return formatTableName({ ...settings, table: `conn3x_${suffix}_${hash}` });
 }
 

@@ -10,6 +10,7 @@ import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { journalPath, remoteStatePrefix } from "../../../platform/files/state-paths.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
+import { computeShortHash } from "../../../values/sha256.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { joinTextParts } from "../encode-text.ts";
 import { createFileJournalStorage } from "../journal/file-journal-storage.ts";
@@ -92,7 +93,7 @@ const retryInterval = 1000;
  *   name.
  */
 export function createRemoteBackend(type: string, identity: string, server: StateServer): StateBackend {
-  const id = createHash("sha256").update(identity).digest("hex").slice(0, 16);
+  const id = computeShortHash(identity);
   /** The base path from which the journal and local lock paths are derived. No file is created at this path. */
   const localPath = `${localDirectory}/${remoteStatePrefix(type, server.workspace ?? defaultWorkspace)}${id}`;
   const { name, segments } = server;

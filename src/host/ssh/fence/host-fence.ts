@@ -2,8 +2,10 @@
  * @module Keeps the holder of an outdated lease from changing a host. The controller stops sending requests once it has
  * noticed the loss. A paused controller has not, so each change also starts with the check of `fence.sh`.
  */
-import { createHash, randomBytes } from "node:crypto";
+
+import { randomBytes } from "node:crypto";
 import { once } from "../../../values/memoize.ts";
+import { computeShortHash } from "../../../values/sha256.ts";
 import { raw } from "../../shell/script.ts";
 import { registerLibrary } from "../../shell/shared-script-fragments.ts";
 import { HostError, printableExcerpt } from "../host-error.ts";
@@ -46,7 +48,7 @@ export class HostFence {
     this.#host = host;
     this.#lost = lost;
     this.#maxWait = Math.ceil(maxWait);
-    const id = createHash("sha256").update(scope).digest("hex").slice(0, 16);
+    const id = computeShortHash(scope);
     this.#check = `${getLibrary()}\nc3x_fence ${id} ${token} ${this.#maxWait} ${this.#marker}`;
   }
 
