@@ -57,7 +57,7 @@ export async function skipUntriggeredHandler(
     priorPrivate,
   });
   if (hasErrors(response.diagnostics) || requiresReplace.length > 0) return undefined;
-  // The final run of a handler that has lost its last trigger is an update, which does not force replacement.
+  // A handler that has lost its last step runs in an update, which does not force replacement.
   if (decision.runEvidence?.cause && response.decision.runEvidence?.cause) return undefined;
   if (valuesEqual(planned, prior)) return { state: prior, private: priorPrivate, diagnostics: [] };
   return provider.applyResource({

@@ -41,7 +41,7 @@ export const stepTriggers = stringMap({
 /**
  * The `plan.modify` hook for handlers. A handler runs when its resource is created, so changed triggers force
  * replacement (rule C9). The exception is the removal of its last notifying step. The replacement would then be
- * skipped, so an in-place update runs the handler one final time.
+ * skipped, so an in-place update runs the handler.
  */
 export function runAgainOnTriggers<S extends { readonly triggers: typeof actionTriggers }>(
   request: ModifyRequest<S>,

@@ -5,8 +5,8 @@ import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-
 import { Unknown } from "../../values/value.ts";
 import { skippedRevision } from "./markers.ts";
 
-/** Checks whether a handler must run one final time because the last step that notified it has been removed. */
-const needsFinalRun = (before: PlainObject, after: PlainObject): boolean =>
+/** Checks whether a handler must run because the last step that notified it has been removed. */
+const losesLastStep = (before: PlainObject, after: PlainObject): boolean =>
   after.when === false &&
   mayRun(before, after) &&
   hasRemovedTrigger(before.triggers ?? null, after.triggers ?? null);
@@ -33,7 +33,7 @@ function hasRemovedTrigger(before: Plain, after: Plain): boolean {
 export function runsInPlace(before: PlainObject, after: PlainObject): boolean {
   const [stored, now] = [before.triggers ?? null, after.triggers ?? null];
   if (areTriggersEquivalent(stored, now)) return false;
-  return needsFinalRun(before, after) || (mayRun(before, after) && hasDisabledStep(stored, now));
+  return losesLastStep(before, after) || (mayRun(before, after) && hasDisabledStep(stored, now));
 }
 
 /**

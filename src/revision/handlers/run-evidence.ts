@@ -12,7 +12,7 @@ export interface RunObstacle {
   readonly cause: "unmet_need" | "image" | "inherited" | "restored" | "missed_removal";
   /** A clause that can follow "because" or "if". */
   readonly reason: string;
-  /** If it is false, the apply reads the host, and runs the handler unless the reason holds. */
+  /** If it is false, the apply reads the host, and runs the handler unless the reason holds. That applies to a need with a `check`. */
   readonly isCertain: boolean;
   /** The position of an unmet need in the result of the kind's `needs` hook. */
   readonly need?: number;
@@ -23,11 +23,15 @@ export interface RunEvidence {
   /**
    * A cause for running although the instance is only updated, or is created as skipped.
    *
-   * - `lost_step`: a notifying step is removed or disabled. A replacement would be skipped, so the update runs the handler.
+   * - `lost_step`: its last step no longer notifies it, so a replacement would be skipped. The same applies if an external
+   *   engine disables a step (rule L5). With other steps left, the changed triggers replace the handler as usual.
    * - `requested`: `-replace` names a handler that no step notifies.
    */
   readonly cause?: "lost_step" | "requested" | undefined;
-  /** Set if a removal notifies a handler that is deleted or disabled with it (rule C22). */
+  /**
+   * Set if the plan deletes the object of a notifying step while the handler is deleted or left without steps (rule C22).
+   * A handler whose steps keep their objects does not count.
+   */
   readonly isFinal?: true;
   readonly obstacle?: RunObstacle;
 }
