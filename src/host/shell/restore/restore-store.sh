@@ -108,8 +108,8 @@ c3x_finish_step() {
 
 # c3x_restore_files
 # Restores the saved files. For each one that differs from its old version, it prints "restored", "deleted", "foreign"
-# (someone else has changed it) or "failed", a space and the path. It prints "private" if an old version is not
-# world-readable, and "started" if the action may have run.
+# (someone else has changed it), "moved" (its directory has been replaced) or "failed", a space and the path. It prints
+# "private" if an old version is not world-readable, and "started" if the action may have run.
 c3x_restore_files() {
   for c3x_entry in "$c3x_store"/*.path; do
     c3x_read_entry "$c3x_entry" || continue
@@ -124,11 +124,12 @@ c3x_restore_files() {
         printf 'restored %s\n' "$c3x_path"
         [ $((0x$c3x_old_mode & 4)) -ne 0 ] || echo private
       fi
+    elif [ $? -eq 3 ]; then printf 'moved %s\n' "$c3x_path"; continue
     else printf 'failed %s\n' "$c3x_path"; continue; fi
     # systemd detects only unit files that are newer than those it has loaded.
     case $c3x_path in /etc/systemd/system/*) [ ! -d /run/systemd/system ] || systemctl daemon-reload ;; esac
     mv -f "$c3x_entry.path" "$c3x_entry.restored" && c3x_print_fingerprint "$c3x_path" >"$c3x_entry.before"
-    rm -f "$c3x_entry" "$c3x_entry.saved" "$c3x_entry.after"
+    rm -f "$c3x_entry" "$c3x_entry.saved" "$c3x_entry.after" "$c3x_entry.parent"
   done
   [ ! -e "$c3x_store/started" ] || echo started
 }

@@ -28,6 +28,10 @@ c3x_copy_entry() {
   else c3x_with_open_file c3x_copy_fd "$1"; fi
 }
 
+# c3x_print_directory
+# Prints the identity of the working directory. Its device can change at a reboot, and a user's new directory can reuse its inode.
+c3x_print_directory() { stat -c '%i %u' .; }
+
 # c3x_save_entry BACKUP PATH [FOLLOW]
 # Copies the file, link or directory at PATH to BACKUP, which is not created if PATH does not exist. With FOLLOW "y", it
 # copies the target of a link instead. An unsafe path is skipped, because the step refuses to change it too. So is a
@@ -38,6 +42,8 @@ c3x_save_entry() (
     0 | 0yy)
       if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then
         [ -z "$c3x_shared" ] || [ -L "./$c3x_name" ] || [ -f "./$c3x_name" ] || exit 0
+        # 81a4 is a world-readable file, so only the directories can keep a user from it.
+        c3x_is_safe_to read 81a4 0 1 0 || c3x_print_directory >"$1.parent" || exit
         c3x_copy_entry "$1" || { rm -rf -- "$1"; c3x_report_unsafe "$2"; } || exit
       fi ;;
     2) ;;
@@ -48,14 +54,19 @@ c3x_save_entry() (
 
 # c3x_restore_entry BACKUP PATH [FOLLOW]
 # Reverts PATH to the state that c3x_save_entry recorded. A file or link is replaced atomically. The copy is prepared in
-# a private directory, because cp would follow a link that another user has put in its place.
+# a private directory, because cp would follow a link that another user has put in its place. If a user who can change
+# the path could not reach the file, it returns only to the same directory. The status is 3 if that has been replaced.
 c3x_restore_entry() (
   [ -e "$1.saved" ] || exit 0
   if [ ! -e "$1" ] && [ ! -L "$1" ]; then
     ! c3x_cd_parent "$2" "${3:-n}" || c3x_discard "./$c3x_name"
     exit
   fi
-  c3x_cd_parent "$2" "${3:-n}" c3x_cd_create || c3x_report_unsafe "$2" || exit
+  if [ ! -s "$1.parent" ]; then c3x_cd_parent "$2" "${3:-n}" c3x_cd_create || c3x_report_unsafe "$2" || exit
+  elif ! c3x_cd_parent "$2" "${3:-n}" || [ "$(c3x_print_directory)" != "$(cat "$1.parent")" ]; then
+    c3x_reason='was not restored, because its directory has been replaced'
+    c3x_report_unsafe "$2" || exit 3
+  fi
   c3x_stage=.conn3x-restore-$$ c3x_parent=${PWD%/}
   c3x_mkdir 077 "./$c3x_stage" && cd -P "./$c3x_stage" && [ "$PWD" = "$c3x_parent/$c3x_stage" ] || exit
   # A default ACL overrides the umask.
