@@ -18,7 +18,7 @@ import { waitForEarlierCommands } from "../operations/still-running-commands.ts"
 import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { getRestoreName, SavedFiles } from "../restore/restore-on-failure.ts";
+import { getRestoreName, type Recovery, SavedFiles } from "../restore/restore-on-failure.ts";
 import { findRestoredVerification } from "../restore/restored-verification.ts";
 
 /** The part of the response of a handler whose action did not have to run. */
@@ -83,20 +83,24 @@ export async function runAction(
   if (isReverted && (await findFault([...probe, ...verification])) === undefined)
     return skipped("the service already runs with the restored files");
 
-  const recover = async (writer: HostWriter, isPrivate: boolean) => {
-    const perform = (operations: readonly Operation[], hides = false) =>
-      performOperations(
-        writer,
-        operations,
-        isPrivate || hides ? { ...progress, hidesOutput: true } : progress,
-      );
-    await perform(kind.run({ ...runRequest, started: undefined }));
-    const restored = findRestoredVerification(request, settings);
-    // Stored blocks may contain a sensitive value that has left the configuration, and can no longer be masked.
-    if (restored) await perform(kind.listChecks?.(restored, "verify") ?? [], restored !== settings);
-    const doubt = restored ? undefined : await perform(verification).then(() => undefined, toDiagnostic);
-    if (doubt) await perform(probe);
-    return doubt;
+  const prepareRecovery = (writer: HostWriter): Recovery => {
+    const perform = (operations: readonly Operation[], hides: boolean) =>
+      performOperations(writer, operations, hides ? { ...progress, hidesOutput: true } : progress);
+    return {
+      async repeat(isPrivate) {
+        await perform(kind.run({ ...runRequest, started: undefined }), isPrivate);
+        const restored = findRestoredVerification(request, settings);
+        // Stored blocks may contain a sensitive value that has left the configuration, and can no longer be masked.
+        if (restored)
+          await perform(kind.listChecks?.(restored, "verify") ?? [], isPrivate || restored !== settings);
+        const doubt = restored
+          ? undefined
+          : await perform(verification, isPrivate).then(() => undefined, toDiagnostic);
+        if (doubt) await perform(probe, isPrivate);
+        return doubt;
+      },
+      check: checks.length === 0 ? undefined : (isPrivate) => perform(checks, isPrivate),
+    };
   };
 
   const changeCount = writes.changeCount(host);
@@ -124,7 +128,7 @@ export async function runAction(
       });
     } catch (error) {
       if (saved === undefined) throw error;
-      throw await saved.restore(error, (isPrivate) => recover(writer, isPrivate));
+      throw await saved.restore(error, prepareRecovery(writer));
     }
   };
   const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;

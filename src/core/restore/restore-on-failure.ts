@@ -39,13 +39,20 @@ const listChanges = (handler: Value): readonly string[] =>
   listTriggers(handler).filter((one) => one !== pendingTrigger && one !== skippedRevision);
 
 /**
- * Repeats the action of a handler and verifies it.
- *
- * @param isPrivate whether a restored file may contain a secret, which cannot be masked if it has left the configuration
- * @returns the failure of a verification that may not apply to the restored files
- * @throws if the service is known to be unhealthy
+ * The operations of a handler that follow a restore. `isPrivate` is set if a restored file may contain a secret, which
+ * cannot be masked if it has left the configuration.
  */
-type Recovery = (isPrivate: boolean) => Promise<Diagnostic | undefined>;
+export interface Recovery {
+  /**
+   * Repeats the action and verifies it. It is called if the action may have run with the new files.
+   *
+   * @returns the failure of a verification that may not apply to the restored files
+   * @throws if the service is known to be unhealthy
+   */
+  repeat(isPrivate: boolean): Promise<Diagnostic | undefined>;
+  /** Runs the `check` blocks again, and throws if one fails. It is missing if the handler has none. */
+  readonly check?: ((isPrivate: boolean) => Promise<unknown>) | undefined;
+}
 
 /** Runs a script on the saved files and returns its output. It does not count as progress of a step or handler. */
 export async function sendStoreRequest(
@@ -98,15 +105,11 @@ export class SavedFiles {
     await sendStoreRequest(this.session, "record the start of the handler", markStarted(this.name));
   }
 
-  /**
-   * Restores the files after a failure, and returns the handler's error with the outcome.
-   *
-   * @param recover is called if the action may have run with the new files.
-   */
-  async restore(error: unknown, recover: Recovery): Promise<InstanceFailure> {
+  /** Restores the files after a failure, and returns the handler's error with the outcome. */
+  async restore(error: unknown, recovery: Recovery): Promise<InstanceFailure> {
     const failure = toDiagnostic(error);
     // An interrupted verification has not found a fault.
-    const outcome = failure.code === "run-interrupted" ? undefined : await settle(this.#restore(recover));
+    const outcome = failure.code === "run-interrupted" ? undefined : await settle(this.#restore(recovery));
     // A later run of this provider must read the new markers.
     this.context.machines.forget(this.session);
     const cause = outcome?.status === "rejected" ? `${toDiagnostic(outcome.reason).detail}\n` : "";
@@ -117,7 +120,7 @@ export class SavedFiles {
     return new InstanceFailure(appendDetail(failure, text));
   }
 
-  async #restore(recover: Recovery): Promise<string> {
+  async #restore({ repeat, check }: Recovery): Promise<string> {
     const output = (
       await sendStoreRequest(this.session, "restore the old files", restoreFiles(this.name))
     ).split("\n");
@@ -130,25 +133,29 @@ export class SavedFiles {
     ].sort();
     const left = new Set([
       ...list("foreign").map((path) => `${path}, because something else has changed it since`),
+      ...list("moved").map((path) => `${path}, because its directory has been replaced`),
       ...list("failed").map((path) => `${path}, because it could not be written`),
       ...unrestorable.flatMap(({ handler, change }) => (handler === this.name ? change : [])),
     ]);
+    const isPrivate = output.includes("private");
     const health = output.includes("started")
-      ? await this.#recover(recover(output.includes("private")))
-      : restored.length > 0 && "The service has not loaded the new files, so it is unaffected.";
+      ? await this.#recover(repeat(isPrivate))
+      : restored.length > 0 && "The service has not loaded the new files.";
+    const nextStart = check && describeNextStart(await settle(check(isPrivate)));
     const risk = "If one of them is the cause, the service may fail at its next start.";
     return [
       restored.length > 0 ? `Conn3x restored these files:${formatList(restored)}` : "No file was restored.",
       left.size > 0 &&
-        `${restored.length > 0 ? "The restore is partial. " : ""}These changes remain:${formatList([...left])}\n${risk}`,
+        `${restored.length > 0 ? "The restore is partial. " : ""}These changes remain:${formatList([...left])}${check ? "" : `\n${risk}`}`,
       health,
+      nextStart,
       "The handler stays pending. Fix or revert the change, then apply again.",
     ]
       .filter(Boolean)
       .join("\n");
   }
 
-  async #recover(recovery: ReturnType<Recovery>): Promise<string> {
+  async #recover(recovery: ReturnType<Recovery["repeat"]>): Promise<string> {
     const result = await settle(recovery);
     if (result.status === "rejected")
       return `The action ran again, but the service is still not healthy:\n${toDiagnostic(result.reason).detail}`;
@@ -198,6 +205,11 @@ export async function discardAbandonedFiles(
   )
     await settle(discard(session, name));
 }
+
+const describeNextStart = (check: PromiseSettledResult<unknown>): string =>
+  check.status === "fulfilled"
+    ? "The handler's check passes now, so the service would start."
+    : `The handler's check still fails, so the service may fail at its next start:\n${toDiagnostic(check.reason).detail}`;
 
 const maxListed = 10;
 

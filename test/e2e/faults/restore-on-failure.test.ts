@@ -94,6 +94,7 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     await takeLog();
     const output = await applyAndFail(edited("typo") + added);
     expect(output).toContain("/etc/lab-web/config:typo");
+    expect(output).toContain("check passes now, so the service would start");
     expect(output).toContain(
       "restored these files: /etc/lab-web/config /srv/app/edit /srv/app/link /srv/app/new (deleted, because it was new) /srv/app/new_link (deleted, because it was new) /srv/app/public",
     );
@@ -157,8 +158,39 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     await applyAndSettle(config("good") + file("new", "/srv/app/new", "fine"));
     const output = await applyAndFail(config("typo"));
     expect(output.match(/cannot be restored/g)).toHaveLength(1);
-    expect(output).toMatch(/changes remain:.*\/srv\/app\/new.*may fail at its next start/);
+    expect(output).toMatch(/changes remain:.*\/srv\/app\/new.*check passes now/);
   });
+
+  test("reports a service that could not start with the restored files", async () => {
+    await sh("echo typo >/srv/app/unmanaged");
+    const [, second] = (await applyAndFail(config("better"))).split(
+      "check still fails, so the service may fail",
+    );
+    // The restored file is private, so the output of the second check could contain a former secret.
+    expect(second).toBeDefined();
+    expect(second).not.toContain("unmanaged:typo");
+  });
+
+  test.each([
+    ["replaced", "mv private old && mkdir private"],
+    ["deleted", "rmdir private"],
+    ["left alone", "true"],
+  ])(
+    "returns a file only to root's private directory in a user's directory, which is %s",
+    async (what, attack) => {
+      await sh(`chown plain /srv/app; mkdir -m 700 /srv/app/private; echo secret >/srv/app/private/key
+echo 'rm /srv/app/hook; cd /srv/app && su plain -c "${attack}"' >/srv/app/hook`);
+      const absent =
+        'step "key" {\nabsent { path = "/srv/app/private/key" }\nnotify = [handler.restart]\n}\n';
+      const output = await applyAndFail(config("unhealthy") + absent);
+      expect(await sh("su plain -c 'cat /srv/app/*/key' 2>/dev/null || :")).toBe("");
+      expect(await sh("cat /srv/app/*/key 2>/dev/null || :")).toBe(what === "left alone" ? "secret" : "");
+      expect(output.includes("key, because its directory has been replaced"), output).toBe(
+        what !== "left alone",
+      );
+      await expectServing("good");
+    },
+  );
 
   test("restores a user's file, and stages it where a default ACL gives that user no access", async () => {
     await sh(`chown plain /srv/app; setfacl -d -m u:plain:rwx,o::rwx /srv/app
