@@ -21,8 +21,14 @@ export function renderBlock(header: string, lines: readonly unknown[]): string {
   return [`${header} {`, ...body.map((line) => `  ${line}`), "}"].join("\n");
 }
 
-const renderSettings = (settings: object): readonly string[] =>
+export const renderSettings = (settings: object): readonly string[] =>
   Object.entries(settings).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
+
+/** Returns the settings of a circuit that runs on the stage's host. */
+export const renderLogin = ({ host, keyFile }: Stage): readonly string[] => [
+  `hosts = { web1 = { address = "${host.address}", host_key = "${host.hostKey}" } }`,
+  `ssh = { user = "deploy", private_key_file = "${keyFile}", agent = false, become = true }`,
+];
 
 function getSettings({ kind, service, version, mode, ...step }: Step): object {
   const removal = step.isKept ? {} : { on_remove: "delete" };
@@ -60,7 +66,7 @@ interface Context {
 export function renderFiles(
   configuration: Configuration,
   engine: EngineName,
-  { host, keyFile }: Stage,
+  stage: Stage,
 ): Readonly<Record<string, string>> {
   const files: Record<string, string> = {};
   const units = expand(configuration).steps.filter((step) => step.kind === "systemd_unit" && step.isEnabled);
@@ -120,8 +126,7 @@ export function renderFiles(
   const { circuits, hasDependsOn } = configuration;
   for (const [index, circuit] of circuits.entries()) {
     const header = [
-      `hosts = { web1 = { address = "${host.address}", host_key = "${host.hostKey}" } }`,
-      `ssh = { user = "deploy", private_key_file = "${keyFile}", agent = false, become = true }`,
+      ...renderLogin(stage),
       index > 0 && (hasDependsOn || engine !== "embedded") && `depends_on = [circuit.${circuits[0]!.id}]`,
     ];
     files[`${circuit.id}.circuit.hcl`] = renderCircuit(circuit, header, {});

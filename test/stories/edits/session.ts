@@ -1,8 +1,5 @@
 /** @module Applies edits to a host that starts clean, and collects the findings and a transcript. */
-import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { createPatch } from "diff";
 import type { Stage } from "../stage.ts";
 import { type Configuration, vendorService } from "./configuration.ts";
 import type { Engine } from "./engines.ts";
@@ -12,6 +9,7 @@ import { type Finding, judgeHost, judgeService, verdicts } from "./judge.ts";
 import { renderMovedBlocks } from "./moved-blocks.ts";
 import { renderFiles } from "./render.ts";
 import { faultScripts, readServices, servicesTheme } from "./services.ts";
+import { openWorkspace } from "./workspace.ts";
 
 export interface Session {
   /** Runs the applies of a round, and returns the findings, starting with the worst. */
@@ -24,40 +22,23 @@ export interface Session {
 export async function startSession(stage: Stage, engine: Engine): Promise<Session> {
   const { host } = stage;
   const history: Configuration[] = [];
-  const transcript: string[] = [];
-  let files: Readonly<Record<string, string>> = {};
   await stage.enter(servicesTheme);
-  for (const name of readdirSync("."))
-    if (name !== "known_hosts" && name !== "engine.tfrc") rmSync(name, { recursive: true });
+  const workspace = openWorkspace(engine);
 
   function write(configuration: Configuration): void {
     history.push(configuration);
     const moved = engine.name === "plain" && renderMovedBlocks(history);
-    const next = { ...renderFiles(configuration, engine.name, stage), ...(moved && { "moved.tf": moved }) };
-    for (const path of Object.keys({ ...files, ...next })) {
-      const text: string | undefined = next[path as keyof typeof next];
-      if (text === files[path]) continue;
-      transcript.push(createPatch(path, files[path] ?? "", text ?? "").replace(/^.*\n.*\n/, ""));
-      if (text === undefined) rmSync(path.startsWith("modules/") ? dirname(path) : path, { recursive: true });
-      else {
-        mkdirSync(dirname(path), { recursive: true });
-        writeFileSync(path, text);
-      }
-    }
-    files = next;
-  }
-
-  async function run(...args: string[]) {
-    const result = await engine.run([...args, "-no-color"]);
-    transcript.push(`$ ${args.join(" ")}\n${result.output}[exit ${result.status}]`);
-    return result;
+    workspace.write({
+      ...renderFiles(configuration, engine.name, stage),
+      ...(moved && { "moved.tf": moved }),
+    });
   }
 
   async function apply({ description, configuration, fault }: Apply) {
-    transcript.push(`\n=== ${description}${fault ? ` (fault: ${fault})` : ""}`);
+    workspace.log(`\n=== ${description}${fault ? ` (fault: ${fault})` : ""}`);
     write(configuration);
     if (fault) await host.must(faultScripts[fault][0]);
-    const result = await run("apply", "-auto-approve");
+    const result = await workspace.run(["apply", "-auto-approve"]);
     if (fault) await host.must(faultScripts[fault][1]);
     return result;
   }
@@ -69,8 +50,8 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
       ...services.flatMap((service) => judgeService(service, configurations, output)),
     ];
     for (const { name, events } of services)
-      if (events.length > 0) transcript.push(`${name} logged: ${events.join(", ")}`);
-    const plan = await run("plan", "-detailed-exitcode");
+      if (events.length > 0) workspace.log(`${name} logged: ${events.join(", ")}`);
+    const plan = await workspace.run(["plan", "-detailed-exitcode"]);
     if (plan.status !== 0)
       findings.push({ verdict: "non-empty next plan", detail: `exit status ${plan.status}` });
     // The user restarts the services that Conn3x was allowed to leave behind, so that the next edit is not blamed.
@@ -81,7 +62,7 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
     );
     if (outdated.length > 0) {
       const command = `systemctl restart ${outdated.map(({ name }) => name).join(" ")}`;
-      transcript.push(`$ ${command}`);
+      workspace.log(`$ ${command}`);
       await host.exec(`${command}; : >/run/edits/log`);
     }
     return findings;
@@ -100,9 +81,9 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
           )
         : [{ verdict: "failed apply", detail: /Error: (.*)/.exec(output)?.[1] ?? `exit status ${status}` }];
     findings.sort((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict));
-    transcript.push(...findings.map(({ verdict, detail }) => `!!! ${verdict}: ${detail}`));
+    workspace.log(...findings.map(({ verdict, detail }) => `!!! ${verdict}: ${detail}`));
     return findings;
   }
 
-  return { play, transcript: () => `${transcript.join("\n")}\n` };
+  return { play, transcript: workspace.transcript };
 }

@@ -13,6 +13,8 @@ export interface RunOptions {
   readonly input?: string | Buffer;
   /** The command's complete environment. Defaults to the environment of this process. */
   readonly env?: Readonly<Record<string, string>>;
+  /** Sends SIGINT to the command and its children when it aborts, as Ctrl-C in a terminal does. */
+  readonly interrupt?: AbortSignal | undefined;
 }
 
 /** An error from a failed lab operation. The message names the operation and the cause. */
@@ -29,7 +31,15 @@ const signalNumbers: Readonly<Record<string, number>> = { SIGHUP: 1, SIGINT: 2, 
 export function run(argv: readonly [string, ...string[]], options: RunOptions = {}): Promise<RunResult> {
   const [program, ...args] = argv;
   return new Promise((resolve, reject) => {
-    const child = spawn(program, args, { stdio: "pipe", ...(options.env && { env: { ...options.env } }) });
+    const { env, interrupt } = options;
+    const child = spawn(program, args, {
+      stdio: "pipe",
+      detached: interrupt !== undefined,
+      ...(env && { env: { ...env } }),
+    });
+    const signalGroup = () => process.kill(-child.pid!, "SIGINT");
+    child.on("spawn", () => interrupt?.addEventListener("abort", signalGroup));
+    child.on("exit", () => interrupt?.removeEventListener("abort", signalGroup));
     const out: Buffer[] = [];
     const err: Buffer[] = [];
     const collect = (into: Buffer[]) => (piece: Buffer) => into.push(piece);
