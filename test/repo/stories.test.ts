@@ -25,7 +25,9 @@ test("the sample that CI runs includes every theme", () => {
 });
 
 test("the harness imports only test code", () => {
-  const files = new Set(["main.ts", "edits/main.ts"].map((name) => join(root, "test/stories", name)));
+  const files = new Set(
+    ["main.ts", "edits/main.ts", "bad-commits/main.ts"].map((name) => join(root, "test/stories", name)),
+  );
   for (const file of files)
     for (const [, path] of readFileSync(file, "utf8").matchAll(/(?:from|import)[ (]"(\.[^"]+)"/g))
       files.add(join(dirname(file), path!));
