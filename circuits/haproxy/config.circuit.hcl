@@ -4,6 +4,11 @@ locals {
   state_file    = "/var/lib/haproxy-drained"
   run_directory = "/run/haproxy-server"
 
+  # A service that listens on one address is not reachable at 127.0.0.1. curl uses the first route that matches.
+  health_routes = join(" ", [
+    for service in var.services : "--connect-to ':${service.port}:${replace(trim(service.listen, "[]"), "/.*:.*/", "[$0]")}:'" if !contains(["*", ""], service.listen)
+  ])
+
   config = <<EOT
 # Managed by Conn3x: changes by hand are reverted.
 global

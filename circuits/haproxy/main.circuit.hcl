@@ -12,6 +12,13 @@ circuit "haproxy" {
     }
   }
 
+  step "health_client" {
+    for_each = toset(length(var.health_urls) > 0 ? ["curl"] : [])
+    package {
+      name = each.key
+    }
+  }
+
   step "command" {
     file {
       path    = "/usr/local/sbin/haproxy-server"
@@ -64,6 +71,21 @@ circuit "haproxy" {
         wait_for {
           port    = verify.value.port
           process = "haproxy"
+          timeout = 10
+        }
+      }
+    }
+
+    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
+    # private authority, or a placeholder until the first one is issued.
+    dynamic "verify" {
+      for_each = var.health_urls
+      content {
+        wait_for {
+          command = <<-EOT
+            printf '%s: ' '${verify.value}' >&2
+            curl -q -fsSL --globoff --insecure --noproxy '*' ${local.health_routes} --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
+          EOT
           timeout = 10
         }
       }

@@ -45,3 +45,15 @@ variable "max_connections" {
   type        = number
   default     = null
 }
+
+variable "health_urls" {
+  description = "URLs that must respond without an HTTP error within 10 seconds of a reload, or the previous files are restored. The requests go to HAProxy on the same host, whatever the name in the URL. Redirects are followed, and certificates are not verified."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for url in var.health_urls : can(regex("^https?://[^\\s'/@]+(/[^\\s']*)?$", url))])
+    error_message = "Each entry in health_urls must be a URL such as https://shop.example.org/health, without credentials, spaces or single quotes."
+  }
+}

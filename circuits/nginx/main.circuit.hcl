@@ -12,6 +12,13 @@ circuit "nginx" {
     }
   }
 
+  step "health_client" {
+    for_each = toset(length(var.health_urls) > 0 ? ["curl"] : [])
+    package {
+      name = each.key
+    }
+  }
+
   # All sites share one file because nginx can only validate a complete configuration. This allows the new file to be
   # validated before it is installed.
   step "config" {
@@ -60,6 +67,21 @@ circuit "nginx" {
           ip_version = verify.value[1]
           process    = "nginx"
           timeout    = 10
+        }
+      }
+    }
+
+    # The name in a URL only selects the site, because DNS may point to another host. The certificate may be from a
+    # private authority, or a placeholder until the first one is issued.
+    dynamic "verify" {
+      for_each = var.health_urls
+      content {
+        wait_for {
+          command = <<-EOT
+            printf '%s: ' '${verify.value}' >&2
+            curl -q -fsSL --globoff --insecure --noproxy '*' --connect-to ::127.0.0.1: -o /dev/null '${verify.value}'
+          EOT
+          timeout = 10
         }
       }
     }

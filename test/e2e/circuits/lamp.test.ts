@@ -98,5 +98,21 @@ describeLab("ready-made circuits for PHP applications", { timeout: 600_000 }, ()
     await stage.check(scenarios[name]!.works);
   });
 
+  // The names are not in DNS, and the host does not trust the shop's certificate.
+  test("apache restores a wrong backend port that fails a health URL", async () => {
+    const withBackend = (port: number) =>
+      stage.configure({
+        apache: {
+          sites: 'health_urls = ["https://shop.example.org/", "http://api.example.org/upload.jpg"]\nsites',
+          "127.0.0.1:3000": `127.0.0.1:${port}`,
+          ...scenarios.apache!.upgrade,
+        },
+      });
+    await withBackend(3000).apply();
+    const output = await withBackend(3001).run(1, "apply", "-auto-approve");
+    expect(output.replace(/[\s│]+/g, " ")).toMatch(/upload\.jpg: .*503.*is healthy again/);
+    await stage.check(scenarios.apache!.upgraded!);
+  });
+
   defineUpgradeAndRemovalTests(stage);
 });
