@@ -1,8 +1,9 @@
 locals {
-  unit             = "postgresql@${var.major_version}-main"
-  config_directory = "/etc/postgresql/${var.major_version}/main"
-  data_directory   = "/var/lib/postgresql/${var.major_version}/main"
-  bin_directory    = "/usr/lib/postgresql/${var.major_version}/bin"
+  unit              = "postgresql@${var.major_version}-main"
+  config_directory  = "/etc/postgresql/${var.major_version}/main"
+  data_directory    = "/var/lib/postgresql/${var.major_version}/main"
+  bin_directory     = "/usr/lib/postgresql/${var.major_version}/bin"
+  library_directory = "/usr/lib/postgresql/${var.major_version}/lib"
 
   settings = merge(
     { password_encryption = "scram-sha-256", log_lock_waits = "on" },
@@ -114,13 +115,37 @@ circuit "postgresql" {
     }
 
     # A reload reports success even if the settings, the TLS files or the access rules are invalid. PostgreSQL then keeps
-    # the old ones, and fails at its next start.
+    # the old ones, and fails at its next start. The rules for finding a library are in
+    # https://www.postgresql.org/docs/15/xfunc-c.html#XFUNC-C-DYNLOAD.
     check {
       command {
         run  = <<-EOT
           setting() { ${local.bin_directory}/postgres -D ${local.config_directory} -C "$1"; }
           ssl=$(setting ssl) && cd "$(setting data_directory)" || exit
-          [ "$ssl" = off ] || head -c 1 -- "$(setting ssl_cert_file)" "$(setting ssl_key_file)" >/dev/null
+          fail() { echo "$*" >&2; exit 1; }
+
+          if [ "$ssl" = on ]; then
+            certificate=$(setting ssl_cert_file) key=$(setting ssl_key_file)
+            expected=$(openssl x509 -in "$certificate" -noout -pubkey) && head -c 1 -- "$key" >/dev/null || exit
+            # An encrypted key cannot be compared without its passphrase.
+            [ -n "$(setting ssl_passphrase_command)" ] || [ "$(openssl pkey -in "$key" -passin pass: -pubout)" = "$expected" ] ||
+              fail "The certificate $certificate does not match the key $key. Correct ssl_cert_file or ssl_key_file."
+          fi
+
+          is_installed() {
+            case $1:$2 in
+              *:*/*) echo "$2" ;;
+              local_*) echo "\$libdir/plugins/$2" ;;
+              *) setting dynamic_library_path | tr : '\n' | while read -r directory; do echo "$directory/$2"; done ;;
+            esac | sed 's|^$libdir|${local.library_directory}|' |
+              while read -r file; do [ ! -f "$file" ] && [ ! -f "$file.so" ] || echo found; done | grep -q .
+          }
+          for list in shared_preload_libraries session_preload_libraries local_preload_libraries; do
+            setting "$list" | tr , '\n' | tr -d '"' | while read -r library; do
+              [ -z "$library" ] || is_installed "$list" "$library" ||
+                fail "$list lists \"$library\", which is not installed. Correct the name, or install its package in an earlier step."
+            done || exit
+          done
         EOT
         user = "postgres"
         cwd  = "/"

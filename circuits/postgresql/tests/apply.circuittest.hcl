@@ -126,7 +126,8 @@ run "keeps_an_invalid_setting_off_the_host" {
 
 run "restores_a_setting_that_prevents_the_start" {
   variables {
-    settings  = { shared_preload_libraries = "missing" }
+    # PostgreSQL rejects this level only at its start, because max_wal_senders is not 0.
+    settings  = { wal_level = "minimal" }
     passwords = {}
   }
   expect_failures = [handler.restart_if_needed]

@@ -47,6 +47,29 @@ describeLab("ready-made circuits for backend services", { timeout: 600_000 }, ()
     await check(backendScenarios.postgresql!.works);
   });
 
+  test("rejects a mismatched key and missing preload libraries without stopping PostgreSQL", async () => {
+    const withSettings = (settings: string) =>
+      configure({ postgresql: { "max_connections = 50": `max_connections = 50, ${settings}` } });
+    const readProcess = () => host().must("head -1 /var/lib/postgresql/15/main/postmaster.pid");
+    await withSettings(
+      'shared_preload_libraries = "auto_explain , \\"$libdir/pg_stat_statements.so\\""',
+    ).apply("-step=postgresql");
+    await host().must("runuser -u postgres -- openssl genrsa -out /var/lib/postgresql/15/main/other.key");
+    const before = await readProcess();
+    for (const [settings, cause] of Object.entries({
+      'shared_preload_libraries = "auto_explain,pg_stat_statement"': '"pg_stat_statement", which is not',
+      'session_preload_libraries = "auto_explian"': '"auto_explian", which is not',
+      'ssl_key_file = "other.key"': "does not match the key other.key",
+    })) {
+      const output = await withSettings(settings).run(1, "apply", "-auto-approve", "-step=postgresql");
+      expect(output.replace(/[\s│]+/g, " ")).toContain(cause);
+      expect(await readProcess()).toBe(before);
+    }
+    await host().must("systemctl restart postgresql@15-main");
+    await configure().apply("-step=postgresql");
+    await check(backendScenarios.postgresql!.works);
+  });
+
   test("passes remote server passwords to Redis and restic without printing or storing them", async () => {
     const server = await startRestServer(host().address.replace(/\d+$/, "1"), `al:${secrets.odd_password}`);
     onTestFinished(() => void server.close());
