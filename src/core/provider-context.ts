@@ -64,7 +64,10 @@ export interface ProviderContext {
   /** The source directories that have been scanned since the last step was applied. */
   readonly localTrees: LocalTreeScans;
   /** The directories that hold prefetched content on the hosts, by instance address (rule X14). */
-  readonly prefetches: Map<string, string>;
+  readonly prefetches: Map<
+    string,
+    { readonly directory: string; readonly host: string; readonly id: string }
+  >;
 }
 
 /**

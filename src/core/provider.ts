@@ -440,10 +440,10 @@ export interface Provider {
    */
   wouldChangeHost?(request: ApplyRequest): Promise<boolean>;
   /**
-   * Fetches and verifies the content that a later create with the same request needs, without changing a managed object
+   * Fetches and verifies the content that a later apply with the same request needs, without changing a managed object
    * (rule X14). Only the diagnostics of the response have a meaning.
    *
-   * @param followsChanges whether earlier steps will change something before the create
+   * @param followsChanges whether earlier steps will change something before that apply
    */
   prefetch?(request: ApplyRequest, followsChanges: boolean): Promise<ApplyResponse>;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */

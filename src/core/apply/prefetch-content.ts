@@ -3,7 +3,7 @@
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toDesired } from "../../resources/framework/hook-requests.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { performOperations } from "../operations/perform-operations.ts";
@@ -13,7 +13,7 @@ import { InstanceFailure, type ProviderContext, toDiagnostic } from "../provider
 import { failureResponse } from "./apply-response.ts";
 import { readBeforeApply } from "./converge.ts";
 import { type DecodedStep, decodeStep } from "./decoded-step.ts";
-import { createPrefetchDirectory, removePrefetched } from "./prefetch-directory.ts";
+import { createPrefetchDirectory, listPrefetchDirectories, removePrefetched } from "./prefetch-directory.ts";
 
 const advice =
   "The old object was not deleted. If the new content only becomes available during the apply, set create_before_destroy = true in the lifecycle block of the step.";
@@ -26,7 +26,9 @@ export async function prefetchContent(
 ): Promise<ApplyResponse> {
   const kind = context.kinds.get(request.type)!;
   try {
-    if (kind.role === "step" && kind.execution?.prefetch && !wasSkipped(getFields(request.planned))) {
+    const planned = getFields(request.planned)!;
+    const isLocated = ["id", "ssh"].every((name) => isWhollyKnown(planned.get(name)!));
+    if (kind.role === "step" && kind.execution?.prefetch && isLocated && !wasSkipped(planned)) {
       const work = decodeStep(context, kind, request);
       // The host removes the directory if the connection is closed as idle.
       await work.session.access.holdConnection(() => prefetch(work, followsChanges));
@@ -46,12 +48,17 @@ async function prefetch(work: DecodedStep, followsChanges: boolean): Promise<voi
   // The step reports these problems itself, unless an earlier step resolves them.
   if (found.state === "unreadable" || findRefusal(work.pathCheck.paths) !== undefined) return;
   const directory = await createPrefetchDirectory(work);
-  const operations = kind.execution!.prefetch!({
+  const request = {
     desired: toDesired(kind, desired, false),
     facts: getFacts(found) ?? kind.read.absent,
     directory,
     followsChanges,
-  });
+    isUpdate: !work.isCreate,
+  };
+  const operations = [
+    ...(isWhollyKnown(work.request.config) ? kind.execution!.prefetch!(request) : []),
+    ...(kind.execution!.verifyInputs?.(request, listPrefetchDirectories(work)) ?? []),
+  ];
   try {
     await performOperations(getHousekeepingWriter(session), operations, progress);
   } catch (error) {

@@ -1,8 +1,10 @@
 /** @module Manages the directory on a host that holds a step's prefetched content (rule X14). */
 
+import { getHostIdentity } from "../../host/login/index.ts";
 import { lines, raw, script } from "../../host/shell/script.ts";
 import { sweepFunction } from "../../host/shell/temporary-files.ts";
 import { quickScript } from "../../resources/framework/operation.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
@@ -21,13 +23,22 @@ export async function createPrefetchDirectory(work: HostChange): Promise<string>
   );
   const [response] = await performOperations(getHousekeepingWriter(work.session), [create], { done: 0 });
   const directory = response!.stdout.toString();
-  work.context.prefetches.set(getKey(work), directory);
+  const id = String(getFields(work.request.planned)!.get("id")!.data);
+  work.context.prefetches.set(getKey(work), { directory, id, host: getHostIdentity(work.session) });
   return directory;
 }
 
+/** Returns the directories of the steps on the same host, by the ID of their object. */
+export const listPrefetchDirectories = ({ context, session }: HostChange): ReadonlyMap<string, string> =>
+  new Map(
+    [...context.prefetches.values()]
+      .filter(({ host }) => host === getHostIdentity(session))
+      .map(({ id, directory }) => [id, directory]),
+  );
+
 /** Returns the path of the step's prefetched content, or undefined if the step has to fetch the content itself. */
 export async function findPrefetched(work: HostChange): Promise<string | undefined> {
-  const directory = work.context.prefetches.get(getKey(work));
+  const directory = work.context.prefetches.get(getKey(work))?.directory;
   if (directory === undefined) return undefined;
   // The directory disappears with the connection, and another user could then create one with the same name.
   const { stdout } = await work.session.query(
@@ -38,7 +49,7 @@ export async function findPrefetched(work: HostChange): Promise<string | undefin
 
 /** Removes the step's directory, if it has one. Failures are ignored, because the host removes it later. */
 export async function removePrefetched(work: HostChange): Promise<void> {
-  const directory = work.context.prefetches.get(getKey(work));
+  const directory = work.context.prefetches.get(getKey(work))?.directory;
   if (directory === undefined) return;
   work.context.prefetches.delete(getKey(work));
   await settle(

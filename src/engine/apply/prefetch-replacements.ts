@@ -2,7 +2,11 @@
 
 import { setTimeout as delay } from "node:timers/promises";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
-import { isWhollyKnown } from "../../values/nested-values.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { memoize } from "../../values/memoize.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { listPathRoles } from "../../values/schema/attribute-flags.ts";
+import { attributeEntries } from "../../values/schema/schema.ts";
 import { listEarlierResources } from "../evaluate/hosts/circuit-sequences.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createHostLimiter } from "../plan/host-limiter.ts";
@@ -13,8 +17,8 @@ import { reuseOriginalPlan } from "./apply-time-plan.ts";
 import { evaluateRetryPolicy } from "./retry-policy.ts";
 
 /**
- * Prefetches the content of the instances that take the place of a deleted object. After a failure, the circuit leaves
- * that host unchanged, because its other deletions may also belong to the old version.
+ * Prefetches the content of the instances that take the place of a deleted object, and of their suppliers. After a
+ * failure, the circuit leaves that host unchanged, because its other deletions may also belong to the old version.
  */
 export async function prefetchReplacements(
   context: ApplyContext,
@@ -33,19 +37,40 @@ export async function prefetchReplacements(
       .filter((one) => one.decision.action === "create" && losingKeys.has(toStepKey(one)))
       // The error of a failed prefetch names this setting as the way to fetch the content in the step's turn.
       .filter(({ loaded }) => !loaded!.lifecycle.createBeforeDestroy),
-  ].filter(({ subject, config }) => subject.role !== "handler" && isWhollyKnown(config));
+  ].filter(({ subject }) => subject.role !== "handler");
   if (replacements.length === 0) return;
   const changing = new Set(
     context.decided.others.filter(({ decision }) => decision.action !== "none").map((one) => one.resource),
   );
+  const byHost = groupBy(instances, ({ subject }) => subject.host);
   const limiter = createHostLimiter();
-  await Promise.all(
-    replacements.map((instance) => {
-      const followsChanges = listEarlierResources(context.loaded, instance.loaded!).some((other) =>
-        changing.has(other),
-      );
-      return limiter.run(instance.subject.host, () => prefetch(context, instance, followsChanges));
-    }),
+  const start = memoize(async (instance: PlannedInstance): Promise<void> => {
+    const earlier = listEarlierResources(context.loaded, instance.loaded!);
+    const suppliers = findSuppliers(instance, earlier, byHost.get(instance.subject.host)!);
+    if (suppliers.length === 0 && !isWhollyKnown(instance.config)) return;
+    await Promise.all(suppliers.map(start));
+    const followsChanges = earlier.some((other) => changing.has(other));
+    await limiter.run(instance.subject.host, () => prefetch(context, instance, followsChanges));
+  });
+  await Promise.all(replacements.map(start));
+}
+
+/** Returns the earlier instances that create or update a path that an instance reads, such as the download of an archive. */
+function findSuppliers(
+  { type, planned }: PlannedInstance,
+  earlier: readonly string[],
+  onHost: readonly PlannedInstance[],
+): readonly PlannedInstance[] {
+  const paths = attributeEntries(type.schema)
+    .filter(([, attribute]) => listPathRoles(attribute).some(({ role }) => role === "read"))
+    .map(([name]) => getFields(planned)?.get(name)?.data)
+    .filter((path) => typeof path === "string");
+  return onHost.filter(
+    (one) =>
+      paths.some((path) => path === getFields(one.planned)?.get("id")?.data) &&
+      ["create", "update", "replace"].includes(one.decision.action) &&
+      earlier.includes(one.resource) &&
+      !one.loaded!.lifecycle.createBeforeDestroy,
   );
 }
 

@@ -428,6 +428,8 @@ export interface PrefetchRequest<S, F = unknown> {
   readonly directory: string;
   /** Whether earlier steps have yet to run. They may provide a prerequisite, such as a program, or change the content. */
   readonly followsChanges: boolean;
+  /** Whether the object stays, and is only prefetched because a replacement reads it. It may already have its content. */
+  readonly isUpdate: boolean;
 }
 
 /** The input of {@link StepDefinition.delete}. */
@@ -602,6 +604,16 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
    * If they leave an entry named `content` in the directory, `apply` receives its path. Only the embedded engine calls it.
    */
   readonly prefetch?: (request: PrefetchRequest<S, F | A>) => readonly Operation[];
+  /**
+   * Returns the operations that verify the content that earlier steps have prefetched for the paths that a replacement reads.
+   * Unlike {@link prefetch}, it is also called if settings are unknown. Those are null.
+   *
+   * @param directories the prefetch directories on the host, by the ID of their object
+   */
+  readonly verifyInputs?: (
+    request: PrefetchRequest<S, F | A>,
+    directories: ReadonlyMap<string, string>,
+  ) => readonly Operation[];
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
   /** Returns the service that this apply started, if any, so that a handler can skip a redundant restart. */

@@ -86,6 +86,40 @@ git clone -q --bare /srv/source app.git; git -C app.git update-server-info`),
     await expect.poll(() => sh("find /var/tmp -name 'conn3x-*'"), { timeout: 5000 }).toBe("");
   });
 
+  test.for([
+    ["without a checksum", "null"],
+    ["with the checksum of the download", "step.download.sha256"],
+  ])("keeps the old version of an archive until its download is usable, %s (X14)", async ([, checksum]) => {
+    const { run } = createCircuitFixture(
+      lab,
+      `step "download" {\n download {\n url = "${serverUrl}/fed-\${var.name}.tar"\n path = "/opt/fed.tar"\n mode = var.mode\n }\n }
+step "archive" {\n archive {\n host_source = "/opt/fed.tar"\n path = "/opt/fed-\${var.name}\${var.mode}"\n checksum = ${checksum}\n }\n }`,
+      'variable "name" {}\nvariable "mode" {\n default = "0644"\n }',
+    );
+    await sh(`rm -rf /opt/fed*; mkdir -p /srv/fed; cd /srv/www; seq 9999 >/srv/fed/numbers
+for v in 1 2; do echo $v >/srv/fed/version; tar -cf fed-$v.tar -C /srv/fed version numbers; done
+head -c 5000 fed-2.tar >fed-truncated.tar`);
+    const versions = () => sh("cd /opt; grep '' fed-*/version /dev/null || :; tar -xOf fed.tar version");
+    await run("apply -auto-approve -var name=1");
+
+    for (const [name, error] of [
+      ["missing", "404"],
+      ["truncated", "or it is damaged"],
+    ]) {
+      const output = await run(`apply -auto-approve -var name=${name}`, 1);
+      expect(await versions()).toBe("fed-10644/version:1\n1\n");
+      expect(output).toContain(error);
+    }
+    await run("apply -auto-approve -var name=2");
+    expect(await versions()).toBe("fed-20644/version:2\n2\n");
+
+    // A new mode does not need the server.
+    await sh("rm /srv/www/fed-2.tar");
+    await run("apply -auto-approve -var name=2 -var mode=0600");
+    expect(await versions()).toBe("fed-20600/version:2\n2\n");
+    await expect.poll(() => sh("find /var/tmp -name 'conn3x-*'"), { timeout: 5000 }).toBe("");
+  });
+
   test("runs Git only as a configured owner, and deletes nothing of root that the owner moves into the copy (X14)", async () => {
     await sh(`install -d -o plain /srv/plain /home/plain/hooks /home/plain/moved; cd /home/plain
 mkdir moved/root; echo kept >moved/root/data

@@ -31,6 +31,7 @@ import {
   getPathKey,
   isKeptDirectory,
   knownEntries,
+  lines,
   listPathsWithin,
   listRevertedDrift,
   type ModifyRequest,
@@ -48,7 +49,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { fetchAdvice, listFetchPrerequisites, parseDigest } from "../download/fetch.ts";
-import { prefetchOperation } from "../shared/prefetch.ts";
+import { prefetchOperation, takeInput } from "../shared/prefetch.ts";
 import { getTimeout } from "../shared/settings.ts";
 import { archiveDelivery } from "./delivery.ts";
 import {
@@ -169,7 +170,7 @@ export const archiveKind = defineStep({
     },
   },
   delivery: { ...archiveDelivery, listFiles: ({ settings, facts }) => listArchiveFiles(settings, facts) },
-  execution: { prefetch },
+  execution: { prefetch, verifyInputs },
   display: {
     details: ({ before, after }) => [
       ...listRevertedDrift(before.differing, after.differing),
@@ -319,12 +320,23 @@ function prefetch(request: PrefetchRequest<ArchiveSettings>): readonly Operation
   return [
     ...uploadSource(desired, upload),
     prefetchOperation(request, {
-      fetch: prefetchArchive(desired, upload),
+      fetch: prefetchArchive(desired, desired.source === null ? undefined : upload),
       prerequisites: desired.url === null ? [] : listFetchPrerequisites(desired),
       isPinned: (desired.checksum ?? desired.source) !== null,
       ...fetchAdvice(desired),
     }),
   ];
+}
+
+function verifyInputs(
+  request: PrefetchRequest<ArchiveSettings>,
+  directories: ReadonlyMap<string, string>,
+): readonly Operation[] {
+  const { desired, followsChanges } = request;
+  const supplied = directories.get(desired.host_source ?? "");
+  if (supplied === undefined || !followsChanges) return [];
+  const fetch = lines([takeInput(supplied), prefetchArchive(desired, "input")]);
+  return [prefetchOperation(request, { fetch, isPinned: false })];
 }
 
 function deleteArchive({

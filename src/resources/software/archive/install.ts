@@ -95,8 +95,8 @@ ${verifyChecksum(checksum, file)}`;
 }
 
 /** Returns a script that fetches the archive to `./content`, and checks that it can be extracted. */
-export const prefetchArchive = (desired: Desired<ArchiveSettings>, upload: string): Script =>
-  script`${fetchArchive(desired, desired.source === null ? undefined : upload)}
+export const prefetchArchive = (desired: Desired<ArchiveSettings>, copyOnHost: string | undefined): Script =>
+  script`${fetchArchive(desired, copyOnHost)}
 ln archive verified || cp archive verified || exit
 ${extract(desired)}
 ${desired.allow_external_links === true || desired.owner !== null ? raw("") : refuseExternalLinks}

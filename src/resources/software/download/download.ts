@@ -115,14 +115,19 @@ export const downloadKind = defineStep({
     },
   },
   execution: {
-    prefetch: (request) => [
-      prefetchOperation(request, {
-        fetch: downloadToFile(request.desired, raw("content")),
-        prerequisites: listFetchPrerequisites(request.desired),
-        isPinned: request.desired.checksum !== null,
-        ...fetchAdvice(request.desired),
-      }),
-    ],
+    prefetch(request) {
+      const { desired, facts, isUpdate } = request;
+      // An update of the mode or owner needs no server.
+      if (isUpdate && facts !== null && getFileHash(facts) === desired.sha256) return [];
+      return [
+        prefetchOperation(request, {
+          fetch: downloadToFile(desired, raw("content")),
+          prerequisites: listFetchPrerequisites(desired),
+          isPinned: desired.checksum !== null,
+          ...fetchAdvice(desired),
+        }),
+      ];
+    },
   },
   display: { details: ({ before, after }) => describeLaterEdits(before, after) },
 });

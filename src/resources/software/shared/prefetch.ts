@@ -49,6 +49,15 @@ export const prefetchOperation = (
   ...(advice && { advice }),
 });
 
+/**
+ * Returns a script that links or copies the file that another step has prefetched to `./input`. It ends the prefetch if
+ * there is no such file, or if that step runs as another user.
+ */
+export const takeInput = (directory: string): Script =>
+  script`for c3x_input in ${directory}/content ${directory}/outdated; do [ ! -f "$c3x_input" ] || break; done
+[ -O ${directory} ] && ! [ -L ${directory} ] && [ -f "$c3x_input" ] || exit 0
+ln "$c3x_input" input 2>/dev/null || cp "$c3x_input" input || exit`;
+
 /** Returns the prerequisite that a file exists, or none if its setting is unset. */
 export const fileIsPresent = (path: string | null): readonly Script[] =>
   path === null ? [] : [script`[ -e ${path} ]`];
