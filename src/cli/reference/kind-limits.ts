@@ -33,6 +33,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "If an earlier step changes a mounted file, an `env_file` or a build context, add its `revision` to `triggers`. To recreate only one service, put the revision in a label of that service instead.",
     "Without `environment` and `secret_environment`, an existing `.env` is used and left unchanged. Variables of the login, such as `HOME` and `USER`, take precedence over `.env`. `compose.override.yaml` is ignored.",
     "The step fails if an untrusted user can modify the directory, `compose.yaml` or `.env`. It does not check the files that the project refers to, as with `env_file`, `include`, `extends` or `build`. A user who can modify those can gain the privileges of the engine.",
+    "If the adoption of a project fails, the step restores `.env` and `compose.yaml`, or deletes them if they are new. It then starts the services that were running from their original files, such as `docker-compose.yml`, unless an untrusted user can modify those files. Variables that only the original shell had are not set.",
     "Restoring the previous services rebuilds their images. It does not undo changes to a build context or to the data in volumes.",
   ],
   cron: ["The warning about a stopped or disabled cron service requires systemd or OpenRC."],

@@ -1,7 +1,7 @@
 /** Tests `compose` with the Compose 2, Docker and Podman of Debian 13. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { beforeAll, expect, test } from "vitest";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { installCompose } from "../../support/lab/compose.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
@@ -89,6 +89,33 @@ describeLab("compose", { timeout: 300_000 }, () => {
       );
     },
   );
+
+  test("restores a project with docker-compose.yml after a failed adoption", async () => {
+    const { configure, apply, run, inside } = setUp("docker");
+    const web = { image: "localhost/web:1", env_file: ".env", stop_signal: "KILL" };
+    await must(`mkdir /srv/docker && cd /srv/docker
+echo '${JSON.stringify({ services: { web } })}' >docker-compose.yml
+echo PASSWORD=theirs >production.env && chown deploy: production.env && chmod 640 production.env && ln -s production.env .env`);
+    onTestFinished(async () => void (await must("docker-compose -p shop down 2>&1; rm -r /srv/docker")));
+    const readFiles = () =>
+      must("cd /srv/docker; cat .env production.env; stat -c '%N %U:%G %a' .env *.env *compose*");
+    const files = await readFiles();
+    configure({ web: { ...web, command: ["/bin/busybox", "false"] }, added: { stop_signal: "KILL" } });
+
+    const whileDown = await run("apply -auto-approve", 1);
+    expect(await readFiles()).toBe(files);
+    expect(await must("docker ps -aq")).toBe("");
+    expect(whileDown).toContain("(exit status 6)");
+
+    await must("cd /srv/docker && docker-compose -p shop up -d 2>&1");
+    expect(await run("apply -auto-approve", 1)).toContain("(exit status 4)");
+    expect(await readFiles()).toBe(files);
+    expect(await must("docker ps -a --format '{{.Names}}'")).toBe("shop-web-1");
+    expect(await inside("web", "sh -c 'echo $PASSWORD'")).toBe("theirs");
+
+    configure({ web });
+    expect(await apply()).toEqual(["recreates web"]);
+  });
 
   test("follows secrets and shared containers, and restores the project after a failed update", async () => {
     const { configure, apply, run, inside } = setUp("docker");

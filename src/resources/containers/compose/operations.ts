@@ -1,11 +1,13 @@
 /** @module Builds the operations that bring a Compose project up or down. */
 
+import { posix } from "node:path";
 import {
   groupBy,
   lines,
   type Operation,
   raw,
   removeText,
+  requirePrivate,
   type Script,
   script,
   systemFile,
@@ -13,7 +15,7 @@ import {
   writeText,
 } from "../../framework/index.ts";
 import { engineOperation } from "../container/engine.ts";
-import { type ComposeFacts, type Model, prepareCompose } from "./facts.ts";
+import { type ComposeFacts, getLabel, type Model, type ProjectContainer, prepareCompose } from "./facts.ts";
 import { getProjectPaths, getProjectTexts, isManaged, type ProjectTexts } from "./project-files.ts";
 import { isJob, type ServiceChange } from "./service-changes.ts";
 
@@ -74,9 +76,8 @@ function startServices(model: Model, isSkipped = (_job: string) => false): Scrip
 }
 
 /**
- * Returns the operation that changes the services and waits for them. If that fails, it restores the previous files and
- * services, provided that the project had been running with other files. Like `restore_on_failure`, it then checks their
- * health again.
+ * Returns the operation that changes the services and waits for them. If that fails, it restores the previous files, if
+ * they were different, and the services that had been running. Like `restore_on_failure`, it then checks their health again.
  */
 export function bringUp(
   project: Project & { readonly wait_timeout: number },
@@ -89,9 +90,10 @@ export function bringUp(
   // `--wait` accepts a container without a health check that exits immediately. `ps` also lists those of `compose run`.
   // `--remove-orphans` spares the services of inactive profiles, and `rm` only fails for the orphans.
   const text = script`${prepareCompose(name, directory, facts.engine)}
-c3x_up() { c3x_compose -f compose.yaml up -d --quiet-pull --remove-orphans "$@" </dev/null >&2; }
-c3x_containers() { c3x_compose -f compose.yaml ps -aq "$@" 2>/dev/null; }
-c3x_remove() { for c3x_service do c3x_compose -f compose.yaml rm -sf -- "$c3x_service" </dev/null >/dev/null 2>&1 || :; done; }
+c3x_files() { c3x_compose -f compose.yaml "$@"; }
+c3x_up() { c3x_files up -d --quiet-pull --remove-orphans "$@" </dev/null >&2; }
+c3x_containers() { c3x_files ps -aq "$@" 2>/dev/null; }
+c3x_remove() { for c3x_service do c3x_files rm -sf -- "$c3x_service" </dev/null >/dev/null 2>&1 || :; done; }
 c3x_start() { c3x_up --no-recreate --wait --wait-timeout ${String(wait_timeout)} "$@" && sleep 1; }
 c3x_check() {
   c3x_containers --status exited --status restarting -- "$@" |
@@ -106,7 +108,7 @@ rm -f ${logPath(directory)}
 c3x_output=$(
   exec 2>&1
   ${recreateServices(model, replaced)} && ${startServices(model)} && exit 0
-  c3x_compose -f compose.yaml logs --tail 8 -- ${replaced}
+  c3x_files logs --tail 8 -- ${replaced}
   exit 1
 ) && exit 0
 (umask 077; printf '%s\n' "$c3x_output" | tee ${logPath(directory)} >&2)
@@ -119,7 +121,7 @@ ${restoreProject(project, model, replaced, facts)}`;
 }
 
 const exitStatusAdvice =
-  "Exit status 3 means that an image is unavailable, or that a service did not start or become healthy. With status 4, the previous files were then restored, and the services are healthy again. With status 5, the files were restored, but the services are still not healthy. The output is saved in conn3x-failure.log in the project's directory.";
+  "Exit status 3 means that an image is unavailable, or that a service did not start or become healthy. With status 4, the previous files were then restored, and the services are healthy again. With status 5, the files were restored, but the services are still not healthy. With status 6, the files were restored, but no services were started from them. The output is saved in conn3x-failure.log in the project's directory.";
 
 function restoreProject(
   { directory }: Project,
@@ -127,13 +129,21 @@ function restoreProject(
   replaced: readonly string[],
   { current, planned, files, containers }: ComposeFacts,
 ): Script {
-  if (typeof current !== "object" || planned === undefined || containers.length === 0) return raw("exit 3");
+  const { content, variables } = getProjectTexts(files);
+  const isFirst = containers.length === 0 && content === "" && ["", model.variables].includes(variables);
+  if (planned === undefined || isFirst) return raw("exit 3");
   const paths = getProjectPaths(directory);
+  const restoreFiles = lines([
+    raw("c3x_after=$(c3x_containers)"),
+    ...(model.variables === variables ? [] : [restoreFile(paths.variables, files.variables)]),
+    restoreFile(paths.content, files.content),
+  ]);
+  if (containers.length === 0)
+    return lines([raw("c3x_files down </dev/null >/dev/null 2>&1"), restoreFiles, raw("exit 6")]);
+  if (typeof current !== "object") return lines([restoreFiles, restoreAdoptedServices(containers)]);
   const previous = replaced.filter((service) => service in current.services);
   return lines([
-    raw("c3x_after=$(c3x_containers)"),
-    restoreFile(paths.variables, files.variables),
-    restoreFile(paths.content, files.content),
+    restoreFiles,
     script`c3x_remove ${replaced.filter((service) => !previous.includes(service))}`,
     // A failed pull or build has not touched any container.
     script`{
@@ -144,10 +154,47 @@ exit 5`,
   ]);
 }
 
-function restoreFile(path: string, { content }: TextFile): Script {
-  if (content === undefined) return script`rm -f ${path}`;
-  const copy = `${path}.conn3x-old`;
-  return script`(umask 077; cp -p ${path} ${copy} 2>/dev/null; printf %s ${content.toString("utf8")} >${copy}) && mv -f ${copy} ${path} || exit 3`;
+/** Returns a script that starts the services that were running, from the files that their containers name in labels. */
+function restoreAdoptedServices(containers: readonly ProjectContainer[]): Script {
+  const running = containers.filter(({ State }) => State.Status === "running");
+  const listPaths = (one: ProjectContainer, label: string) =>
+    getLabel(one, `project.${label}`)
+      .split(",")
+      .filter(Boolean)
+      .map((path) => posix.resolve("/", getLabel(one, "project.working_dir"), path));
+  // A container that is older than an override file does not name it.
+  const [source] = running.toSorted(
+    (a, b) => listPaths(b, "config_files").length - listPaths(a, "config_files").length,
+  );
+  const configs = source ? listPaths(source, "config_files") : [];
+  if (source === undefined || configs.length === 0) return raw("exit 6");
+  const directory = getLabel(source, "project.working_dir");
+  const variables = listPaths(source, "environment_file");
+  const options = [
+    ...configs.flatMap((path) => ["-f", path]),
+    ...variables.flatMap((path) => ["--env-file", path]),
+  ];
+  return script`${requirePrivate("object", [...configs, ...variables, getProjectPaths(directory).variables])} 2>/dev/null || exit 6
+c3x_directory=${directory}
+set -- ${[...new Set(running.map((one) => getLabel(one, "service")))]}
+c3x_files() { c3x_compose ${options} "$@"; }
+{
+{ [ "$c3x_after" = "$c3x_before" ] || c3x_up --no-start -- "$@"; } && c3x_start -- "$@" && c3x_check "$@"
+} 2>/dev/null && exit 4
+exit 5`;
+}
+
+/** Like the write that it undoes, this follows a symbolic link. The path rule has checked its target. */
+function restoreFile(path: string, { content, file }: TextFile): Script {
+  if (content === undefined || file === undefined) return script`rm -f ${path}`;
+  // A script is UTF-8, which a handwritten file may not be.
+  const escaped = content
+    .toString("latin1")
+    .replace(/[\\\x80-\xff]/g, (byte) => `\\0${byte.charCodeAt(0).toString(8)}`);
+  return script`c3x_path=$(readlink -f ${path}) && c3x_copy=$c3x_path.conn3x-old && (
+  umask 077; cp -p "$c3x_path" "$c3x_copy" 2>/dev/null; printf %b ${escaped} >"$c3x_copy" || exit
+  chown ${`${file.uid}:${file.gid}`} "$c3x_copy" 2>/dev/null; chmod ${file.mode.toString(8)} "$c3x_copy"
+) && mv -f "$c3x_copy" "$c3x_path" || exit 3`;
 }
 
 /** Returns the operations that remove the containers, networks and files. Compose finds the objects by their labels. */
