@@ -168,6 +168,12 @@ describeLab("diagnostic codes of files", () => {
     settings: 'path = "/srv/purged-tree"; source = "site"; purge = true',
     detail: "stray",
   });
+  triggers("tree", "secret-in-foreign-file", {
+    files: { "site/key": "a" },
+    setUp: "mkdir /srv/foreign-tree; install -m 600 -o plain /dev/null /srv/foreign-tree/key",
+    settings: 'path = "/srv/foreign-tree"; source = "site"; file_mode = "0600"',
+    detail: "belongs to the user plain",
+  });
   triggers("tree", "tree-change-blocked", {
     files: { "site/index.html": "a" },
     settings: 'path = "/srv/blocked-tree"; source = "site"',
