@@ -1,12 +1,12 @@
 /** @module Sends one request to the HTTP API of Vault or OpenBao, and reports the failures that all endpoints share. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { createRedactor } from "../../diagnostics/redactor.ts";
 import { stripControlSequences } from "../../diagnostics/terminal-text.ts";
 import { sendHttpRequest } from "../../platform/http/http-client.ts";
 import { HttpError } from "../../platform/http/http-error.ts";
 import type { HttpResponse } from "../../platform/http/http-message.ts";
 import { parseJsonOrUndefined } from "../../values/json/json-tree.ts";
-import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
 import type { VaultConnection } from "./vault-connection.ts";
 import { VaultError } from "./vault-error.ts";
 
@@ -108,10 +108,7 @@ export function describeResponse({ status, json, text }: VaultResponse): string 
   const lines = messages.flatMap((message) => message.replace(/^\d+ errors? occurred:/, "").split("\n"));
   const quoted = lines.map((line) => line.replace(/^\s*\*?\s*/, "")).filter((line) => line !== "");
   // A server or a proxy may quote the token of the request.
-  const masked = findRegisteredSecrets(quoted).reduce(
-    (message, secret) => message.replaceAll(secret, "(sensitive value)"),
-    quoted.join("; "),
-  );
+  const masked = createRedactor("(sensitive value)").conceal(quoted.join("; "));
   const details = masked === "" ? "" : ` (${stripControlSequences(masked.slice(0, 500), "message")})`;
   return `the server responded with status ${status}${details}`;
 }
