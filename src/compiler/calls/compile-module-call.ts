@@ -16,6 +16,7 @@ import { buildLoginObject, circuitHostTarget, externalHostTarget } from "../host
 import { buildFirstHost, buildFirstHostName, buildOrderedHostNames } from "../lower/host-order.ts";
 import { buildModulePath } from "../lower/removal-settings.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
+import { buildRestoringNames } from "../lower/restore-settings.ts";
 import { type CircuitNameScope, generatedHostVariable } from "../lower/scope.ts";
 import type { StepCompileContext } from "../lower/step-compile-context.ts";
 import { buildAt, type SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
@@ -114,6 +115,7 @@ function buildCallValue(call: ModuleCallDeclaration, context: StepCompileContext
     names: call.runOnce ? buildFirstHostName(circuit, build, names) : names,
     notifies:
       circuit.isCalled && !notifies ? build.path("var", callVariable, "notifies") : build.keyword(notifies),
+    restored_by: buildRestoringNames(call, context) ?? build.nullValue(),
     hosts:
       call.ssh === undefined
         ? build.path("local", moduleHostsLocalName(circuit.name))

@@ -57,6 +57,7 @@ export function generateModuleInterface(own: DirectoryDeclarations): GeneratedMo
     names: build.tuple([]),
     // The `revisions` output of a call outside a circuit needs the changes of nested modules.
     notifies: build.keyword(true),
+    restored_by: build.nullValue(),
     hosts: build.object({}),
   });
   const description =

@@ -23,12 +23,12 @@ const service = compile(`circuit "svc" {\n${step("own", "handler.reload")}${expo
 const withService = (body: string) => compile(inCircuit(body), { modules: new Map([["./svc", service]]) });
 const call = (body = "") => `module "m" {\nsource = "./svc"\n${body}\n}\n`;
 
-/** Returns the lines of the compiled file that contain a restore setting. */
+/** Returns the lines of the compiled file that give a restore setting a value. */
 const listRestoreLines = (compiled: Configuration) =>
   (
     emitHcl(compiled)
       .get("main.circuit.tf")!
-      .match(/restore\w+ += .*/g) ?? []
+      .match(/restore\w+ += (?!null).*/g) ?? []
   ).map((line) => line.replace(/ +/g, " "));
 
 test("lists only the restoring handlers in the steps that notify them", () => {
@@ -58,7 +58,11 @@ test.each([
 
 test("names the handler of a module after its call", () => {
   const name = '"${coalesce(var.conn3x_call.path, "svc/")}reload"';
-  expect(listRestoreLines(service)).toEqual([`restored_by = [${name}]`, restore, `restore_name = ${name}`]);
+  expect(listRestoreLines(service)).toEqual([
+    `restored_by = flatten([${name}, coalesce(var.conn3x_call.restored_by, [])])`,
+    restore,
+    `restore_name = ${name}`,
+  ]);
 });
 
 test("links an earlier step to the handler of a module, and a later step to its copy", () => {
@@ -81,6 +85,20 @@ test("links a step to every instance of a module", () => {
   expect(listRestoreLines(compiled)).toEqual([
     'restored_by = flatten([[for key, value in { x = 1 } : "web/m[${key}]/reload"]])',
   ]);
+});
+
+test("passes the handlers that a call notifies to its module", () => {
+  const compiled = withService(call("notify = [handler.reload]") + handler(restore));
+  expect(listRestoreLines(compiled)[0]).toBe('restored_by = ["web/reload"]');
+});
+
+test.each([
+  ["", ["restored_by = var.conn3x_call.restored_by"]],
+  ['run_on = { address = "lb" }', []],
+  ['ssh { become_user = "app" }', []],
+])("links a module's step with %j to the handlers of its caller as %j", (body, lines) => {
+  const compiled = compile(`circuit "svc" {\n${step("a", "", body)}}`, { isModule: true });
+  expect(listRestoreLines(compiled)).toEqual(lines);
 });
 
 test("reads check blocks in JSON syntax", () => {

@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { resolveModuleArgument } from "../calls/module-call-scope.ts";
+import { callVariable } from "../calls/module-interface-names.ts";
 import type {
   CircuitDeclaration,
   HandlerDeclaration,
@@ -13,6 +14,7 @@ import type {
   ModuleCallDeclaration,
   SshDeclaration,
   StepDeclaration,
+  StepOrModuleCall,
 } from "../declare/declaration.ts";
 import type { ResourceOrigin } from "../model.ts";
 import { buildCallPath, buildModulePath } from "./removal-settings.ts";
@@ -63,7 +65,7 @@ export function buildRestoreSettings(
 }
 
 /** Returns the notifications of handlers that restore files, each with the handler's user and its module, if any. */
-const listRestoringHandlers = ({ notify }: StepDeclaration, circuit: CircuitDeclaration) =>
+const listRestoringHandlers = ({ notify }: StepOrModuleCall, circuit: CircuitDeclaration) =>
   notify.flatMap((notification) => {
     const { exposed, handler: name } = notification;
     const call = circuit.calls.find((one) => one.name === exposed?.module);
@@ -77,25 +79,42 @@ const listRestoringHandlers = ({ notify }: StepDeclaration, circuit: CircuitDecl
     return user ? [{ notification, call, user: { ...describeUser(circuit.ssh), ...user } }] : [];
   });
 
-/**
- * Builds the `restored_by` setting of a step that notifies a handler with `restore_on_failure`. It omits a handler that
- * runs on another host or as another user, because that handler could not read the saved files.
- */
+/** Builds the `restored_by` setting of a step that may notify a handler with `restore_on_failure`. */
 export function buildRestoredBy(step: StepDeclaration, context: StepCompileContext): Attribute | undefined {
+  const names = step.kind?.role === "step" ? buildRestoringNames(step, context) : undefined;
+  return names && buildAt(step.nameRange).attribute("restored_by", names);
+}
+
+/**
+ * Builds the names of the restoring handlers that a step or module call notifies, directly or through the calls that lead
+ * to it. It omits a handler that runs on another host or as another user, because that handler could not read the saved
+ * files. The value is null if a module's caller notifies no such handler.
+ */
+export function buildRestoringNames(
+  step: StepOrModuleCall,
+  context: StepCompileContext,
+): Expression | undefined {
   const { circuit } = context;
-  const handlers = listRestoringHandlers(step, circuit);
-  if (handlers.length === 0) return undefined;
   const build = buildAt(step.nameRange);
+  const ownUser = "runOn" in step && step.runOn ? undefined : describeUser(circuit.ssh, step.ssh);
+  const inherited =
+    circuit.isCalled && !circuit.isInProcedure && isDeepStrictEqual(ownUser, {})
+      ? build.path("var", callVariable, "restored_by")
+      : undefined;
+  const handlers = listRestoringHandlers(step, circuit);
+  if (handlers.length === 0) return inherited;
   const names = handlers
-    .filter(({ user }) => !step.runOn && isDeepStrictEqual(user, describeUser(circuit.ssh, step.ssh)))
+    .filter(({ user }) => isDeepStrictEqual(user, ownUser))
     .map(({ notification, call }) =>
       call && notification.isForwarded
         ? buildExposedNames(notification, call, context)
         : buildRestoreName(notification.handler, circuit, build),
     );
-  const list = build.tuple(names);
-  const isNested = names.some(({ kind }) => kind === "for");
-  return build.attribute("restored_by", isNested ? build.call("flatten", list) : list);
+  if (inherited)
+    return build.call("flatten", build.tuple([...names, build.call("coalesce", inherited, build.tuple([]))]));
+  return names.some(({ kind }) => kind === "for")
+    ? build.call("flatten", build.tuple(names))
+    : build.tuple(names);
 }
 
 /** Builds the `restore_name` of a module's own handler, or a list of them if the module sets `for_each`. */
