@@ -21,6 +21,7 @@ import { validateOnce } from "./caching/cached-validation.ts";
 import { createWriteGate } from "./change/write-gate.ts";
 import { createKeyedMutex } from "./concurrency.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
+import { hasDeferredStart } from "./handlers/deferred-start.ts";
 import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
@@ -45,6 +46,10 @@ import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
 import { createRecentRefreshes } from "./read/recent-refreshes.ts";
 import { restrictReads } from "./read/untrusted-reads.ts";
+import { restoreUnfinished } from "./restore/restore-on-failure.ts";
+import { RestoreRecords } from "./restore/restore-records.ts";
+import { recordHandler } from "./restore/restoring-handlers.ts";
+import { watchFailures } from "./restore/watch-failures.ts";
 import { applyStepBatch } from "./step-batch/apply-step-batch.ts";
 import { decodePrivate } from "./stored/private-data.ts";
 import { createSlowHasher } from "./stored/secret-hash.ts";
@@ -126,6 +131,7 @@ export function createProvider({
     guardedPaths: new Map(),
     writes,
     restarts: createRestartTracker(writes.changeCount),
+    restores: new RestoreRecords(),
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },
     engine,
@@ -179,6 +185,8 @@ export function createProvider({
     };
     return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
+  const applyAlone = (request: ApplyRequest) => applyInstance(context, request);
+  const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
     ephemeral,
@@ -253,6 +261,7 @@ export function createProvider({
       withoutConnecting(context, () => {
         recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });
         recordPlannedInstance(context, kind, request, planned, data);
+        recordHandler(context, kind, { ...request, planned });
       });
     },
     saveApplyMemory: () => saveApplyMemory(context),
@@ -264,8 +273,15 @@ export function createProvider({
     listDeliveredFiles: (type, planned) => listDeliveredFiles(context, getKind(type), planned),
     async applyResource(request) {
       const { prepared, finish } = prepareApply(request);
-      return finish(await applyInstance(context, prepared));
+      return finish(await apply(prepared));
     },
+    async restoreFiles(request, change) {
+      const { finish } = prepareApply(request);
+      const handler = recordHandler(context, getKind(request.type), request);
+      const diagnostics = handler ? await restoreUnfinished(context, handler, change) : [];
+      return finish({ state: request.prior, private: request.plannedPrivate, diagnostics }).diagnostics;
+    },
+    hasDeferredStart: (type, planned) => hasDeferredStart(context, getKind(type), planned),
     async prefetch(request, followsChanges) {
       const { prepared, finish } = prepareApply(request);
       return finish(await prefetchContent(context, prepared, followsChanges));

@@ -68,6 +68,8 @@ export { withDeliveredFiles } from "./review/delivered-files.ts";
 export { findMentionedObject } from "./claims/find-mentioned-object.ts";
 export { listStoredClaims } from "./claims/list-claims.ts";
 export { meetsHandlerNeed } from "./handlers/meets-handler-need.ts";
+export { listRestoringHandlers } from "./restore/restorable-step.ts";
+export { getRestoreName } from "./restore/restoring-handlers.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";
 export { hasLaterEdits } from "./later-edits/conceal-edits.ts";
 export { getPathTraits } from "../resources/framework/paths/path-traits.ts";
@@ -125,6 +127,7 @@ export {
   isOpenAssertion,
   isReboot,
   leavesHostUnchanged,
+  makesLastingChanges,
 } from "./guards/kind-safeguards.ts";
 export {
   isFileContent,

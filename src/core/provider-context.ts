@@ -23,6 +23,7 @@ import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
 import type { LocalTreeScans } from "./read/scan-local-directory.ts";
+import type { RestoreRecords } from "./restore/restore-records.ts";
 import type { ObjectPeer } from "./stored/object-peer.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
 
@@ -45,6 +46,7 @@ export interface ProviderContext {
   readonly guardedPaths: Map<string, Map<ReadOnlySession, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGate;
   readonly restarts: RestartTracker;
+  readonly restores: RestoreRecords;
   /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SecretHasher;
   /** The signal that is aborted when the run is interrupted. */

@@ -274,6 +274,8 @@ export interface ApplyRequest {
   readonly isRecreated?: boolean;
   /** The stored instance that a handler replaces, unless the user has requested that. Only the embedded engine sends it. */
   readonly lastRun?: Value | undefined;
+  /** Checks whether a handler of the instance's service runs later in this apply. Only the embedded engine sends it (rule C25). */
+  readonly precedesHandler?: (() => boolean) | undefined;
   /**
    * Called once a handler has made its change and is only monitoring the result, so that the next handler can start.
    */
@@ -288,6 +290,14 @@ export interface ApplyRequest {
    * apply.
    */
   readonly plannedPrivate: Uint8Array;
+}
+
+/** The circumstances of a handler that a failure or an interrupt keeps from finishing (rule C24). */
+export interface UnfinishedChange {
+  /** Whether a planned change of a step that notifies the handler has not been made. */
+  readonly isIncomplete: boolean;
+  /** The name of a step whose change the old files may not suit, such as an upgrade. */
+  readonly lastingChange: string | undefined;
 }
 
 /** Waits until crash recovery data is saved, and returns the error if it could not be. */
@@ -446,6 +456,15 @@ export interface Provider {
    * @param followsChanges whether earlier steps will change something before that apply
    */
   prefetch?(request: ApplyRequest, followsChanges: boolean): Promise<ApplyResponse>;
+  /**
+   * Restores the files of a handler with `restore_on_failure` that will not finish in this run, if its service needs that.
+   *
+   * @param request the planned change of the handler, which may have unknown values
+   * @returns warnings that describe the outcome
+   */
+  restoreFiles?(request: ApplyRequest, change: UnfinishedChange): Promise<readonly Diagnostic[]>;
+  /** Checks whether a step has left the start of a handler's service to the handlers, which must then run (rule C25). */
+  hasDeferredStart?(type: string, planned: Value): boolean;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */
   readonly stepBatches?: StepBatchProviderMethods;
   /**

@@ -2,11 +2,14 @@
 import type { Value } from "../../values/value.ts";
 import type { HostRestartHistory } from "../handlers/restart-tracker.ts";
 import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
+import type { RestoreProgress } from "../restore/restore-progress.ts";
 
 /** The records of an apply that cannot be derived from the state. They consist of plain data, maps and sets. */
 export interface ApplyMemory {
   readonly changeCounters: ReadonlyMap<string, number>;
   readonly restarts: ReadonlyMap<string, HostRestartHistory>;
+  /** The progress of each handler that has any, by host and directory. */
+  readonly restores: ReadonlyMap<string, readonly (readonly [string, RestoreProgress])[]>;
   readonly deliveries: ReadonlyMap<string, HostDeliveries>;
   readonly hostsWithNewKeys: ReadonlySet<string>;
 }

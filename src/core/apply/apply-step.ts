@@ -9,6 +9,7 @@ import type { GuardedChange } from "../guards/find-guarded-change.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { findDeclaredChange } from "../guards/perform-guarded.ts";
 import { protectChange } from "../guards/protect-change.ts";
+import { deferStart } from "../handlers/deferred-start.ts";
 import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.ts";
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -65,10 +66,12 @@ async function prepareAlone(decoded: DecodedStep, unconcealed: ProviderContext):
   const step = { ...(recreate ? asCreate(started) : started), isProtected: guarded !== undefined };
   const modify = async () => {
     await saveForLaterEdits(step, unconcealed.facts);
-    return converge(step, step.found).then(
-      (result) => applyLaterEdits(step, result, unconcealed.facts),
-      (error) => reapplyLaterEdits(step, error),
-    );
+    return converge(step, step.found)
+      .catch((error) => deferStart(step, error))
+      .then(
+        (result) => applyLaterEdits(step, result, unconcealed.facts),
+        (error) => reapplyLaterEdits(step, error),
+      );
   };
   return {
     steps: [{ ...started, recreate }],

@@ -5,7 +5,7 @@
 
 import { settle, unwrapSettled } from "../concurrency.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
-import { recordFailedVersions } from "../restore/save-old-versions.ts";
+import { recordLeftVersions } from "../restore/save-old-versions.ts";
 import { lockKey } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";
@@ -75,7 +75,7 @@ async function finishStep(
   try {
     return await buildStepResponse(step, unwrapSettled(outcome));
   } catch (error) {
-    await recordFailedVersions(step, error);
+    await recordLeftVersions(step, error);
     return await buildStepFailure(step, error);
   } finally {
     await removePrefetched(step);

@@ -41,7 +41,7 @@ import { withHandOver } from "../ownership/hand-over.ts";
 import { recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
-import { recordUnrestorable } from "../restore/save-old-versions.ts";
+import { recordLeftVersions } from "../restore/save-old-versions.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
@@ -208,8 +208,6 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
   if (isWrittenByAnother(scope, request.prior)) return writtenByAnotherWarning(session, kind, prior);
   const hasWaited = await waitForEarlierCommands(session, first, progress);
   const operations = hasWaited ? await decide() : first;
-  if (operations.length > 0 && !request.isRecreated)
-    recordUnrestorable(scope, request.prior, "the removal of ");
   recordGone(scope, request.prior, data, "deleted");
   const cleanup = removeUnusedDirectories(scope, request.prior, data);
   // An automatic rollback restores files into their directories, which must therefore outlast a protected change.
@@ -217,7 +215,13 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
     cleanup && hasDirectories && (await findChangeToProtect(scope, prior, operations)) === undefined
       ? appendCleanup(operations, cleanup)
       : undefined;
-  const responses = await performGuarded(scope, prior, combined ?? operations);
+  const responses = await performGuarded(scope, prior, combined ?? operations).catch(
+    async (error: unknown) => {
+      await recordLeftVersions(scope, error);
+      throw error;
+    },
+  );
+  await recordLeftVersions(scope);
   if (kind.program !== undefined)
     verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));
   // Concurrent removals may have released more directories in the meantime.

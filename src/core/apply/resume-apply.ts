@@ -22,6 +22,14 @@ import type { AppliedInstance, ApplyMemory } from "./apply-memory.ts";
 export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   changeCounters: context.writes.counters,
   restarts: context.restarts.hosts,
+  restores: new Map(
+    [...context.restores.hosts].flatMap(([host, handlers]) => {
+      const begun = [...handlers.values()].filter(
+        ({ progress }) => progress.saving || progress.outcome || progress.unrestorable.length > 0,
+      );
+      return begun.length > 0 ? [[host, begun.map(({ store, progress }) => [store, progress] as const)]] : [];
+    }),
+  ),
   deliveries: new Map(
     [...context.plannedChanges.hosts].flatMap(([host, { deliveries }]) =>
       deliveries ? [[host, deliveries]] : [],
@@ -59,9 +67,10 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
     context.writes.counters.set(host, isOutdated ? changes + 1 : changes);
     context.writes.begin(host);
   }
-  for (const [host, { renewed, started }] of memory.restarts)
+  for (const [host, { renewed, started, deferred }] of memory.restarts)
     context.restarts.hosts.set(host, {
       renewed: new Map(renewed),
+      deferred: new Set(deferred),
       // The time of a verification comes from the clock of another process.
       started: new Map([...started].map(([service, { verifiedAt: _, ...start }]) => [service, start])),
     });
@@ -69,6 +78,11 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
     const copy = { pending: new Set(pending), restoring: new Set(restoring), restored: new Set(restored) };
     context.plannedChanges.on(host).deliveries = { ...copy, original: new Map(original) };
   }
+  for (const [host, begun] of memory.restores)
+    for (const [store, progress] of begun) {
+      const handler = context.restores.hosts.get(host)?.get(store);
+      if (handler !== undefined) handler.progress = structuredClone(progress);
+    }
   for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
 }
 

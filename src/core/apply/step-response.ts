@@ -3,7 +3,6 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { raw } from "../../host/shell/script.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
-import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { warnAboutLostAccess } from "../../resources/framework/text/secret-form.ts";
 import { assignRevision } from "../../revision/revision.ts";
@@ -13,6 +12,7 @@ import { isUnknown, type Value } from "../../values/value.ts";
 import { getOnboardingRole } from "../adoption/onboarding-role.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { declaresAbsence } from "../guards/kind-safeguards.ts";
+import { findServiceStart } from "../handlers/deferred-start.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import type { ApplyResponse } from "../provider.ts";
@@ -80,12 +80,9 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
 }
 
 function recordServiceStart(step: StartedStep, { facts: after }: ConvergeResult): void {
-  const { context, session, kind, desired, stored, found } = step;
-  const before = found.state === "absent" ? kind.read.absent : getFacts(found);
-  if (before === undefined || kind.execution?.started === undefined) return;
-  const [settings, prior] = [withDefaults(kind, desired), stored && withDefaults(kind, stored)];
-  const start = kind.execution.started({ settings, prior, before, after });
-  if (start !== undefined) context.restarts.recordStart(getHostIdentity(session), start, step.changeCount);
+  const start = findServiceStart(step, after);
+  if (start !== undefined)
+    step.context.restarts.recordStart(getHostIdentity(step.session), start, step.changeCount);
 }
 
 /** Writes the record of a step that gets a new revision without an operation, because an earlier step may have made its change. */

@@ -69,6 +69,11 @@ export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
   !["authorized_key", "directory"].includes(kind.name) &&
   isRestorablePath(String(readSetting(object, "path")));
 
+/** Checks whether older configuration files may not suit the changes of a resource type: new code, a schema or a password. */
+export const makesLastingChanges =
+  isTypeOf(`archive command compose container custom flatpak git mysql_database mysql_grant
+  mysql_user package package_upgrade postgresql_database postgresql_grant postgresql_role python_environment snap`);
+
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
 export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access }: ReadOnlySession): boolean {
   if (isSudoers(kind)) return true;

@@ -15,14 +15,16 @@ import { assignRevision } from "../../revision/revision.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { deletedResponse, failureResponse, prependDiagnostics, resolveId } from "../apply/apply-response.ts";
-import { createProgress } from "../change/host-change.ts";
+import { type ChangeProgress, createProgress } from "../change/host-change.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { isDeclaredGone } from "../host-lifecycle/forget-gone-host.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { discardAbandonedFiles, discardSavedFiles } from "../restore/restore-on-failure.ts";
+import { abandonHandler, finishHandler } from "../restore/finish-handler.ts";
+import type { RestoringHandler } from "../restore/restore-records.ts";
+import { recordHandler } from "../restore/restoring-handlers.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {
@@ -45,10 +47,11 @@ export async function applyHandler(
 ): Promise<ApplyResponse> {
   const { planned } = request;
   const { outcome, cause } = decideAtApply(request);
-  await discardAbandonedFiles(context, request, cause === "final_run");
-  if (cause === "final_run") return applyFinalRun(context, kind, request);
-  if (isNull(planned)) return deleteAction(context, kind, request);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
+  const restoring = recordHandler(context, kind, request);
+  if (cause === "final_run") return applyFinalRun(context, kind, request, restoring, progress);
+  await abandonHandler(context, request, progress.note);
+  if (isNull(planned)) return deleteAction(context, kind, request, progress);
   try {
     const isPending = outcome !== "skipped";
     const settings = withWriteOnly(kind.schema, plainObject(planned), request.config);
@@ -56,8 +59,14 @@ export async function applyHandler(
       ? undefined
       : (await hasObstacle(context, kind, request))
         ? notNeeded
-        : await runAction(context, kind, request, { settings, login: getSshBlock(planned) }, progress);
-    await discardSavedFiles(context, request, isPending);
+        : await runAction(
+            context,
+            kind,
+            request,
+            { settings, login: getSshBlock(planned), restoring },
+            progress,
+          );
+    await finishHandler(context, restoring, request, isPending, progress.note);
     // The revision of a new `before` action triggers the `after` actions, so it must pass on a change.
     const recorded = await recordAction(context, kind, request, !isPending && cause !== "state_only");
     return { ...recorded, diagnostics: progress.warnings, ...skip };
@@ -117,17 +126,19 @@ async function applyFinalRun(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
+  restoring: RestoringHandler | undefined,
+  progress: ChangeProgress,
 ): Promise<ApplyResponse> {
   const { type, prior: before, planned: after } = request;
   const object = getHandlerObject({ before, after });
   const login = request.login ?? getSshBlock(object);
-  const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   try {
     const settings = plainObject(object);
     const idle = await reportsProblem(context, login, getFinalRunNeed({ type, before, after })!.check!);
     const skip = idle
       ? notNeeded
-      : await runAction(context, kind, request, { settings, login, isFinal: true }, progress);
+      : await runAction(context, kind, request, { settings, login, restoring, isFinal: true }, progress);
+    await finishHandler(context, restoring, request, false, progress.note);
     const recorded = isNull(after)
       ? deletedResponse(request)
       : await recordAction(context, kind, request, idle);
@@ -166,11 +177,11 @@ async function deleteAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
+  progress: ChangeProgress,
 ): Promise<ApplyResponse> {
   const { prior, plannedPrivate, kept = [] } = request;
   const cause = includesKey(kept, ownObject) ? undefined : getDeletionCause(prior, plannedPrivate);
-  if (cause === undefined) return deletedResponse(request);
-  const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
+  if (cause === undefined) return prependDiagnostics(progress.warnings, deletedResponse(request));
   const login = request.login ?? getSshBlock(prior);
   try {
     const restored = await restoreCredentials(context, kind, { prior, private: plannedPrivate }, "delete");

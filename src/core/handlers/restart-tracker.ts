@@ -28,6 +28,8 @@ export interface RestartTracker {
    * since. A restart may then be skipped.
    */
   recentStart(host: string, renewal: ServiceRestart | undefined): ServiceStart | undefined;
+  /** Returns the services whose start has failed, and is left to a handler (rule C25). The caller may change the set. */
+  getDeferred(host: string): Set<string>;
   /** The records by host. `resume-apply.ts` transfers them to another provider. */
   readonly hosts: Map<string, HostRestartHistory>;
 }
@@ -35,6 +37,7 @@ export interface RestartTracker {
 export interface HostRestartHistory {
   /** For each service, the value of the host's change counter when its last restart began. */
   readonly renewed: Map<string, number>;
+  readonly deferred: Set<string>;
   /** The services that steps have started, each with the value of the host's change counter just after it started. */
   readonly started: Map<
     string,
@@ -58,12 +61,17 @@ export function createRestartTracker(
 ): RestartTracker {
   const hosts = new Map<string, HostRestartHistory>();
   const getHost = (name: string): HostRestartHistory => {
-    const host: HostRestartHistory = hosts.get(name) ?? { renewed: new Map(), started: new Map() };
+    const host: HostRestartHistory = hosts.get(name) ?? {
+      renewed: new Map(),
+      started: new Map(),
+      deferred: new Set(),
+    };
     hosts.set(name, host);
     return host;
   };
   return {
     hosts,
+    getDeferred: (name) => getHost(name).deferred,
     recordRestart(name, { isRestart, serviceKey }, before) {
       if (isRestart) getHost(name).renewed.set(serviceKey, before);
     },

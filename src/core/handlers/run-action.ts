@@ -2,10 +2,13 @@
 
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
+import { markStarted } from "../../host/shell/restore/restore-store.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { formatId } from "../../resources/framework/instance-id.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { stepPath } from "../../values/step-name.ts";
 import type { Value } from "../../values/value.ts";
 import { assertWritesAllowed } from "../apply/preflight-check.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
@@ -18,8 +21,12 @@ import { waitForEarlierCommands } from "../operations/still-running-commands.ts"
 import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { getRestoreName, type Recovery, SavedFiles } from "../restore/restore-on-failure.ts";
-import { findRestoredVerification } from "../restore/restored-verification.ts";
+import { isReverted } from "../restore/finish-handler.ts";
+import { withTimeLimit } from "../restore/recover-service.ts";
+import { restoreAfterFailure } from "../restore/restore-on-failure.ts";
+import type { RestoringHandler } from "../restore/restore-records.ts";
+import { listGroup, listServiceHandlers, sendStoreRequest } from "../restore/restoring-handlers.ts";
+import { deleteReturnedFiles } from "../restore/returned-files.ts";
 
 /** The part of the response of a handler whose action did not have to run. */
 export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
@@ -27,7 +34,9 @@ export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
 interface ActionRun {
   readonly settings: PlainObject;
   readonly login: Value | undefined;
-  /** Whether this is a final run, which is neither verified nor restored (rule C22). */
+  /** The handler's record, if it has `restore_on_failure`. */
+  readonly restoring?: RestoringHandler | undefined;
+  /** Whether this is a final run, which is not verified (rule C22). */
   readonly isFinal?: boolean;
 }
 
@@ -43,7 +52,7 @@ export async function runAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
-  { settings, login, isFinal = false }: ActionRun,
+  { settings, login, restoring, isFinal = false }: ActionRun,
   progress: ChangeProgress,
 ): Promise<SkippedAction | undefined> {
   if (isSkippedInImage(kind, settings)) return skipped(imageObstacle.reason);
@@ -51,25 +60,31 @@ export async function runAction(
   const session = getSession(context, login);
   const host = getHostIdentity(session);
   assertWritesAllowed(writes.refusal(host));
-  const name = isFinal ? undefined : getRestoreName(settings);
-  const saved = name === undefined ? undefined : new SavedFiles(context, session, name);
   const checks = kind.listChecks?.(settings, "check") ?? [];
   const verification = (!isFinal && kind.listChecks?.(settings, "verify")) || [];
   const hookRequest = toObjectRequest(kind, settings);
   const renewal = kind.restarts?.(hookRequest);
+  const mustStart = renewal !== undefined && restarts.getDeferred(host).has(renewal.serviceKey);
+  if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
+  // The action also loads the files that are saved for the service's other handlers.
+  const group = restoring ? listGroup(context, restoring) : listServiceHandlers(context, session, renewal);
+  if (restoring) await deleteReturnedFiles(context, group, progress.note);
+  const stores = group.flatMap((one) => (one === restoring || one.progress.saving ? one.store : []));
   const runRequest = {
     ...hookRequest,
-    started: restarts.recentStart(host, renewal),
-    restoresFiles: saved !== undefined,
+    started: mustStart ? undefined : restarts.recentStart(host, renewal),
+    restoresFiles: restoring !== undefined,
+    isRestart: mustStart || renewal?.isRestart,
   };
   // The next handler must not start before this one is known to have succeeded.
-  const mayOverlap = request.onWatching !== undefined && verification.length === 0 && saved === undefined;
-  let skipReason = restarts.isRedundant(host, renewal, isFinal) ? "the service was just started" : undefined;
+  const mayOverlap = request.onWatching !== undefined && verification.length === 0 && !restoring;
+  let skipReason =
+    !mustStart && restarts.isRedundant(host, renewal, isFinal) ? "the service was just started" : undefined;
   const { run, watch } = skipReason
     ? { run: [], watch: [] }
     : (mayOverlap && kind.runInParts?.(runRequest)) || { run: kind.run(runRequest), watch: [] };
-  const [isReverted] = await Promise.all([
-    saved?.isReverted(request),
+  const [needsNoAction] = await Promise.all([
+    restoring && !isFinal && !mustStart && isReverted(restoring, request),
     waitForEarlierCommands(session, run, progress),
     assertSafePaths(context, session, kind.schema, settings),
   ]);
@@ -80,41 +95,28 @@ export async function runAction(
       () => undefined,
       toDiagnostic,
     );
-  if (isReverted && (await findFault([...probe, ...verification])) === undefined)
+  if (needsNoAction && (await findFault([...probe, ...verification])) === undefined)
     return skipped("the service already runs with the restored files");
-
-  const prepareRecovery = (writer: HostWriter): Recovery => {
-    const perform = (operations: readonly Operation[], hides: boolean) =>
-      performOperations(writer, operations, hides ? { ...progress, hidesOutput: true } : progress);
-    return {
-      async repeat(isPrivate) {
-        await perform(kind.run({ ...runRequest, started: undefined }), isPrivate);
-        const restored = findRestoredVerification(request, settings);
-        // Stored blocks may contain a sensitive value that has left the configuration, and can no longer be masked.
-        if (restored)
-          await perform(kind.listChecks?.(restored, "verify") ?? [], isPrivate || restored !== settings);
-        const doubt = restored
-          ? undefined
-          : await perform(verification, isPrivate).then(() => undefined, toDiagnostic);
-        if (doubt) await perform(probe, isPrivate);
-        return doubt;
-      },
-      check: checks.length === 0 ? undefined : (isPrivate) => perform(checks, isPrivate),
-    };
-  };
 
   const changeCount = writes.changeCount(host);
   const act = async (writer: HostWriter) => {
     const perform = (operations: readonly Operation[]) => performOperations(writer, operations, progress);
     // With `restore_on_failure`, the outcome of the restore gives the next step.
-    const pending = saved ? "" : " The handler stays pending, so the next apply runs it again.";
+    const pending = restoring ? "" : " The handler stays pending, so the next apply runs it again.";
     try {
       await perform(checks).catch((error: unknown) => {
         const note = `\nThe handler's check failed, so its action did not run.${pending}`;
         throw new InstanceFailure(appendDetail(toDiagnostic(error), note));
       });
-      await saved?.markStarted();
-      const responses = await perform(run);
+      if (stores.length > 0)
+        await sendStoreRequest(
+          session,
+          "record the start of the handler",
+          markStarted({ stores }, runRequest.isRestart ?? true),
+        );
+      if (restoring) restoring.progress.outcome = "started";
+      const responses = await perform(restoring ? withTimeLimit(run) : run);
+      if (mustStart) restarts.getDeferred(host).delete(renewal.serviceKey);
       skipReason ??= parseSkipReason(responses.at(-1));
       if (renewal !== undefined) restarts.recordRestart(host, renewal, changeCount);
       if (watch.length > 0) request.onWatching?.();
@@ -127,11 +129,20 @@ export async function runAction(
         throw new InstanceFailure(appendDetail(failure, cause + note));
       });
     } catch (error) {
-      if (saved === undefined) throw error;
-      throw await saved.restore(error, prepareRecovery(writer));
+      const failure = toDiagnostic(error);
+      // An interrupt has not found a fault, so the handler counts as unfinished.
+      if (restoring === undefined || failure.code === "run-interrupted") throw error;
+      throw new InstanceFailure(
+        appendDetail(failure, await restoreAfterFailure(context, restoring, failure)),
+      );
     }
   };
   const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;
   await changeHost([change], act, renewal === undefined);
-  return skipReason === undefined ? undefined : skipped(skipReason);
+  if (skipReason !== undefined) return skipped(skipReason);
+  const { completed } = context.restores;
+  const name = request.instance ? stepPath(request.instance) : `${kind.name} ${formatId(kind, settings)}`;
+  if (context.restores.hosts.has(host))
+    completed.set(host, [...(completed.get(host) ?? []), { name, serviceKey: renewal?.serviceKey }]);
+  return undefined;
 }

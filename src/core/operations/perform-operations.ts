@@ -337,8 +337,11 @@ const shellStatusHints: Readonly<Record<number, string>> = {
 export function toRunRequest(operation: Operation, instance?: string): RunCommandRequest | undefined {
   if (operation.do !== "command" && !(operation.do === "script" && operation.dedicatedChannel))
     return undefined;
-  const { timeout, work } = operation;
-  const limit = timeout === undefined ? {} : { timeout };
+  const { timeout, fallbackTimeout, work } = operation;
+  const limit = {
+    ...(timeout !== undefined && { timeout }),
+    ...(fallbackTimeout !== undefined && { fallbackTimeout }),
+  };
   if (operation.do === "command") {
     const { script, stdin } = operation;
     const input = stdin === undefined ? {} : { stdin };
@@ -356,7 +359,6 @@ export function toRunRequest(operation: Operation, instance?: string): RunComman
     script,
     isBuiltIn: true,
     ...limit,
-    fallbackTimeout: operation.fallbackTimeout,
     work: work === undefined ? [script] : [],
     ...sharedWorkOption(work),
   };

@@ -14,8 +14,6 @@ export class HostRecord {
   readonly createdDirectories = new Set<string>();
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
-  /** The changes of this apply that the named handler cannot restore (rule C24). */
-  readonly unrestorable: { readonly handler: string; readonly change: string }[] = [];
   deliveries: HostDeliveries | undefined;
   #owners: HostOwners | undefined;
 

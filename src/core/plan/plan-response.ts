@@ -16,6 +16,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { withCover } from "../covers/pending-cover.ts";
 import { checkGuardedPlan } from "../guards/check-guarded-plan.ts";
+import { leavesHostUnchanged } from "../guards/kind-safeguards.ts";
 import { findReasonNotToRun, isBeforeAction, planBeforeActionDeletion } from "../handlers/before-action.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
@@ -27,11 +28,14 @@ import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
 import { findRestoredMarker, listRestoringHandlers, savesFiles } from "../restore/restorable-step.ts";
+import { getRestoreName, recordHandler } from "../restore/restoring-handlers.ts";
+import { describeReturnedFiles } from "../restore/returned-files.ts";
 import {
   decodePlanned,
   encodePlanned,
   privateDataForCreate,
   privateDataForDelete,
+  updatePlanned,
 } from "../stored/planned-private-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, withWriteOnly } from "../stored/write-only-settings.ts";
@@ -74,10 +78,15 @@ export async function buildPlanResponse(
   const guarded = await checkGuardedPlan(concealed, kind, request, data, outcome, reported);
   const notifiesRestore =
     listRestoringHandlers(planned) !== undefined &&
+    !leavesHostUnchanged(kind.type) &&
     typeof getOwnerRevision(planned) !== "string" &&
     !wasSkipped(getFields(planned));
   const session = notifiesRestore ? findSession(context, getSshBlock(planned)) : undefined;
+  const handler =
+    decision.action === "none" ? undefined : recordHandler(context, kind, { ...request, planned });
   const besides = [
+    // The refresh has already reported a host that cannot be read.
+    ...(handler ? await describeReturnedFiles(context, handler).catch(() => []) : []),
     ...(removalResult?.removalNotes ?? []),
     ...[removalResult, checkResult, ...guarded].flatMap((one) => visibleSideEffects(one?.besides)),
     ...(checkResult.found === "different" && lacksInheritedValue(kind.schema, planned)
@@ -112,7 +121,9 @@ export async function buildPlanResponse(
       ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
       ...(decision.action !== "none" &&
         isIsolated(context, kind, { ...request, planned }) && { isIsolated: true }),
-      ...(session && findRestoredMarker(context, session, kind.type, planned) && { isRestored: true }),
+      ...(session &&
+        kind.role === "step" &&
+        findRestoredMarker({ context, session, kind }, planned) && { isRestored: true }),
       ...(isUndone ? {} : getKeepDecision(context, kind, request, data, decision)),
     },
     diagnostics: [...reported, ...guarded.flatMap((one) => one.diagnostics)],
@@ -248,7 +259,11 @@ function plannedPrivate(
     const data = { ...decodePrivate(kind.schema, priorPrivate), unsettled };
     return encodePlanned(kind.schema, data, decodePlanned(priorPrivate));
   }
-  if (decision.action !== "create" || kind.role === "action") return priorPrivate;
+  if (decision.action !== "create") return priorPrivate;
+  if (kind.role === "action") {
+    const creating = getRestoreName(planned);
+    return creating === undefined ? priorPrivate : updatePlanned(kind.schema, priorPrivate, { creating });
+  }
   const id = getFields(planned)?.get("id")?.data;
   return privateDataForCreate(
     kind.schema,

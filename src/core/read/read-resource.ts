@@ -187,7 +187,7 @@ function finishRead(
   warning: Diagnostic | undefined,
 ): ReadResponse {
   // A step whose change was restored is applied even without drift, because its handler waits for that (rule C24).
-  const isRestored = findRestoredMarker(context, session, kind.type, request.current) !== undefined;
+  const isRestored = findRestoredMarker({ context, session, kind }, request.current) !== undefined;
   const isUnsettled = hasUnsavedChange(context, session, request.current, data) || isRestored;
   const bytes = withInheritedKeys({ context, session, kind }, request.current, compared.private);
   const response =

@@ -1,22 +1,116 @@
-/** @module Chooses the verification that describes a service after its files have been restored (rule C24). */
+/** @module Checks a service and repeats its action after its files have been restored (rule C24). */
 import { isDeepStrictEqual } from "node:util";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { ApplyRequest } from "../provider.ts";
+import { getHousekeepingWriter } from "../change/change-host.ts";
+import { performOperations } from "../operations/perform-operations.ts";
+import { toDiagnostic } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import type { RestoringHandler } from "./restore-records.ts";
+import { findAction, type HandlerAction } from "./restoring-handlers.ts";
+
+/** The time in seconds for an action without a limit of its own. With its defaults, systemd ends a restart within 180 s. */
+const defaultTimeLimit = 300;
+
+/** Limits the duration of an action, because the files cannot be restored while it hangs. */
+export const withTimeLimit = (operations: readonly Operation[]): readonly Operation[] =>
+  operations.map((one) =>
+    one.do === "script" || one.do === "command" ? { fallbackTimeout: defaultTimeLimit, ...one } : one,
+  );
+
+/** The operations have no signal, so the first Ctrl-C does not end them. */
+const perform = ({ session }: RestoringHandler, operations: readonly Operation[], hidesOutput: boolean) =>
+  performOperations(getHousekeepingWriter(session), operations, { done: 0, hidesOutput });
 
 /**
- * Returns the settings whose `verify` blocks belong to the restored files, or undefined if they are not known.
+ * Runs the `check` blocks of a handler, and of the others in its group that have changed files.
  *
- * @param settings the handler's current settings, including the write-only ones. They are returned if the blocks have
- * not changed.
+ * @param isPrivate whether a restored file may contain a secret, which cannot be masked if it has left the configuration
+ * @returns the first failure, or undefined if there is no check
  */
-export function findRestoredVerification(
-  { planned, lastRun }: ApplyRequest,
-  settings: PlainObject,
+export async function runChecks(
+  group: readonly RestoringHandler[],
+  isPrivate = false,
+): Promise<Diagnostic | "passed" | undefined> {
+  const seen: unknown[] = [];
+  for (const handler of group) {
+    const action = (handler === group[0] || handler.progress.saving) && findAction(handler);
+    if (!action || seen.some((check) => isDeepStrictEqual(check, action.settings.check))) continue;
+    const checks = action.kind.listChecks?.(action.settings, "check") ?? [];
+    if (checks.length > 0) seen.push(action.settings.check);
+    const failure = await perform(group[0]!, checks, isPrivate || action.hidesOutput).then(
+      () => undefined,
+      toDiagnostic,
+    );
+    if (failure) return failure;
+  }
+  return seen.length > 0 ? "passed" : undefined;
+}
+
+/** The circumstances in which an action is repeated. */
+interface Repetition {
+  readonly isRestart: boolean | undefined;
+  /** See {@link runChecks}. */
+  readonly isPrivate: boolean;
+  /** Whether the action has exceeded its time limit, so that the init system may still be working on it. */
+  readonly hasTimedOut: boolean;
+}
+
+/** Repeats the action of a handler and verifies the result. Returns the sentences for the handler's error. */
+export async function recoverService(
+  handler: RestoringHandler,
+  { isRestart, isPrivate, hasTimedOut }: Repetition,
+): Promise<{ readonly text: string; readonly isHealthy?: true }> {
+  const action = findAction(handler);
+  if (action === undefined)
+    return { text: "The service may have loaded the new files. If it does not work, restart it." };
+  const { kind, settings, service } = action;
+  const run = (operations: readonly Operation[], hides = false) =>
+    perform(handler, operations, hides || isPrivate || action.hidesOutput);
+  const request = { ...toObjectRequest(kind, settings), started: undefined, restoresFiles: true, isRestart };
+  try {
+    const obstacle = hasTimedOut && parseSkipReason((await run(kind.checkBusy?.(request) ?? [])).at(-1));
+    if (obstacle)
+      return {
+        text: `The action was not repeated, because ${obstacle}. It may be recovering its data, so nothing has stopped it. Before the next apply restarts it, wait until it has started, or stop it yourself.`,
+      };
+    await run(withTimeLimit(kind.run(request)));
+    const restored = findRestoredVerification(handler, action);
+    const verifying = run(
+      kind.listChecks?.(restored ?? settings, "verify") ?? [],
+      (restored ?? settings) !== settings,
+    );
+    const doubt = await verifying.then(
+      () => undefined,
+      (error) => (restored ? Promise.reject(error) : toDiagnostic(error)),
+    );
+    if (doubt === undefined)
+      return {
+        text: "The action ran with the restored files, and the service is healthy again.",
+        isHealthy: true,
+      };
+    // The action of a service that has just started only checks that it has not crashed.
+    if (service) await run(kind.run({ ...request, started: { ...service, isComplete: true } }));
+    return {
+      text: `The action ran with the restored files. Check the service yourself, because only the verification of the new configuration is known, and it still fails:\n${doubt.detail}`,
+    };
+  } catch (error) {
+    return {
+      text: `The action ran with the restored files, but the service is still not healthy:\n${toDiagnostic(error).detail}`,
+    };
+  }
+}
+
+/** Returns the settings whose `verify` blocks belong to the restored files, or undefined if they are not known. */
+function findRestoredVerification(
+  { lastRun }: RestoringHandler,
+  { object, settings }: HandlerAction,
 ): PlainObject | undefined {
   if (lastRun === undefined || isSkipped(lastRun)) return undefined;
-  const [before, now] = [plainObject(lastRun), plainObject(planned)];
+  const [before, now] = [plainObject(lastRun), plainObject(object)];
   if (isDeepStrictEqual(before.verify, now.verify)) return settings;
   // If the blocks need a write-only setting, their stored version lacks it and would fail.
   return isDeepStrictEqual(settings.verify, now.verify) ? before : undefined;

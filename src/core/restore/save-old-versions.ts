@@ -1,29 +1,39 @@
 /** @module Saves the files of a step for the handlers that restore them, and records the step's result (rule C24). */
 import { getHostIdentity } from "../../host/login/index.ts";
-import { finishStep, saveFiles } from "../../host/shell/restore/restore-store.ts";
+import { finishStep, type SavingStep, saveFiles } from "../../host/shell/restore/restore-store.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
+import { computeShortHash } from "../../values/sha256.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { resolveId } from "../apply/apply-response.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { type GuardedStep, listStepPaths } from "../guards/find-guarded-change.ts";
-import { isRestorablePath } from "../guards/kind-safeguards.ts";
+import { isRestorablePath, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { areInPlace, getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { toEditStep } from "../later-edits/edit-step.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
-import { getHostRecord, type StepScope } from "../ownership/step-scope.ts";
+import type { StepScope } from "../ownership/step-scope.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { findRestoredMarker, getMarkerName, listRestoringHandlers, savesFiles } from "./restorable-step.ts";
-import { sendStoreRequest } from "./restore-on-failure.ts";
+import {
+  findRestoredMarker,
+  getMarkerName,
+  listRemovingStores,
+  listStores,
+  ownsFiles,
+  savesFiles,
+} from "./restorable-step.ts";
+import { listGroup, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
+import { deleteReturnedFiles } from "./returned-files.ts";
 
 /** Returns the revision that stands for the old versions of a step's files. Files that have drifted have none. */
 function getPriorRevision({ schema }: StepKind, { prior, plannedPrivate }: HostChange["request"]): string {
@@ -44,27 +54,49 @@ export async function saveOldVersions(
 ): Promise<void> {
   const { context, session, request, action } = step;
   const kind = context.kinds.get(request.type) as StepKind;
-  // Any other removal is not restored, because no step would manage the file afterwards.
-  if (action !== "apply" && !request.isRecreated) return;
   const instance = action === "apply" ? request.planned : request.prior;
-  if (!savesFiles(kind, instance) || operations[0]!.do === "refuse") return;
+  const isRemoval = action === "remove" && ownsFiles(kind);
+  // The removal of an edit is only restored if the same step makes the edit again.
+  const isRestorable = savesFiles(kind, instance) && (action === "apply" || isRemoval || request.isRecreated);
+  if (action === "remove" && !isRestorable && !request.isRecreated)
+    recordUnrestorable({ ...step, kind }, instance, "the removal of ");
+  if (!isRestorable || operations[0]!.do === "refuse") return;
   const host = getHostIdentity(session);
   const written = listStepPaths(step, object, operations).filter(
     (path) => context.names.resolve(host, path) === path,
   );
   const paths = written.filter(isRestorablePath);
   if (paths.length < written.length) recordUnrestorable({ ...step, kind }, instance);
-  const saving = {
-    step: getMarkerName(kind.type, resolveId(kind, plainObject(instance))),
+  await save(step, listStores(instance), {
+    step: getMarkerName(kind, resolveId(kind, plainObject(instance))),
     from: getPriorRevision(kind, request),
-    edits: step.kind.occupies.editedFile !== undefined,
+    mode: isRemoval ? "remove" : step.kind.occupies.editedFile ? "edit" : "write",
     paths,
-  };
-  await sendStoreRequest(
-    step.session,
-    "save the old version for its handler",
-    saveFiles(listRestoringHandlers(instance)!, saving),
-  );
+  });
+}
+
+async function save(
+  { context, session, action, progress }: HostChange,
+  names: readonly string[],
+  saving: SavingStep,
+): Promise<void> {
+  // A removal can follow its handler, as it does in a destroy. Nothing would delete its old versions then.
+  const handlers = names
+    .map((store) => context.restores.getHandler(session, store))
+    .filter((one) => action === "apply" || one.progress.outcome !== "finished");
+  if (handlers.length === 0) return;
+  if (action === "apply")
+    await deleteReturnedFiles(
+      context,
+      handlers.flatMap((one) => listGroup(context, one)),
+      progress.note,
+    );
+  for (const handler of handlers) {
+    recordSaving(context, handler);
+    handler.progress.savedSteps.add(saving.step);
+  }
+  const stores = handlers.map(({ store }) => store);
+  await sendStoreRequest(session, "save the old version for its handler", saveFiles({ stores }, saving));
 }
 
 /**
@@ -82,12 +114,8 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
     if (!savesFiles(kind, fromPlain(object, schemaType(kind.schema)))) continue;
     if (await areInPlace({ ...context, facts }, session, [edit], "act")) continue;
     const paths = [context.names.resolve(getHostIdentity(session), edit.path)].filter(isRestorablePath);
-    const saving = { step: getMarkerName(kind.type, object.id), from: "none", edits: true, paths };
-    await sendStoreRequest(
-      step.session,
-      "save the old version for its handler",
-      saveFiles(object.restored_by.map(String), saving),
-    );
+    const stores = object.restored_by.map((name) => computeShortHash(String(name)));
+    await save(step, stores, { step: getMarkerName(kind, object.id), from: "none", mode: "edit", paths });
   }
 }
 
@@ -110,34 +138,49 @@ export async function recordNewVersions(
   state: Value,
   { isIdle, hasDrift }: StepResult,
 ): Promise<string | undefined> {
-  const { context, session, kind } = step;
-  if (!savesFiles(kind, state)) {
-    if (!isIdle) recordUnrestorable(step, state);
-    return undefined;
-  }
-  const marker = findRestoredMarker(context, session, kind.type, state);
+  const { session, kind } = step;
+  const isSaved = savesFiles(kind, state);
+  if (!isSaved && !isIdle) recordUnrestorable(step, state);
+  // Any step takes a returned file over from the handler that would delete it.
+  const stores = [...new Set([...(isSaved ? listStores(state) : []), ...listRemovingStores(step, state)])];
+  if (stores.length === 0) return undefined;
+  const marker = findRestoredMarker(step, state);
   const outcome = marker && hasDrift ? "restored" : marker && isIdle ? "reverted" : "saved";
-  const name = getMarkerName(kind.type, plainObject(state).id);
+  const name = getMarkerName(kind, plainObject(state).id);
   const [from, to] = [getPriorRevision(kind, step.request), String(getOwnerRevision(state))];
-  const finish = finishStep(listRestoringHandlers(state)!, name, { state: outcome, from, to });
-  const output = await sendStoreRequest(step.session, "record the new version for its handler", finish);
-  return output.includes("reverted") && marker?.from !== "none" ? marker?.from : undefined;
+  const finish = finishStep({ stores }, name, { state: outcome, from, to });
+  const output = await sendStoreRequest(session, "record the new version for its handler", finish);
+  if (marker === undefined || marker.from === "none" || !output.includes("reverted")) return undefined;
+  // Any other handler would miss the change of its triggers, although its service may not have recovered.
+  const { lastRun } = step.context.restores.getHandler(session, marker.store);
+  return lastRun && isMarkedAsPending(lastRun) ? marker.from : undefined;
 }
 
-/** Records the files as a failed step has left them, so that a restore detects a later change by someone else. */
-export async function recordFailedVersions(step: StepScope & HostChange, error: unknown): Promise<void> {
-  const { kind, request } = step;
-  if (!savesFiles(kind, request.planned) || isConnectionFailure(toDiagnostic(error))) return;
-  const name = getMarkerName(kind.type, resolveId(kind, plainObject(request.planned)));
-  const finish = finishStep(listRestoringHandlers(request.planned)!, name);
-  await settle(sendStoreRequest(step.session, "record the failure for its handler", finish));
+/**
+ * Records the files as a failed or removed step has left them, so that a restore detects a later change by someone else.
+ *
+ * @param error the failure, if there is one
+ */
+export async function recordLeftVersions(step: StepScope & HostChange, error?: unknown): Promise<void> {
+  const { context, session, kind, request, action } = step;
+  const instance = action === "apply" ? request.planned : request.prior;
+  if (!savesFiles(kind, instance) || (error !== undefined && isConnectionFailure(toDiagnostic(error))))
+    return;
+  const name = getMarkerName(kind, resolveId(kind, plainObject(instance)));
+  const stores = listStores(instance).filter((store) =>
+    context.restores.getHandler(session, store).progress.savedSteps.has(name),
+  );
+  if (stores.length > 0)
+    await settle(
+      sendStoreRequest(session, "record the result for its handler", finishStep({ stores }, name)),
+    );
 }
 
 /** Remembers a change that the handlers in `restored_by` cannot undo, so that their errors can name it. */
-export function recordUnrestorable(step: StepScope, object: Value, prefix = ""): void {
-  for (const handler of listRestoringHandlers(object) ?? [])
-    getHostRecord(step).unrestorable.push({
-      handler,
-      change: `${prefix}${step.kind.name} ${formatId(step.kind, plainObject(object))}`,
-    });
+function recordUnrestorable({ context, session, kind }: StepScope, object: Value, prefix = ""): void {
+  if (leavesHostUnchanged(kind.type)) return;
+  for (const store of listStores(object))
+    context.restores
+      .getHandler(session, store)
+      .progress.unrestorable.push(`${prefix}${kind.name} ${formatId(kind, plainObject(object))}`);
 }

@@ -9,7 +9,7 @@ import { getFields } from "../../values/nested-values.ts";
 import { appliesObject } from "../forecast/instance-transition.ts";
 import { isCheck } from "../guards/kind-safeguards.ts";
 import { removesObject } from "../objects/object-removal.ts";
-import { listRestoringHandlers } from "../restore/restorable-step.ts";
+import { listRestoringHandlers, savesRemoval } from "../restore/restorable-step.ts";
 import type { Change } from "./change.ts";
 
 const obstacle: RunObstacle = {
@@ -21,7 +21,7 @@ const obstacle: RunObstacle = {
 const markUnrestorable = <C extends Change>(step: C) =>
   [step, { besides: [...new Set(step.decision.besides).add(unrestorableNote)] }] as const;
 
-/** Yields additions to decisions: a note for a removal or a step without `restored_by`, and a handler's obstacle after a revert. */
+/** Yields additions to decisions: a note for the removal of an edit or a step without `restored_by`, and a handler's obstacle after a revert. */
 export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip: boolean) {
   const applied = changes.filter(appliesObject);
   const allSteps = applied.filter(({ type }) => kinds.get(type)?.role === "step" && !isCheck(type));
@@ -38,7 +38,11 @@ export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip
         yield markUnrestorable(step);
     const name = String(getFields(handler.after)?.get("restore_name")?.data);
     for (const step of removals.get(subject.host) ?? [])
-      if (listRestoringHandlers(step.before)?.includes(name)) yield markUnrestorable(step);
+      if (
+        listRestoringHandlers(step.before)?.includes(name) &&
+        !savesRemoval(kinds.get(step.type)!, step.before)
+      )
+        yield markUnrestorable(step);
     const isReverted =
       steps.length > 0 && steps.every((one) => one.decision.isRestored && isUpToDate(one.decision));
     if (canSkip && isReverted && !isRequested(decision))

@@ -22,7 +22,7 @@ import {
 
 /** Private data that the plan passes to the apply, for decisions that are not visible in the planned values. */
 export interface PlannedPrivateData {
-  /** The `id` of the object that is being created. */
+  /** The `id` of the object that is being created, or the `restore_name` of a handler. */
   readonly creating?: string;
   /** Whether an interrupted run had started this create, and so may have created the object that exists now. */
   readonly begun?: boolean;

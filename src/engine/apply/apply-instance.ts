@@ -36,6 +36,7 @@ import { type ApplyTimePlan, computeFinalPlan } from "./apply-time-plan.ts";
 import { confirmOnboarding } from "./confirm-onboarding.ts";
 import { destroyObject } from "./destroy-instance.ts";
 import { planEarlyUpdate } from "./disabled-instance.ts";
+import { precedesHandler } from "./pending-handlers.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
@@ -81,7 +82,9 @@ export async function applyInstance(
     return;
   }
   if (updates) journalUpdate(context, instance, plan);
-  const skipResponse = await skipUntriggeredHandler(context, instance, plan);
+  const skipResponse = context.provider.hasDeferredStart?.(type.name, plan.planned)
+    ? undefined
+    : await skipUntriggeredHandler(context, instance, plan);
   const isCreate = !updates && skipResponse === undefined;
   const deposedKey = isCreate && decision.createFirst === true ? depose(context, instance) : undefined;
   if (isCreate) journalCreate(context, instance, plan);
@@ -92,9 +95,13 @@ export async function applyInstance(
     failInstance(context, instance, [context.store.problem]);
     return;
   }
-  const request = { ...buildApplyRequest(context, instance, plan), ...(onWatching && { onWatching }) };
-  const response = skipResponse ?? (await applyWithRetries(context, request, attempts!));
   const { ignoreErrors } = attempts!;
+  const request = {
+    ...buildApplyRequest(context, instance, plan),
+    ...(onWatching && { onWatching }),
+    precedesHandler: () => !ignoreErrors && precedesHandler(context.decided, instance),
+  };
+  const response = skipResponse ?? (await applyWithRetries(context, request, attempts!));
   const isSkippedHandler = skipResponse !== undefined;
   handleApplyResponse(
     context,

@@ -207,9 +207,16 @@ export class FailureTracker {
   }
 
   /** Checks whether an instance has already failed or been skipped. */
-  isFailedOrSkipped({ resource, key }: PlannedInstance): boolean {
-    const isIsolated = this.#ignored.get(resource)?.get(key)?.kind === "isolated";
-    return isIsolated || this.#resources.get(resource)?.forKey(key) !== undefined;
+  isFailedOrSkipped(instance: PlannedInstance): boolean {
+    return (
+      this.#ignored.get(instance.resource)?.get(instance.key)?.kind === "isolated" ||
+      this.blocksHost(instance)
+    );
+  }
+
+  /** Like {@link isFailedOrSkipped}, but an isolated failure does not count. */
+  blocksHost({ resource, key }: PlannedInstance): boolean {
+    return this.#resources.get(resource)?.forKey(key) !== undefined;
   }
 
   /**

@@ -137,7 +137,8 @@ function findNotifiedHandlers({
 const isNewStep = ({ existing, decision }: PlannedInstance): boolean =>
   existing === undefined || decision.action === "replace" || wasSkipped(getFields(existing.object));
 
-function mayChangeHost(step: PlannedInstance): boolean {
+/** Checks whether an instance is a step whose planned change can notify its handlers. */
+export function mayChangeHost(step: PlannedInstance): boolean {
   const { subject, decision, planned } = step;
   if (
     subject.role === "handler" ||

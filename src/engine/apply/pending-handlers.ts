@@ -6,14 +6,18 @@
 
 import { isHostLevelDiagnostic, meetsHandlerNeed } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
-import { isSkipped } from "../../revision/skipped-instances.ts";
+import { hasUnknownCondition, isSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { memoize } from "../../values/memoize.ts";
 import type { ApplyOutcome, PendingHandler } from "../apply-outcome.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import { listCallers } from "../evaluate/modules/module-instance.ts";
+import { type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
+import type { PlanningResult } from "../plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { getResourceAddress } from "../step-address.ts";
 
@@ -49,6 +53,32 @@ export function withPendingHandlers(
     });
   return pendingHandlers.length === 0 ? outcome : { ...outcome, pendingHandlers };
 }
+
+const indexHandlers = memoize(({ others }: PlanningResult) =>
+  groupBy(
+    others.filter(({ subject }) => subject.role === "handler"),
+    ({ subject }) => subject.host,
+  ),
+);
+
+/** Checks whether a later handler is going to act on the service of a step or handler (rule C25). */
+export const precedesHandler = (
+  decided: PlanningResult,
+  { resource, subject, type, planned }: PlannedInstance,
+): boolean =>
+  (indexHandlers(decided).get(subject.host) ?? []).some((handler) => {
+    const { outcome, cause } = decideHandlerRun(toActionChange(handler));
+    return (
+      outcome !== "skipped" &&
+      cause !== "final_run" &&
+      !hasUnknownCondition(handler.planned) &&
+      handler.loaded!.allPredecessors.includes(resource) &&
+      meetsHandlerNeed(
+        { type: type.name, after: planned },
+        { type: handler.type.name, after: handler.planned },
+      )
+    );
+  });
 
 const isPlannedHandlerRun = (change: PlannedChange): boolean =>
   change.role === "handler" &&

@@ -5,7 +5,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
-import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { isFinalRun, type PlannedInstance } from "../plan/planned-instance.ts";
 import { readData } from "../plan/read-data-source.ts";
 import {
   type ApplyContext,
@@ -23,6 +23,7 @@ import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { completeEarlyUpdate } from "./disabled-instance.ts";
 import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
+import { restoreUnfinished } from "./restore-unfinished.ts";
 import { createServiceWatches } from "./service-monitors.ts";
 import { applySharedHandler } from "./shared-handlers.ts";
 import { applyStepSequence } from "./step-sequences/apply-step-sequence.ts";
@@ -77,6 +78,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
         : completeEarlyUpdate(context, instance, resolveCurrentSelf(context, instance)));
     const run = (taskType === "apply" && context.applyInstance) || instanceTaskRunners[taskType];
     await run(context, instance, onWatching);
+    if (taskType === "apply" || isFinalRun(instance)) await restoreUnfinished(context, instance);
   } catch (error) {
     failInstance(context, instance, [internalErrorDiagnostic(error)]);
   }

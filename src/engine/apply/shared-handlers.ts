@@ -110,10 +110,12 @@ function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHan
   );
 }
 
-function hasChangedHost({ values, idleRevisions }: ApplyContext, step: PlannedInstance): boolean {
+/** Checks whether a step has changed its host in this run so far. */
+export function hasChangedHost({ values, idleRevisions }: ApplyContext, step: PlannedInstance): boolean {
   const before = getStoredRevision(step);
   if (step.decision.action === "delete") return !idleRevisions.has(before);
-  const object = values.instance(step.resource, step.key)!;
+  const object = values.instance(step.resource, step.key);
+  if (object === undefined) return false;
   const after = getRevision(object)?.data;
   const wasSkipped = getPath(object, at("applied"))?.data === false;
   return !wasSkipped && typeof after === "string" && after !== before && !idleRevisions.has(after);

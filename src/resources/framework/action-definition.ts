@@ -22,6 +22,8 @@ export interface RunRequest<S> extends IsSetAccessor<S> {
   readonly started: ServiceStart | undefined;
   /** Whether the handler has `restore_on_failure`. Its success then discards the old files, so it must not be premature. */
   readonly restoresFiles?: boolean;
+  /** Selects a restart or a reload regardless of the settings. It applies only to a kind with `restarts`. */
+  readonly isRestart?: boolean | undefined;
 }
 
 /**
@@ -65,6 +67,11 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
    * if the handler has no other effect.
    */
   readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => ServiceRestart;
+  /**
+   * Returns the operations that check whether an action that has timed out can be repeated. If it cannot, the last one
+   * gives the reason with `reportSkipped`.
+   */
+  readonly checkBusy?: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
   /** Returns the conditions without which the handler is skipped and counts as done (rule C20). */
   readonly needs?: (request: ValidateRequest<NoInfer<S>>) => readonly HandlerNeed[];
   /**

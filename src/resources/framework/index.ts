@@ -31,7 +31,7 @@ export { defineStep } from "./define-step.ts";
 export { reportReadFailure } from "./step-lifecycle.ts";
 export { defineHostCheck, type HostCheck } from "./host-check.ts";
 export type { LocalFiles } from "./local-file.ts";
-export type { ServiceStart } from "./service-restart.ts";
+export type { RequiredStart, ServiceStart } from "./service-restart.ts";
 export type { ActionKind, Kind, KindReference, StepKind } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";

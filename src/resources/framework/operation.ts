@@ -155,6 +155,8 @@ export interface CommandOperation {
   readonly stdin?: Buffer;
   /** The timeout in seconds. Defaults to `command_timeout` from the SSH settings. */
   readonly timeout?: number;
+  /** See {@link ScriptOperation.fallbackTimeout}. */
+  readonly fallbackTimeout?: number;
   /** A verb phrase that describes the command in error messages, such as `run the command`. */
   readonly purpose: string;
   /**

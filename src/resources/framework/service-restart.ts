@@ -16,3 +16,8 @@ export interface ServiceStart extends Pick<ServiceRestart, "serviceKey"> {
    */
   readonly isComplete: boolean;
 }
+
+/** A start, together with the setting of the step that requires it. */
+export interface RequiredStart extends ServiceStart {
+  readonly setting: string;
+}

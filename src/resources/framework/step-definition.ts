@@ -26,7 +26,7 @@ import type { CommandResponse, Operation, Probe, Refusal } from "./operation.ts"
 import type { Ownership } from "./ownership.ts";
 import type { PlanContext, PlannedClaims, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { PlanDetail } from "./plan-display.ts";
-import type { ServiceStart } from "./service-restart.ts";
+import type { RequiredStart } from "./service-restart.ts";
 import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
 import type { EditedFiles } from "./text/file-diffs.ts";
 import type {
@@ -622,7 +622,7 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
     readonly prior: Stored<S> | undefined;
     readonly before: F | A;
     readonly after: F;
-  }) => ServiceStart | undefined;
+  }) => RequiredStart | undefined;
   /**
    * Explains why the object is still not in the desired state after a successful apply. Returns complete sentences for
    * the error message, or undefined if the cause is unknown.

@@ -1,4 +1,4 @@
-/** Tests rule C24. The oracle is the service `lab-web`, which logs each start and serves the file that it has loaded. */
+/** Tests rules C24 and C25. The oracle is the service `lab-web`, which logs each start and serves the file that it has loaded. */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -19,6 +19,8 @@ const file = (name: string, path: string, content: string, more = "") => `step "
   ${more}
 }
 `;
+const command = (name: string, run: string) => `step "${name}" {\ncommand { run = "${run}" }\n}\n`;
+const failure = command("failure", "false");
 const config = (content: string, more = "") => file("config", "/etc/lab-web/config", content, more);
 
 describeLab("restore_on_failure", () => {
@@ -34,23 +36,24 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     return () => rmSync(directory, { recursive: true });
   });
 
-  /** A file with "typo" fails the check, one with "broken" the restart, and one with "unhealthy" the verification. */
-  function configure(steps: string): void {
+  /** A file with "typo" fails the check, as does a "needs" file without its target. One with "broken" fails the restart, and one with "unhealthy" the verification. */
+  function configure(steps: string, where = directory): void {
     const handler = `handler "restart" {
+  when = var.enabled
   service {
     name   = "lab-web"
     action = "restart"
   }
   check {
-    command { run = "! grep -rs typo /etc/lab-web /srv/app" }
+    command { run = "! grep -rs typo /etc/lab-web /srv/app && ls $(cat /srv/app/needs 2>/dev/null)" }
   }
   verify {
     command { run = "sh /srv/app/hook; ! grep unhealthy /run/lab-web/served" }
   }
   restore_on_failure = true
 }`;
-    const circuit = `circuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}${handler}\n}\n`;
-    writeFileSync(join(directory, "main.circuit.hcl"), circuit);
+    const circuit = `variable "enabled" { default = true }\ncircuit "web" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}${handler}\n}\n`;
+    writeFileSync(join(where, "main.circuit.hcl"), circuit);
   }
   function apply(steps: string, ...options: string[]) {
     configure(steps);
@@ -154,11 +157,166 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     );
   });
 
-  test("marks a removal as a change that cannot be restored", async () => {
-    await applyAndSettle(config("good") + file("new", "/srv/app/new", "fine"));
+  test("marks the removal of an edit as a change that cannot be restored", async () => {
+    const line =
+      'step "line" {\nline {\npath = "/srv/app/edit"\nline = "a"\n}\nnotify = [handler.restart]\n}\n';
+    await sh("touch /srv/app/edit");
+    await applyAndSettle(config("good") + line + file("new", "/srv/app/new", "fine"));
     const output = await applyAndFail(config("typo"));
     expect(output.match(/cannot be restored/g)).toHaveLength(1);
-    expect(output).toMatch(/changes remain:.*\/srv\/app\/new.*check passes now/);
+    expect(output).toMatch(/changes remain: the removal of line \/srv\/app\/edit.*check passes now/);
+  });
+
+  const engines = [
+    { name: "the embedded engine", options: [] },
+    ...findEngines()
+      .slice(0, 1)
+      .map(({ name, program }) => ({ name, options: [`-engine=${program}`] })),
+  ];
+
+  test.each(engines)(
+    "restores a renamed file under $name, and the fix deletes it again",
+    async ({ options }) => {
+      // Like nginx with two copies of a file, the second step rejects the old name next to the new one.
+      const steps = (name: string, content: string) =>
+        file("site", `/srv/app/${name}`, "fine") +
+        config(content).replace("content", 'validate = "ls %s && ! ls /srv/app/b /srv/app/20-b"\ncontent');
+      await applyAndSettle(steps("b", "good"));
+      for (const _ of [1, 2]) {
+        expect(await applyAndFail(steps("20-b", "typo"), ...options)).toContain(
+          "/srv/app/b (it had been removed)",
+        );
+        expect(await sh("ls /srv/app")).toBe("b");
+      }
+      configure(steps("20-b", "better"));
+      expect((await conn3x(directory, "plan", ...options)).output).toContain("deletes /srv/app/b,");
+      await applyAndSettle(steps("20-b", "better"), ...options);
+      expect(await sh("ls /srv/app")).toBe("20-b");
+      expect((await apply(steps("20-b", "better"), "-destroy", ...options)).status).toBe(0);
+      expect(await sh("ls /srv/app /var/lib")).not.toMatch(/20-b|conn3x-restore/);
+    },
+  );
+
+  test("a step that manages a restored file again becomes its creator, even if it notifies no handler", async () => {
+    const [library, needs] = [
+      file("library", "/srv/app/library", "fine"),
+      file("needs", "/srv/app/needs", "/srv/app/library"),
+    ];
+    await applyAndSettle(library + needs);
+    await applyAndFail(needs);
+    await applyAndSettle(library.replace("notify = [handler.restart]", "") + needs);
+    await applyAndSettle(config("good"));
+    expect(await sh("ls /srv/app")).toBe("");
+  });
+
+  test.each([
+    ["skipping the handler", "-var=enabled=false"],
+    ["a destroy", "-destroy"],
+  ])(
+    "%s deletes a restored file with its private directory, but keeps one that has changed",
+    async (_, option) => {
+      const directoryStep =
+        'step "keys" {\ndirectory {\npath = "/srv/app/keys"\nmode = "0750"\ngroup = "mail"\n}\n}\n';
+      await applyAndSettle(
+        config("good") +
+          directoryStep +
+          file("key", "/srv/app/keys/key", "fine") +
+          file("new", "/srv/app/new", "fine"),
+      );
+      await applyAndFail(config("typo"));
+      expect(await sh("stat -c '%a %G' /srv/app/keys; cat /srv/app/keys/key")).toBe("750 mail\nfine");
+      await sh("echo manual >/srv/app/new");
+      const { status, output } = await apply(config("good"), option);
+      expect(status, output).toBe(0);
+      expect(output.replace(/\s+/g, " ")).toContain("Conn3x keeps /srv/app/new, because it has changed");
+      expect(await sh("ls /srv/app; ls /var/lib | grep conn3x-restore || :")).toBe("new");
+    },
+  );
+
+  test.each(engines)("restores half a change under $name, also in the next attempt", async ({ options }) => {
+    const steps = config("half") + failure + file("new", "/srv/app/new", "fine");
+    for (const _ of [1, 2]) {
+      expect(await applyAndFail(steps, ...options)).toMatch(/Files were restored.*\/etc\/lab-web\/config/);
+      await expectServing("good");
+    }
+    expect(await takeLog()).toBe("");
+  });
+
+  test("keeps half a change after a command, also in the next attempt, unless the check fails", async () => {
+    const steps = (content: string) =>
+      command("migrate", "true") +
+      config(content) +
+      file("more", "/srv/app/more", content) +
+      failure +
+      file("new", "/srv/app/new", "fine");
+    expect(await applyAndFail(steps("half"))).toMatch(
+      /changes of web\/migrate, so .* stay as they are: \/etc\/lab-web\/config/,
+    );
+    expect(await applyAndFail(steps("other"))).toContain("changes of an earlier apply");
+    expect(await sh("cat /etc/lab-web/config")).toBe("other");
+    expect(await applyAndFail(steps("typo"))).toMatch(/check failed with the new files.*healthy again/);
+    await expectServing("good");
+  });
+
+  test("an ignored failure restores nothing", async () => {
+    const ignored = file("new", "/srv/app/new", "fine", "ignore_errors = true").replace(
+      "content",
+      'validate = "false %s"\ncontent',
+    );
+    await applyAndFail(config("better") + ignored + failure);
+    expect(await sh("cat /etc/lab-web/config")).toBe("better");
+  });
+
+  test("a configuration neither restores nor discards the files of another one with the same names", async () => {
+    await applyAndFail(config("first") + failure);
+    const other = mkdtempSync(join(directory, "other-"));
+    for (const [content, status] of [
+      ["typo", 1],
+      ["fine", 0],
+    ] as const) {
+      configure(file("new", "/srv/app/new", content), other);
+      expect(await conn3x(other, "apply", "-auto-approve")).toMatchObject({ status });
+      expect(await sh("cat /etc/lab-web/config")).toBe("first");
+    }
+    await applyAndFail(config("broken"));
+    await expectServing("good");
+  });
+
+  /** Returns a unit whose start runs the script in `/srv/app/start`, and a handler with the given action. */
+  const renderApp = (start: string, action: string, more = "") => `step "unit" {
+systemd_unit {
+name = "app.service"
+content = "[Service]\\nType=oneshot\\nRemainAfterExit=yes\\nExecStart=sh /srv/app/start\\nExecReload=true\\n"
+}
+}
+${more}${file("start", "/srv/app/start", start).replace("handler.restart", "handler.app")}
+handler "app" {\nservice {\nname = "app"\n${action}\n}\n`;
+
+  test("restores the files when a restart hangs, and leaves the starting unit alone", async () => {
+    const steps = (start: string) =>
+      `${renderApp(start, 'action = "restart"\ntimeout = 2')}restore_on_failure = true\n}\n`;
+    await applyAndSettle(steps("true"));
+    expect(await applyAndFail(steps("exec sleep 99"))).toMatch(
+      /longer than 2 s.*not repeated, because the service is still starting/,
+    );
+    expect(await sh("cat /srv/app/start; pgrep -cf '^sleep 99'; systemctl is-active app || :")).toBe(
+      "true\n1\nactivating",
+    );
+    await applyAndSettle(steps("true"));
+    expect(await sh("systemctl is-active app")).toBe("active");
+  });
+
+  test("a reload starts a service whose step precedes the file that repairs it, and fails if it cannot", async () => {
+    const service = 'step "service" {\nservice {\nname = "app"\nrunning = true\n}\n}\n';
+    const steps = (start: string) => `${renderApp(start, 'action = "reload"', service)}}\n`;
+    await sh("systemctl stop app || :");
+    expect(await applyAndFail(steps("false"))).toMatch(
+      /Start of the service was deferred.*could not restart the service app/,
+    );
+    await applyAndSettle(steps("true"));
+    expect(await sh("systemctl is-active app")).toBe("active");
+    await sh("systemctl stop app; echo false >/srv/app/start");
+    expect(await applyAndFail(steps("true"), "-step=web/service")).not.toContain("deferred");
   });
 
   test("reports a service that could not start with the restored files", async () => {
@@ -295,7 +453,8 @@ restore_on_failure = true\n}\n`;
   });
 
   test("restores the version from before an apply that never reached the handler, even after a reboot", async () => {
-    await applyAndFail(`${config("first")}step "fails" {\ncommand { run = "false" }\n}\n`);
+    expect(await applyAndFail(config("first") + failure)).not.toContain("restored");
+    expect(await sh("cat /etc/lab-web/config")).toBe("first");
     expect(await sh("stat -c '%U %a' /var/lib/conn3x-restore")).toBe("root 700");
     await lab.hosts[0].reboot();
     await applyAndFail(config("broken"));
@@ -303,25 +462,35 @@ restore_on_failure = true\n}\n`;
   });
 
   test("names a command, an access file and someone else's edit as changes that remain", async () => {
-    const command =
+    const edit =
       'step "edit" {\ncommand { run = "echo manual >>/srv/app/new" }\nnotify = [handler.restart]\n}\n';
     const keys = file("keys", "/srv/app/authorized_keys", "revoked");
-    const output = await applyAndFail(config("typo") + file("new", "/srv/app/new", "fine") + keys + command);
+    const output = await applyAndFail(config("typo") + file("new", "/srv/app/new", "fine") + keys + edit);
     expect(output.match(/cannot be restored/g)).toHaveLength(2);
     expect(output).toMatch(/partial.*\/srv\/app\/new, because something else.*authorized_keys.*command/);
     expect(await sh("cat /srv/app/new /srv/app/authorized_keys")).toBe("fine\nmanual\nrevoked");
     await expectServing("good");
   });
 
-  test("marks the step of a notifying module only in a plan that changes it", async () => {
-    mkdirSync(join(directory, "part"));
-    const step = file("part", "/srv/app/part", "fine").replace("notify = [handler.restart]", "");
-    writeFileSync(join(directory, "part/main.circuit.hcl"), `circuit "part" {\n${step}}\n`);
-    const call = 'module "part" {\nsource = "./part"\nnotify = [handler.restart]\n}\n';
-    expect((await apply(config("good") + call)).output).toMatch(/app\/part.*\n.*cannot be restored/);
-    const { status, output } = await apply(config("better") + call);
-    expect(status, output).toBe(0);
+  test("restores the steps of a nested module, and names a handler that has already succeeded", async () => {
+    const writeModule = (name: string, body: string) => {
+      mkdirSync(join(directory, name), { recursive: true });
+      writeFileSync(join(directory, name, "main.circuit.hcl"), `circuit "${name}" {\n${body}}\n`);
+    };
+    const writeInner = (content: string) =>
+      writeModule(
+        "inner",
+        `${file("part", "/srv/app/part", content)}handler "restart" {\ncommand { run = "true" }\n}\n`,
+      );
+    writeModule("outer", 'module "inner" {\nsource = "../inner"\n}\n');
+    const call = 'module "outer" {\nsource = "./outer"\nnotify = [handler.restart]\n}\n';
+    writeInner("fine");
+    await applyAndSettle(call);
+    writeInner("typo");
+    const output = await applyAndFail(call);
+    expect(output).toContain("had already succeeded, and did not run again: web/outer/inner/restart");
     expect(output).not.toContain("cannot be restored");
+    expect(await sh("cat /srv/app/part")).toBe("fine");
   });
 
   test("the next apply restores the file and the service after a lost connection", async () => {

@@ -3,7 +3,7 @@ import { type Script, script } from "../script.ts";
 
 /** The record of one step in the directory of one handler. Steps and handlers are identified by a hash. */
 export interface RestoreMarker {
-  readonly handler: string;
+  readonly store: string;
   /**
    * `saved` while the step's change is on the host, and `restored` after a failure has undone it. The state is `reverted`
    * if the configuration has since returned to the restored version.
@@ -12,22 +12,22 @@ export interface RestoreMarker {
   readonly step: string;
   /** The revision that stands for the old versions, or `none`. */
   readonly from: string;
-  /** The revision that the step got for its change, or `none` if it did not finish. */
+  /** The revision that the step got for its change, `none` if it did not finish, or `gone` if it was removed. */
   readonly to: string;
 }
 
 /** Prints the markers of all handlers without starting a process. It needs `private-directories.sh`, and changes the directory. */
 export const printRestoreMarkers: Script = script`c3x_find_private_dirs restore
-for d in $c3x_private_dirs; do cd "$d" && printf 'marker %s\n' */*.*.*.* */started; done`;
+for d in $c3x_private_dirs; do cd "$d" && printf 'marker %s\n' */*.*.*.* */started */kept; done`;
 
 /** Returns the markers in the output of {@link printRestoreMarkers}. Other lines are ignored. */
 export const parseRestoreMarkers = (output: string): readonly RestoreMarker[] =>
   [
     ...output.matchAll(
-      /^marker ([\da-f]{16})\/(saved|restored|reverted)\.([\da-f]{16})\.([\da-f]{16}|none)\.([\da-f]{16}|none)$/gm,
+      /^marker ([\da-f]{16})\/(saved|restored|reverted)\.([\da-f]{16})\.([\da-f]{16}|none)\.([\da-f]{16}|none|gone)$/gm,
     ),
-  ].map(([, handler, state, step, from, to]) => ({ handler, state, step, from, to }) as RestoreMarker);
+  ].map(([, store, state, step, from, to]) => ({ store, state, step, from, to }) as RestoreMarker);
 
-/** Checks in the same output whether a handler's action may have run since its service was last known to be healthy. */
-export const hasStarted = (output: string, handler: string): boolean =>
-  output.includes(`marker ${handler}/started\n`);
+/** Checks in the same output whether a handler's directory has a file that `restore-store.sh` describes. */
+export const hasFlag = (output: string, store: string, flag: "started" | "kept"): boolean =>
+  output.includes(`marker ${store}/${flag}\n`);

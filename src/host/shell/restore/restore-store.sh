@@ -5,10 +5,16 @@
 #   ENTRY, ENTRY.saved  The copy, as written by c3x_save_entry.
 #   ENTRY.before        The fingerprint of the old version.
 #   ENTRY.after         The fingerprint of the new version. It is missing while a step is changing the file.
+#   ENTRY.directories   For a removal, the owner, mode and path of each ancestor.
 #   ENTRY.path          The path. It is written last, so an entry without it is incomplete.
 # A restore leaves only ENTRY.restored, which holds the path, and ENTRY.before.
 # Each step has a marker named STATE.STEP.FROM.TO, which lists its entries. restore-markers.ts describes the name.
-# The file "started" exists if the handler's action may have run since the service was last known to be healthy.
+# These files describe the whole directory:
+#   started  The actions that may have run since the service was last known to be healthy: "restart" or "reload".
+#   kept     Exists if the old versions may no longer suit the host.
+#   created  The directories that a restore has created for removed files.
+#
+# Two configurations can have handlers with the same name. $c3x_owned lists the steps and revisions of the current one.
 
 # A user may have moved a directory of root to a saved path, so nothing is deleted recursively.
 c3x_discard() { rm -f -- "$1"; }
@@ -58,35 +64,77 @@ c3x_find_marker() {
   done
 }
 
-# c3x_save_files STEP FROM EDITS [ENTRY PATH]...
-# Saves the files that a step is about to change, unless an older version is saved already. EDITS is "y" if the step keeps
-# the rest of a file, which may then include someone else's change.
+# c3x_is_own MARKER
+# Succeeds if a marker belongs to the current configuration. A removal without a revision has nothing else to identify it.
+c3x_is_own() {
+  set -- "${1#"$c3x_store"/*.}"
+  set -- "${1%%.*}" "${1#*.}"
+  case " $c3x_owned " in *" $1 "* | *" ${2%.*} "* | *" ${2#*.} "*) ;; *) [ "$2" = none.gone ] ;; esac
+}
+
+# c3x_list_own_entries TO
+# Prints the entries of the current configuration's markers whose TO matches a pattern.
+c3x_list_own_entries() {
+  # shellcheck disable=SC2231 # The argument is a pattern.
+  for c3x_marker in "$c3x_store"/*.*.*.$1; do [ ! -f "$c3x_marker" ] || ! c3x_is_own "$c3x_marker" || cat "$c3x_marker"; done
+}
+
+# c3x_has_entry MARKER SUFFIX
+# Succeeds if one of a marker's entries has a part.
+c3x_has_entry() {
+  while read -r c3x_entry; do [ ! -e "$c3x_store/$c3x_entry.$2" ] || return 0; done <"$1"
+  return 1
+}
+
+# c3x_save_files STEP FROM MODE [ENTRY PATH]...
+# Saves the files that a step is about to change, unless an older version is saved already. MODE is "write", "remove", or
+# "edit" if the step keeps the rest of a file, which may then include someone else's change.
 c3x_save_files() {
-  if c3x_find_marker "$1"; then c3x_own=$c3x_store/saved.${c3x_marker#"$c3x_store"/*.}
-    [ "$c3x_own" = "$c3x_marker" ] || mv -f "$c3x_marker" "$c3x_own" || return
-  else c3x_own=$c3x_store/saved.$1.$2.none; fi
-  c3x_edits=$3
+  c3x_own=$c3x_store/saved.$1.$2.none c3x_save_mode=$3
+  if c3x_find_marker "$1"; then c3x_own=$c3x_store/saved.${c3x_marker#"$c3x_store"/*.}; else c3x_marker=; fi
+  [ "$3" != remove ] || c3x_own=${c3x_own%.*}.gone
+  [ "${c3x_marker:-$c3x_own}" = "$c3x_own" ] || mv -f "$c3x_marker" "$c3x_own" || return
   shift 3
   while [ $# -gt 0 ]; do
     c3x_entry=$c3x_store/$1 c3x_now=$(c3x_print_fingerprint "$2")
     echo "$1" >>"$c3x_own" || return
     if [ -s "$c3x_entry.path" ]; then
-      if [ "$c3x_edits" != y ] || c3x_is_fingerprint "$c3x_entry.after" || c3x_is_fingerprint "$c3x_entry.before"; then
+      if [ "$c3x_save_mode" != edit ] || c3x_is_fingerprint "$c3x_entry.after" || c3x_is_fingerprint "$c3x_entry.before"; then
         rm -f "$c3x_entry.after"
       fi
     elif [ "$c3x_now" != other ]; then
       [ ! -e "$c3x_entry.before" ] || rm -f "$c3x_entry" "$c3x_entry".*
       echo "$c3x_now" >"$c3x_entry.before" && c3x_save_entry "$c3x_entry" "$2" && printf '%s\n' "$2" >"$c3x_entry.path" || return
     fi
+    [ "$c3x_save_mode" != remove ] || [ "$c3x_now" = other ] || c3x_print_ancestors "$2" >"$c3x_entry.directories" 2>/dev/null
     shift 2
   done
   find "$c3x_store" ! -type l -exec sync {} + 2>/dev/null || :
 }
 
+# c3x_print_ancestors PATH
+# Prints the owner, mode and path of each directory that leads to PATH, from the top.
+c3x_print_ancestors() {
+  while [ -n "${1%/*}" ]; do set -- "${1%/*}" "$@"; done
+  stat -L -c '%u:%g %a %n' -- "$@"
+}
+
+# c3x_restore_ancestors ENTRY
+# Creates the directories that a removal has deleted with the file at $c3x_path. A default mode could expose the file.
+c3x_restore_ancestors() (
+  [ -e "$1.directories" ] && [ ! -s "$1.parent" ] || exit 0
+  while read -r c3x_old_owner c3x_old_mode c3x_directory; do
+    case $c3x_path in "$c3x_directory"/*) [ ! -e "$c3x_directory" ] || continue ;; *) continue ;; esac
+    c3x_created=0
+    c3x_cd_create "$c3x_directory" && [ "$c3x_created" -gt 0 ] && chown -- "$c3x_old_owner" . && chmod -- "$c3x_old_mode" . || exit
+    printf '%s\n' "$c3x_directory" >>"$c3x_store/created"
+  done <"$1.directories"
+)
+
 # c3x_finish_step STEP [STATE FROM TO]
 # Records the new versions of a step's files, and the revision that the step gets. The state "reverted" applies only if
 # the files are as the restore left them, and is then printed. FROM completes a marker that a delivering step has written.
-# Without STATE, the step has failed, and its marker stays as it is.
+# Without STATE, the step has failed or is removed, and its marker stays as it is unless no file has changed.
 c3x_finish_step() {
   c3x_find_marker "$1" || return 0
   while read -r c3x_entry; do
@@ -99,7 +147,10 @@ c3x_finish_step() {
       else echo "$c3x_now" >"$c3x_entry.after" || return; fi
     fi
   done <"$c3x_marker"
-  [ $# -gt 1 ] || return 0
+  if [ $# = 1 ]; then
+    c3x_has_entry "$c3x_marker" before || { rm -f "$c3x_marker" && rmdir "$c3x_store" "${c3x_store%/*}" 2>/dev/null; }
+    return 0
+  fi
   case $2:${c3x_marker##*/} in reverted:saved.*) set -- "$1" saved "$3" "$4" ;; reverted:*) echo reverted ;; esac
   case $c3x_marker in *.none.none) c3x_from=$3 ;; esac
   c3x_own=$c3x_store/$2.$1.$c3x_from.$4
@@ -107,31 +158,93 @@ c3x_finish_step() {
 }
 
 # c3x_restore_files
-# Restores the saved files. For each one that differs from its old version, it prints "restored", "deleted", "foreign"
-# (someone else has changed it), "moved" (its directory has been replaced) or "failed", a space and the path. It prints
-# "private" if an old version is not world-readable, and "started" if the action may have run.
+# Restores the saved files. For each one that differs from its old version, it prints "restored", "returned" (a removal had
+# deleted it), "deleted", "foreign" (someone else has changed it), "moved" (its directory has been replaced) or "failed", a
+# space and the path. It prints "private" if an old version is not world-readable, and "started" with each started action.
 c3x_restore_files() {
-  for c3x_entry in "$c3x_store"/*.path; do
-    c3x_read_entry "$c3x_entry" || continue
-    c3x_entry=${c3x_entry%.path}
-    if c3x_is_fingerprint "$c3x_entry.before"; then :
+  for c3x_entry in $(c3x_list_own_entries '*'); do
+    c3x_entry=$c3x_store/$c3x_entry c3x_outcome=restored
+    c3x_read_entry "$c3x_entry.path" || continue
+    if c3x_is_fingerprint "$c3x_entry.before"; then
+      # Either the step never changed the file, or another handler has restored it.
+      [ -e "$c3x_entry.after" ] || { rm -f "$c3x_entry.path" "$c3x_entry" "$c3x_entry".*; continue; }
+      c3x_mark_restored "${c3x_entry##*/}"
     elif [ -e "$c3x_entry.after" ] && ! c3x_is_fingerprint "$c3x_entry.after"; then printf 'foreign %s\n' "$c3x_path"; continue
     elif [ "$c3x_now" = other ]; then :
     # The markers come first, so that a kill cannot hide a restored change.
-    elif [ -e "$c3x_entry.saved" ] && c3x_mark_restored "${c3x_entry##*/}" && c3x_restore_entry "$c3x_entry" "$c3x_path"; then
+    elif [ -e "$c3x_entry.saved" ] && c3x_mark_restored "${c3x_entry##*/}" && c3x_restore_ancestors "$c3x_entry" &&
+      c3x_restore_entry "$c3x_entry" "$c3x_path"; then
       read -r c3x_old_mode c3x_x <"$c3x_entry.before"
-      if [ "$c3x_old_mode" = missing ]; then printf 'deleted %s\n' "$c3x_path"; else
-        printf 'restored %s\n' "$c3x_path"
-        [ $((0x$c3x_old_mode & 4)) -ne 0 ] || echo private
-      fi
+      if [ "$c3x_old_mode" = missing ]; then c3x_outcome=deleted
+      elif [ $((0x$c3x_old_mode & 4)) -eq 0 ]; then echo private; fi
+      printf '%s %s\n' "$c3x_outcome" "$c3x_path"
     elif [ $? -eq 3 ]; then printf 'moved %s\n' "$c3x_path"; continue
     else printf 'failed %s\n' "$c3x_path"; continue; fi
-    # systemd detects only unit files that are newer than those it has loaded.
-    case $c3x_path in /etc/systemd/system/*) [ ! -d /run/systemd/system ] || systemctl daemon-reload ;; esac
+    c3x_reload_units
     mv -f "$c3x_entry.path" "$c3x_entry.restored" && c3x_print_fingerprint "$c3x_path" >"$c3x_entry.before"
-    rm -f "$c3x_entry" "$c3x_entry.saved" "$c3x_entry.after" "$c3x_entry.parent"
+    rm -f "$c3x_entry" "$c3x_entry.saved" "$c3x_entry.after" "$c3x_entry.parent" "$c3x_entry.directories"
   done
-  [ ! -e "$c3x_store/started" ] || echo started
+  [ ! -e "$c3x_store/started" ] || sed 's/^/started /' "$c3x_store/started"
+}
+
+# c3x_keep_files
+# Records that the old versions may no longer suit the host, and prints "kept" and the path of each changed file.
+c3x_keep_files() {
+  for c3x_entry in $(c3x_list_own_entries '*'); do
+    ! c3x_read_entry "$c3x_store/$c3x_entry.path" || printf 'kept %s\n' "$c3x_path"
+  done
+  true >"$c3x_store/kept"
+}
+
+# c3x_reload_units
+# Makes systemd load a change of $c3x_path. It detects only unit files that are newer than those it has loaded.
+c3x_reload_units() {
+  case $c3x_path in /etc/systemd/system/*) [ ! -d /run/systemd/system ] || systemctl daemon-reload ;; esac
+}
+
+# c3x_print_returned
+# Prints "returned" or "changed" and the path of each file that a restore has brought back after its removal, and
+# "directory" and the path of each directory that was created for such a file.
+c3x_print_returned() {
+  for c3x_entry in $(c3x_list_own_entries gone); do
+    c3x_entry=$c3x_store/$c3x_entry c3x_now=missing
+    ! c3x_is_fingerprint "$c3x_entry.before" && c3x_read_entry "$c3x_entry.restored" && [ "$c3x_now" != missing ] || continue
+    if c3x_is_fingerprint "$c3x_entry.before"; then c3x_outcome=returned; else c3x_outcome=changed; fi
+    printf '%s %s\n' "$c3x_outcome" "$c3x_path"
+  done
+  [ ! -e "$c3x_store/created" ] || sed 's/^/directory /' "$c3x_store/created"
+}
+
+# c3x_repeat_removals [ENTRY]...
+# Saves and deletes returned files, unless they have changed.
+c3x_repeat_removals() {
+  for c3x_returned; do
+    c3x_read_entry "$c3x_store/$c3x_returned.restored" && c3x_is_fingerprint "$c3x_store/$c3x_returned.before" || continue
+    c3x_step=$(cd "$c3x_store" && grep -lx "$c3x_returned" -- *.gone) || continue
+    c3x_step=${c3x_step#*.}
+    c3x_save_files "${c3x_step%%.*}" none remove "$c3x_returned" "$c3x_path" || return
+    (c3x_cd_parent "$c3x_path" n && rm -f -- "./$c3x_name") && c3x_reload_units && c3x_finish_step "${c3x_step%%.*}" || return
+  done
+}
+
+# c3x_remove_directories [PATH]...
+# Removes the directories that are empty, in the given order.
+c3x_remove_directories() {
+  for c3x_path; do (c3x_cd_parent "$c3x_path" n && rmdir -- "./$c3x_name") 2>/dev/null || :; done
+}
+
+# c3x_discard_store
+# Deletes the directory, apart from the old versions and the removals of other configurations. The paths go first, so that
+# a kill cannot leave an entry without its copy.
+c3x_discard_store() {
+  for c3x_marker in "$c3x_store"/*.*.*.*; do
+    [ -f "$c3x_marker" ] && ! c3x_is_own "$c3x_marker" || continue
+    case $c3x_marker in *.gone) ;; *) c3x_has_entry "$c3x_marker" path || continue ;; esac
+    for c3x_entry in $(c3x_list_own_entries '*'); do rm -f "$c3x_store/$c3x_entry.path" "$c3x_store/$c3x_entry"*; done
+    for c3x_marker in "$c3x_store"/*.*.*.*; do ! c3x_is_own "$c3x_marker" || rm -f "$c3x_marker"; done
+    return 0
+  done
+  rm -f "$c3x_store"/*.path && rm -rf "$c3x_store" && { rmdir "${c3x_store%/*}" 2>/dev/null || :; }
 }
 
 # c3x_print_edited STEP
@@ -144,9 +257,11 @@ c3x_print_edited() {
 }
 
 # c3x_mark_restored ENTRY
-# Changes the state of each step that has changed the file of an entry.
+# Changes the state of each step that has changed the file of an entry. Sets $c3x_outcome to "returned" for a removal.
 c3x_mark_restored() {
-  for c3x_marker in "$c3x_store"/saved.*; do
-    ! grep -qsx "$1" "$c3x_marker" || mv -f "$c3x_marker" "$c3x_store/restored.${c3x_marker#"$c3x_store"/saved.}" || return
+  for c3x_marker in "$c3x_store"/*.*.*.*; do
+    grep -qsx "$1" "$c3x_marker" || continue
+    case $c3x_marker in *.gone) c3x_outcome=returned ;; esac
+    case ${c3x_marker##*/} in saved.*) mv -f "$c3x_marker" "$c3x_store/restored.${c3x_marker#"$c3x_store"/saved.}" || return ;; esac
   done
 }

@@ -12,64 +12,84 @@ const functions = lines([
   registerLibrary(lines([raw(directoriesLibrary), raw(storeLibrary)])),
 ]);
 
-/** Returns the hash under which the host stores a handler, a step or a path. */
-export const toStoreName = (name: string): string => computeShortHash(name);
+/** The directories of some handlers. */
+export interface Stores {
+  /** The hashes of the handlers' names. */
+  readonly stores: readonly string[];
+  /** The steps and revisions by which the markers of the current configuration are recognised. */
+  readonly owned?: readonly string[];
+}
 
 /** Runs `body` for each handler that has a directory, or creates the directories first. */
-const inStores = (handlers: readonly string[], body: Script, create = false): Script =>
+const inStores = ({ stores, owned = [] }: Stores, body: Script, create = false): Script =>
   script`${functions}
-for handler in ${handlers.map(toStoreName)}; do
+c3x_owned=${owned.join(" ")}
+for handler in ${stores}; do
   ${raw(create ? 'c3x_open_store "$handler" y || exit' : 'c3x_open_store "$handler" || continue')}
   ${body} || exit
 done`;
 
 /** A step that is about to change files. */
-interface SavingStep {
+export interface SavingStep {
   /** The hash that identifies the step. */
   readonly step: string;
   /** See `RestoreMarker.from`. */
   readonly from: string;
-  /** Whether the step changes only a part of each file. */
-  readonly edits: boolean;
+  /** Whether the step writes whole files, changes only a part of each, or deletes them because it is removed. */
+  readonly mode: "write" | "edit" | "remove";
   readonly paths: readonly string[];
 }
 
-export const saveFiles = (handlers: readonly string[], { step, from, edits, paths }: SavingStep): Script =>
+export const saveFiles = (stores: Stores, { step, from, mode, paths }: SavingStep): Script =>
   inStores(
-    handlers,
-    script`c3x_save_files ${step} ${from} ${edits ? "y" : "n"} ${paths.flatMap((path) => [toStoreName(path), path])}`,
+    stores,
+    script`c3x_save_files ${step} ${from} ${mode} ${paths.flatMap((path) => [computeShortHash(path), path])}`,
     true,
   );
 
-/** @param marker the new state and revisions of the step's marker. It is omitted if the step has failed. */
+/** @param marker the new state and revisions of the step's marker. It is omitted if the step has failed or is removed. */
 export const finishStep = (
-  handlers: readonly string[],
+  stores: Stores,
   step: string,
   marker?: Pick<RestoreMarker, "state" | "from" | "to">,
 ): Script =>
-  inStores(handlers, script`c3x_finish_step ${step} ${marker ? [marker.state, marker.from, marker.to] : []}`);
+  inStores(stores, script`c3x_finish_step ${step} ${marker ? [marker.state, marker.from, marker.to] : []}`);
 
 export const listMarkers: Script = script`${raw(directoriesLibrary)}
 ${printRestoreMarkers} 2>/dev/null
 true`;
 
 /** Returns a script that prints nothing if the restored files of a step are as the restore left them. */
-export const printEdited = (handlers: readonly string[], step: string): Script =>
-  inStores(handlers, script`c3x_print_edited ${step}`);
+export const printEdited = (stores: Stores, step: string): Script =>
+  inStores(stores, script`c3x_print_edited ${step}`);
 
-export const markStarted = (handler: string): Script =>
-  inStores([handler], raw('true >"$c3x_store/started"'));
+export const markStarted = (stores: Stores, isRestart: boolean): Script =>
+  inStores(stores, script`echo ${isRestart ? "restart" : "reload"} >>"$c3x_store/started"`);
 
-export const markHealthy = (handler: string): Script =>
-  inStores([handler], raw('rm -f "$c3x_store/started"'));
+export const markHealthy = (stores: Stores): Script => inStores(stores, raw('rm -f "$c3x_store/started"'));
+
+/** Returns the script whose output `c3x_keep_files` describes. */
+export const keepFiles = (stores: Stores): Script => inStores(stores, raw("c3x_keep_files"));
 
 /** Returns the script whose output `c3x_restore_files` describes. */
-export const restoreFiles = (handler: string): Script => inStores([handler], raw("c3x_restore_files"));
+export const restoreFiles = (stores: Stores): Script => inStores(stores, raw("c3x_restore_files"));
 
-/** Returns a script that deletes a handler's directory, and its parent if no other handler has one. */
-export const discardStore = (handler: string): Script =>
-  // The paths go first, so that a kill cannot leave an entry without its copy.
-  inStores(
-    [handler],
-    raw('rm -f "$c3x_store"/*.path && rm -rf "$c3x_store" && { rmdir "${c3x_store%/*}" 2>/dev/null || :; }'),
-  );
+/** Returns the script whose output `c3x_print_returned` describes. */
+export const printReturned = (stores: Stores): Script => inStores(stores, raw("c3x_print_returned"));
+
+/** Returns a script that deletes files from the output of {@link printReturned}, and then the directories that are empty. */
+export const repeatRemovals = (
+  stores: Stores,
+  files: readonly string[],
+  directories: readonly string[],
+): Script =>
+  script`${inStores(stores, script`c3x_repeat_removals ${files.map((path) => computeShortHash(path))}`)}
+c3x_remove_directories ${directories.toSorted().reverse()}`;
+
+export const discardStore = (stores: Stores): Script => inStores(stores, raw("c3x_discard_store"));
+
+/** Returns the distinct values of the lines that start with a word, in order. */
+export const selectLines = (output: string, word: string): readonly string[] =>
+  [...new Set(output.split("\n"))]
+    .flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length + 1) : []))
+    .sort();

@@ -123,6 +123,8 @@ export interface InitSystem {
   readonly checkRunning?: (unit: string) => Script;
   /** Returns a condition that holds if the service has crashed, as opposed to running or having been stopped. */
   readonly hasCrashed?: (unit: string) => Script;
+  /** Returns a condition that holds if a live process is still starting the service. */
+  readonly isStarting?: (unit: string) => Script;
   /**
    * Variants of the {@link restart} and {@link settle} scripts that omit the health check, so that the check can run
    * separately. The `watch` script performs the check, and fails if the service does not stay up.

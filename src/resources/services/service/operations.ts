@@ -6,10 +6,10 @@ import {
   errorDiagnostic,
   type Operation,
   type Planned,
+  type RequiredStart,
   runningServiceKey,
   type Script,
   type ScriptOperation,
-  type ServiceStart,
   suggestName,
 } from "../../framework/index.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
@@ -200,11 +200,11 @@ export function detectServiceStart(
   before: ServiceFacts,
   after: ServiceFacts,
   prior?: PriorServiceState,
-): ServiceStart | undefined {
+): RequiredStart | undefined {
   if (desired.running !== true) return undefined;
   if (before.running || before.starting || isCompletedOneshot(before, prior)) return undefined;
   const name = qualifyName(desired.name, { user_scope: after.user?.name ?? null });
-  return { serviceKey: runningServiceKey(name), isComplete: after.hasNoSocket === true };
+  return { serviceKey: runningServiceKey(name), isComplete: after.hasNoSocket === true, setting: "running" };
 }
 
 const serviceOperation = (verb: string, name: string, script: Script, init: InitSystem): ScriptOperation => ({

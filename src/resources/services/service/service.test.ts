@@ -155,7 +155,7 @@ describe("starts", () => {
     });
 
   test("reports a start if a stopped service must be running", () => {
-    const web = { serviceKey: "service web", isComplete: false };
+    const web = { serviceKey: "service web", isComplete: false, setting: "running" };
     expect(starts({}, { running: false })).toEqual(web);
     expect(starts({ name: "web" }, { running: false })).toEqual(web);
   });

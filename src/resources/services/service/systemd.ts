@@ -326,6 +326,9 @@ ${printJournal(unit)}`,
     withJournal(unit, lines([verifyStaysUp(unit, raw("false")), reportJustStarted]), true),
   hasCrashed: (unit) =>
     script`case $(systemctl show -p ActiveState -- ${unit}) in *=failed | *activating) ;; *) false ;; esac`,
+  isStarting: (unit) =>
+    script`[ "$(systemctl show -p ActiveState -- ${unit})" = ActiveState=activating ] &&
+systemctl show -p MainPID -p ControlPID -- ${unit} | grep -q '=[1-9]'`,
   phases: {
     restart: (unit) => withJournal(unit, restart(unit)),
     settle: (unit) => withJournal(unit, settle(unit)),

@@ -6,7 +6,7 @@
  * - A service is restarted although it was just started (blueboxgroup/ursula#595).
  */
 
-import type { HandlerNeed, PlannedClaims } from "../../framework/index.ts";
+import type { HandlerNeed, PlannedClaims, RunRequest } from "../../framework/index.ts";
 import {
   actionTriggers,
   at,
@@ -20,11 +20,13 @@ import {
   listClaimedNames,
   markPersistentIfMisspelled,
   needRunningUnit,
+  number,
   type Operation,
   oneOf,
   pathKey,
   propertyKey,
   type ReadResult,
+  reportSkipped,
   runAgainOnTriggers,
   runningServiceKey,
   type Script,
@@ -63,6 +65,13 @@ const actionSettings = {
     description:
       "The action to perform: `restart` or `reload`. The handler is skipped if the configuration stops, masks or removes the service, and otherwise fails if the service does not exist. A reload is skipped if the service is stopped, or if Conn3x's previous operation on the host in this run restarted the service. With systemd, if the previous operation was a step that started the service, the handler only checks that the service keeps running. Restarting a socket unit also restarts the service that it activates, if that service is running. Restarting a service also restarts its socket units if their unit files have changed. Changing only this setting does not run the handler.",
   }),
+  timeout: number({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The time limit of the action in seconds. When it expires, the handler fails, and systemd continues its job. Defaults to `command_timeout` in the `ssh` settings, or else to 300 with `restore_on_failure`.",
+    check: (seconds) => (seconds > 0 ? undefined : "must be a number of seconds greater than 0"),
+  }),
   triggers: actionTriggers,
 };
 
@@ -94,11 +103,20 @@ handler "reload" {
   plan: { modify: runAgainOnTriggers, check: checkReload },
   needs: listNeeds,
   finalRun: needRunningService,
-  run: ({ settings, started, restoresFiles }) =>
-    restoresFiles && settings.action === "reload" && !started
+  run(request) {
+    const [settings, { started, restoresFiles }] = [withRequestedAction(request), request];
+    return restoresFiles && settings.action === "reload" && !started
       ? reloadAndWatch(settings)
-      : runAction(settings, started),
-  runInParts: ({ settings, started }) => runInParts(settings, started),
+      : runAction(settings, started);
+  },
+  runInParts: (request) => runInParts(withRequestedAction(request), request.started),
+  checkBusy: ({ settings }) =>
+    actionOperations(
+      settings,
+      ({ isStarting }) =>
+        (unit) =>
+          script`if ${isStarting?.(unit) ?? "false"}; then ${reportSkipped("the service is still starting")}; fi`,
+    ),
   restarts: ({ settings }) => ({
     serviceKey: runningServiceKey(qualifyName(settings.name, settings)),
     isRestart: settings.action !== "reload",
@@ -200,6 +218,12 @@ const reloadUnsupportedWarning = (name: string): Diagnostic =>
     { attribute: at("action") },
   );
 
+const withRequestedAction = ({
+  settings,
+  isRestart,
+}: RunRequest<ServiceActionSettings>): ResolvedServiceActionSettings =>
+  isRestart === undefined ? settings : { ...settings, action: isRestart ? "restart" : "reload" };
+
 const noOp = () => script`:`;
 
 const selectActionScript = (
@@ -265,7 +289,7 @@ function actionOperations(
   selectScript: (init: InitSystem) => (unit: string) => Script,
   dedicatedChannel = true,
 ): readonly Operation[] {
-  const { name: unit, user_scope } = settings;
+  const { name: unit, user_scope, timeout } = settings;
   const action = withInitSystem(
     Object.fromEntries(initSystems.map((init) => [init.name, selectScript(init)(unit)])),
   );
@@ -279,6 +303,7 @@ ${action}`
       purpose: `${settings.action} the service ${unit}`,
       dedicatedChannel,
       work: `service ${unit}`,
+      ...(typeof timeout === "number" && { timeout }),
     },
   ]);
 }

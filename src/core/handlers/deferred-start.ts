@@ -1,0 +1,60 @@
+/**
+ * @module Leaves the failed start of a service to a later handler (rule C25). Otherwise a step that precedes the service's
+ * files would fail in every apply once those files have stopped the service.
+ */
+import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
+import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import type { RequiredStart } from "../../resources/framework/service-restart.ts";
+import type { Value } from "../../values/value.ts";
+import { type ConvergeResult, decideOperations, readAfterApply, verifiedResult } from "../apply/converge.ts";
+import type { StartedStep } from "../apply/started-step.ts";
+import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** Returns the stopped service that a step has started or tried to start. */
+export function findServiceStart(
+  { kind, desired, stored, found }: StartedStep,
+  after: unknown,
+): RequiredStart | undefined {
+  const before = found.state === "absent" ? kind.read.absent : getFacts(found);
+  if (before === undefined || kind.execution?.started === undefined) return undefined;
+  const [settings, prior] = [withDefaults(kind, desired), stored && withDefaults(kind, stored)];
+  return kind.execution.started({ settings, prior, before, after });
+}
+
+/**
+ * Completes a step that has done everything but start its service.
+ *
+ * @throws the step's error if anything else has failed, or if no handler follows
+ */
+export async function deferStart(step: StartedStep, error: unknown): Promise<ConvergeResult> {
+  const { context, session, kind, request, desired, progress } = step;
+  if (!(error instanceof InstanceFailure && kind.execution?.started && request.precedesHandler?.()))
+    throw error;
+  try {
+    const after = await readAfterApply(step, desired);
+    const start = after.state === "present" ? findServiceStart(step, after.facts) : undefined;
+    const { operations } = await decideOperations(step, after);
+    if (start === undefined || operations.some((one) => one.do === "refuse")) throw error;
+    const result = verifiedResult(step, { ...desired, [start.setting]: null }, [], after);
+    context.restarts.getDeferred(getHostIdentity(session)).add(start.serviceKey);
+    const detail = `${error.diagnostic.detail}\nLater steps may repair the service, so its last handler starts it instead.`;
+    progress.note(warningDiagnostic("service-start-deferred", "Start of the service was deferred", detail));
+    return result;
+  } catch {
+    throw error;
+  }
+}
+
+/** Implements `Provider.hasDeferredStart`. */
+export function hasDeferredStart(context: ProviderContext, kind: Kind, planned: Value): boolean {
+  if (kind.role !== "action" || kind.restarts === undefined) return false;
+  const session = findSession(context, getSshBlock(planned));
+  const deferred = session && context.restarts.hosts.get(getHostIdentity(session))?.deferred;
+  return Boolean(
+    deferred?.size && deferred.has(kind.restarts(toObjectRequest(kind, plainObject(planned))).serviceKey),
+  );
+}

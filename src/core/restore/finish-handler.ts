@@ -1,0 +1,131 @@
+/** @module Decides whether a restored service needs its handler, and discards the old versions of its files (rule C24). */
+import { type DiagnosticCallback, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../../host/login/index.ts";
+import { hasFlag, parseRestoreMarkers } from "../../host/shell/restore/restore-markers.ts";
+import { discardStore, listMarkers } from "../../host/shell/restore/restore-store.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
+import { computeShortHash } from "../../values/sha256.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { decodePlanned } from "../stored/planned-private-data.ts";
+import type { RestoringHandler } from "./restore-records.ts";
+import { describeStores, getRestoreName, sendStoreRequest } from "./restoring-handlers.ts";
+import { deleteReturnedFiles } from "./returned-files.ts";
+
+/** Returns the revisions that stand for changes in the triggers of a handler. */
+const listChanges = (handler: Value): readonly string[] =>
+  listTriggers(handler).filter((one) => one !== pendingTrigger && one !== skippedRevision);
+
+/**
+ * Checks whether a handler has nothing to do, because the configuration has returned to the restored files and the service
+ * is known to run with them.
+ *
+ * @throws InstanceFailure if a restored change has been neither applied again nor reverted
+ */
+export async function isReverted(
+  { session, store }: RestoringHandler,
+  { planned, lastRun }: ApplyRequest,
+): Promise<boolean> {
+  const output = (await session.query(listMarkers, { purpose: "list the saved files" })).stdout.toString(
+    "utf8",
+  );
+  const markers = parseRestoreMarkers(output).filter((marker) => marker.store === store);
+  const now = new Set(listChanges(planned));
+  if (markers.some(({ state, to }) => state === "restored" && now.has(to)))
+    throw new InstanceFailure(unappliedError(session));
+  const before = lastRun && new Set(listChanges(lastRun));
+  return (
+    before?.size === now.size &&
+    [...now].every((revision) => before.has(revision)) &&
+    markers.length > 0 &&
+    markers.every(({ state }) => state !== "saved") &&
+    !hasFlag(output, store, "started")
+  );
+}
+
+async function discard(
+  context: ProviderContext,
+  handler: RestoringHandler,
+  note: DiagnosticCallback,
+): Promise<void> {
+  await deleteReturnedFiles(context, [handler], note);
+  const stores = describeStores(context, [handler]);
+  await sendStoreRequest(
+    handler.session,
+    "delete the old versions of the handler's files",
+    discardStore(stores),
+  );
+}
+
+/**
+ * Completes the removals of a handler, and deletes the old versions that its steps have saved. A skipped handler does so
+ * too, because a later failure must not restore them.
+ *
+ * @throws InstanceFailure or HostError if the host cannot be changed
+ */
+export async function finishHandler(
+  context: ProviderContext,
+  handler: RestoringHandler | undefined,
+  { prior, planned }: ApplyRequest,
+  wasPending: boolean,
+  note: DiagnosticCallback,
+): Promise<void> {
+  if (handler === undefined) return;
+  const seen = listChanges(prior);
+  if (
+    wasPending ||
+    hasSavedFiles(context, handler) ||
+    listChanges(planned).some((one) => !seen.includes(one))
+  )
+    await discard(context, handler, note);
+  handler.progress.outcome = "finished";
+}
+
+const hasSavedFiles = (
+  { machines }: ProviderContext,
+  { session, store, progress }: RestoringHandler,
+): boolean =>
+  progress.saving !== undefined || machines.getRestoreMarkers(session).some((one) => one.store === store);
+
+/**
+ * Finishes a handler that is deleted without a final run, is renamed or loses `restore_on_failure`. The host is contacted
+ * only if this run has seen saved files there.
+ */
+export async function abandonHandler(
+  context: ProviderContext,
+  request: ApplyRequest,
+  note: DiagnosticCallback,
+): Promise<void> {
+  const { planned, plannedPrivate, decision, lastRun: stored = request.prior } = request;
+  const name = getRestoreName(stored);
+  // A deletion may be part of a replacement, whose creation needs the files.
+  const isContinued = !isNull(planned)
+    ? getRestoreName(planned) === name
+    : context.engine === "embedded"
+      ? decision?.action !== "delete"
+      : decodePlanned(plannedPrivate).creating === name;
+  const session = name && !isContinued && findSession(context, request.login ?? getSshBlock(stored));
+  if (!session) return;
+  const handler = context.restores.getHandler(session, computeShortHash(name));
+  handler.lastRun ??= stored;
+  handler.progress.outcome = "finished";
+  if (hasSavedFiles(context, handler))
+    await discard(context, handler, note).catch((error) => note(leftoverWarning(error)));
+}
+
+const leftoverWarning = (error: unknown) =>
+  warningDiagnostic(
+    "object-not-deleted",
+    "Object was not deleted",
+    `The files that this handler had saved or restored are still on the host.\n${toDiagnostic(error).detail}`,
+  );
+
+const unappliedError = ({ login }: ReadOnlySession) =>
+  errorDiagnostic(
+    "restored-change-not-applied",
+    "Restored change has not been applied again",
+    `${login.host}: this handler has restored the files of a step after a failure, and that step has not been applied since. The handler did not run. Apply again with a refresh, and include the step. If the step tolerates drift, add -replace=STEP.`,
+  );

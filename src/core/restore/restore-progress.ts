@@ -1,0 +1,18 @@
+/** @module Describes the part of a handler's restore records that one provider can pass to another. */
+
+/** The events of a run that concern one handler, as plain data. */
+export interface RestoreProgress {
+  /** The marker names of the steps that have saved files. */
+  readonly savedSteps: Set<string>;
+  /** The changes that the handler cannot restore, as they appear in its error. */
+  readonly unrestorable: string[];
+  /** Set once this run has saved a file: `first` unless an earlier run has left new files, which the service may have loaded. */
+  saving?: "first" | "continued";
+  hasRepeatedRemovals?: boolean;
+  /**
+   * - `started`: the action has begun.
+   * - `finished`: the handler has succeeded, was skipped or is deleted.
+   * - `restored`, `kept`: a failure has been handled.
+   */
+  outcome?: "started" | "finished" | "restored" | "kept";
+}

@@ -1,0 +1,47 @@
+/** @module Holds the records of one run about the handlers with `restore_on_failure` (rule C24). */
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import type { ActionKind } from "../../resources/framework/kind.ts";
+import type { Value } from "../../values/value.ts";
+import type { ApplyRequest } from "../provider.ts";
+import type { RestoreProgress } from "./restore-progress.ts";
+
+export type HandlerRequest = Pick<ApplyRequest, "prior" | "planned" | "config" | "sensitivePaths">;
+
+/** A handler with `restore_on_failure`, as far as the provider has seen it or its steps. */
+export interface RestoringHandler {
+  /** The name of the handler's directory on the host. */
+  readonly store: string;
+  session: ReadOnlySession;
+  progress: RestoreProgress;
+  /** The latest request for the handler. It is missing if only the handler's steps have been seen. */
+  declared?: HandlerRequest & { readonly kind: ActionKind };
+  /** The stored instance from before this run. */
+  lastRun?: Value;
+}
+
+export class RestoreRecords {
+  /** The handlers by host and directory. */
+  readonly hosts = new Map<string, Map<string, RestoringHandler>>();
+  /** The handlers of any kind that have run, by host. `serviceKey` is missing for a command. */
+  readonly completed = new Map<
+    string,
+    { readonly name: string; readonly serviceKey: string | undefined }[]
+  >();
+
+  getHandler(session: ReadOnlySession, store: string): RestoringHandler {
+    const host = getHostIdentity(session);
+    const handlers = this.hosts.get(host) ?? new Map<string, RestoringHandler>();
+    const handler = handlers.get(store) ?? {
+      store,
+      session,
+      progress: { savedSteps: new Set(), unrestorable: [] },
+    };
+    this.hosts.set(host, handlers.set(store, handler));
+    return handler;
+  }
+
+  listHandlers(session: ReadOnlySession): readonly RestoringHandler[] {
+    return [...(this.hosts.get(getHostIdentity(session))?.values() ?? [])];
+  }
+}

@@ -1,0 +1,167 @@
+/** @module Tracks the handlers with `restore_on_failure` during one run, and finds those that restore together (rule C24). */
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import type { Stores } from "../../host/shell/restore/restore-store.ts";
+import type { Script } from "../../host/shell/script.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { ActionKind, Kind } from "../../resources/framework/kind.ts";
+import { quickScript } from "../../resources/framework/operation.ts";
+import type { ServiceRestart } from "../../resources/framework/service-restart.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { computeShortHash } from "../../values/sha256.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { getHousekeepingWriter } from "../change/change-host.ts";
+import { getEffectiveUser } from "../hosts/effective-user.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
+import { performOperations } from "../operations/perform-operations.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
+import { withWriteOnly } from "../stored/write-only-settings.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+import { getMarkerName, listRestoringHandlers } from "./restorable-step.ts";
+import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
+
+/** Returns the name under which a handler's steps save their files, or undefined without `restore_on_failure`. */
+export function getRestoreName(handler: Value): string | undefined {
+  const fields = getFields(handler);
+  const name = fields?.get("restore_on_failure")?.data === true && fields.get("restore_name")?.data;
+  return typeof name === "string" ? name : undefined;
+}
+
+/**
+ * Records a planned or applied handler. External engines delete a replaced handler before its steps, so the provider knows
+ * its stored settings in time.
+ *
+ * @returns undefined for any other instance, and if the handler's login is not known
+ */
+export function recordHandler(
+  context: ProviderContext,
+  kind: Kind,
+  request: HandlerRequest & Pick<ApplyRequest, "login">,
+): RestoringHandler | undefined {
+  if (kind.role !== "action") return undefined;
+  const { prior, planned, config, sensitivePaths, login } = request;
+  const isDeletion = isNull(planned);
+  const name = getRestoreName(isDeletion ? prior : planned);
+  const session =
+    name && findSession(context, isDeletion ? (login ?? getSshBlock(prior)) : getSshBlock(planned));
+  if (!session) return undefined;
+  const handler = context.restores.getHandler(session, computeShortHash(name));
+  if (!isDeletion || handler.declared === undefined)
+    handler.declared = { kind, prior, planned, config, sensitivePaths: sensitivePaths ?? [] };
+  if (!isNull(prior)) handler.lastRun ??= prior;
+  handler.session = session;
+  return handler;
+}
+
+/** The settings with which a handler checks and recovers its service. */
+export interface HandlerAction {
+  readonly kind: ActionKind;
+  /** The object that the settings come from. It lacks the write-only ones. */
+  readonly object: Value;
+  readonly settings: PlainObject;
+  readonly service: ServiceRestart | undefined;
+  readonly hidesOutput: boolean;
+}
+
+/** The settings that may be unknown although the action is known. */
+const schedulingSettings = ["triggers", "when", "suppressed"];
+
+/** Returns the planned settings of a handler if they are known, and otherwise the stored ones, if there are any. */
+export function findAction({ declared, lastRun }: RestoringHandler): HandlerAction | undefined {
+  if (declared === undefined) return undefined;
+  const { kind, planned, config } = declared;
+  const isCurrent =
+    !isNull(planned) &&
+    !isSkipped(planned) &&
+    [...getFields(config)!].every(
+      ([name, value]) => schedulingSettings.includes(name) || isWhollyKnown(value),
+    );
+  const object = isCurrent ? planned : lastRun;
+  if (object === undefined) return undefined;
+  const settings = isCurrent ? withWriteOnly(kind.schema, plainObject(object), config) : plainObject(object);
+  const service = kind.restarts?.(toObjectRequest(kind, settings));
+  // Stored settings may contain a sensitive value that has left the configuration, and can no longer be masked.
+  return {
+    kind,
+    object,
+    settings,
+    service,
+    hidesOutput: !isCurrent || hasUndeclaredSecrets(kind.schema, declared),
+  };
+}
+
+/** Returns the unfinished handlers that act on a service as the same user. */
+export const listServiceHandlers = (
+  { restores }: ProviderContext,
+  session: ReadOnlySession,
+  service: ServiceRestart | undefined,
+): readonly RestoringHandler[] =>
+  service === undefined
+    ? []
+    : restores
+        .listHandlers(session)
+        .filter(
+          (one) =>
+            one.progress.outcome !== "finished" &&
+            getEffectiveUser(one.session.login) === getEffectiveUser(session.login) &&
+            findAction(one)?.service?.serviceKey === service.serviceKey,
+        );
+
+/** Returns a handler, followed by the others that restore with it. A command handler stands alone. */
+export const listGroup = (
+  context: ProviderContext,
+  handler: RestoringHandler,
+): readonly RestoringHandler[] => [
+  ...new Set([handler, ...listServiceHandlers(context, handler.session, findAction(handler)?.service)]),
+];
+
+/**
+ * Returns the directories of some handlers on one host, with the evidence that tells their markers from those of another
+ * configuration. No engine tells the provider which state it uses, but revisions are unique.
+ */
+export function describeStores(
+  { plannedChanges }: ProviderContext,
+  handlers: readonly RestoringHandler[],
+): Stores {
+  const steps = plannedChanges
+    .on(getHostIdentity(handlers[0]!.session))
+    .instances.flatMap(({ kind, prior, planned }) =>
+      [prior, planned].flatMap((one) =>
+        listRestoringHandlers(one) ? getMarkerName(kind, getFields(one)!.get("id")!.data) : [],
+      ),
+    );
+  const evidence = handlers.flatMap(({ progress, declared, lastRun }) => [
+    ...progress.savedSteps,
+    ...(declared ? listTriggers(declared.planned) : []),
+    // An external engine drops a pending handler from the state, and with it the revisions of removed steps.
+    ...(lastRun ? listTriggers(lastRun) : ["gone"]),
+  ]);
+  return { stores: handlers.map(({ store }) => store), owned: [...new Set([...steps, ...evidence])] };
+}
+
+/** Records that this run changes the files of a handler. */
+export function recordSaving(
+  { machines }: ProviderContext,
+  { session, store, progress }: RestoringHandler,
+): void {
+  const isContinued = machines
+    .getRestoreMarkers(session)
+    .some((one) => one.store === store && one.state === "saved");
+  progress.saving ??= isContinued ? "continued" : "first";
+}
+
+/** Runs a script on the saved files and returns its output. It does not count as progress of a step or handler. */
+export async function sendStoreRequest(
+  session: ReadOnlySession,
+  purpose: string,
+  body: Script,
+): Promise<string> {
+  const [response] = await performOperations(getHousekeepingWriter(session), [quickScript(purpose, body)], {
+    done: 0,
+  });
+  return response!.stdout.toString("utf8");
+}

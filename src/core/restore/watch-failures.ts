@@ -1,0 +1,79 @@
+/**
+ * @module Restores files after a failure under OpenTofu or Terraform (rule C24). They tell the provider neither which changes
+ * remain nor which of them a failure prevents, so a failure on a host makes every unfinished change there incomplete.
+ */
+import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
+import { isNull } from "../../values/value.ts";
+import { failureResponse } from "../apply/apply-response.ts";
+import { makesLastingChanges } from "../guards/kind-safeguards.ts";
+import { isIsolated } from "../objects/is-isolated.ts";
+import { getOwnerRevision } from "../ownership/host-owners.ts";
+import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { findSession, type ProviderContext } from "../provider-context.ts";
+import { listStores } from "./restorable-step.ts";
+import { restoreUnfinished } from "./restore-on-failure.ts";
+
+type Apply = (request: ApplyRequest) => Promise<ApplyResponse>;
+
+/** The work on one host. The engine goes on with independent instances after a failure, and they must not meet a restore. */
+interface HostActivity {
+  readonly running: Set<Promise<unknown>>;
+  restoring?: Promise<unknown>;
+}
+
+/** Wraps the function that applies an instance. */
+export function watchFailures(context: ProviderContext, apply: Apply): Apply {
+  const hosts = new Map<string, HostActivity>();
+  let lastingChange: string | undefined;
+  return async (request) => {
+    const kind = context.kinds.get(request.type)!;
+    const object = isNull(request.planned) ? request.prior : request.planned;
+    const session = findSession(context, request.login ?? getSshBlock(object));
+    if (session === undefined) return apply(request);
+    const activity = hosts.get(getHostIdentity(session)) ?? { running: new Set() };
+    hosts.set(getHostIdentity(session), activity);
+    for (let awaited: unknown; awaited !== activity.restoring; await awaited) awaited = activity.restoring;
+    if (
+      listStores(object).some(
+        (store) => context.restores.getHandler(session, store).progress.outcome === "restored",
+      )
+    )
+      return failureResponse(request, alreadyRestoredError(session.login.host));
+
+    const applying = apply(request);
+    activity.running.add(applying);
+    const response = await applying.finally(() => activity.running.delete(applying));
+    const hasFailed = hasErrors(response.diagnostics);
+    const hasChanged =
+      !hasFailed && !response.idle && !isNull(response.state) && !wasSkipped(getFields(response.state));
+    if (
+      hasChanged &&
+      makesLastingChanges(kind.type) &&
+      getOwnerRevision(response.state) !== getOwnerRevision(request.prior)
+    )
+      lastingChange ??= `a ${kind.name} step`;
+    const handlers = context.restores.listHandlers(session);
+    const stops = context.stopping.aborted || (hasFailed && !isIsolated(context, kind, request));
+    if (!stops || handlers.length === 0) return response;
+
+    const diagnostics = [...response.diagnostics];
+    activity.restoring = Promise.allSettled([activity.restoring, ...activity.running]).then(async () => {
+      for (const handler of context.restores.listHandlers(session))
+        diagnostics.push(
+          ...(await restoreUnfinished(context, handler, { isIncomplete: true, lastingChange })),
+        );
+    });
+    await activity.restoring;
+    return { ...response, diagnostics };
+  };
+}
+
+const alreadyRestoredError = (host: string) =>
+  errorDiagnostic(
+    "restored-change-not-applied",
+    "Step was not applied after a restore",
+    `${host}: an earlier failure has restored the other files of this step's handler, so this step was left out. Correct that failure, and apply again.`,
+  );
