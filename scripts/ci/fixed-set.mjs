@@ -41,6 +41,9 @@ export const fixedSet = findTestFiles([
   "test/e2e/faults/change-records",
   "test/e2e/stories/edits",
 
+  // Broken services
+  "test/e2e/stories/bad-commits",
+
   // Leaked secrets
   "test/contract/secrets",
   "test/contract/write-only",
@@ -50,7 +53,16 @@ export const fixedSet = findTestFiles([
   // Attacks
   "test/integration/kinds/directory-recurse",
   "test/integration/ssh/login",
-  "test/e2e/attacks",
+  "test/e2e/attacks/controller",
+  "test/e2e/attacks/files",
+  "test/e2e/attacks/files-swapped",
+  "test/e2e/attacks/home-traps",
+  "test/e2e/attacks/paths/prepared",
+  "test/e2e/attacks/paths/swapped",
+  "test/e2e/attacks/paths/table",
+  "test/e2e/attacks/paths/table-parents",
+  "test/e2e/attacks/paths/users-directory",
+  "test/e2e/attacks/validate",
 
   // Updates of dependencies
   "test/integration/cli/loaded-code",

@@ -19,7 +19,10 @@ function listRegressions(theme: string): readonly string[] {
 }
 
 /** Runs a harness in its own process, because it changes the working directory and the output streams. */
-export async function runHarness(name: "stories" | "stories/edits", args: readonly string[]) {
+export async function runHarness(
+  name: "stories" | `stories/${"edits" | "bad-commits"}`,
+  args: readonly string[],
+) {
   const bundle = await sharedBundle(basename(name), async (target) => {
     await buildProgram(`test/${name}/main.ts`, join(target, "harness.cjs"), "0.0.0");
   });

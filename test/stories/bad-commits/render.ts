@@ -108,7 +108,8 @@ export function renderFiles(
       case "failure":
         return renderStep("failure", "command", { run: "exit 1" });
       case "pause":
-        return renderStep("pause", "command", { run: `touch ${interruptMarker}; sleep 3` });
+        // A command would be a limit of the guarantee, because old files may not suit its change.
+        return renderStep("pause", "wait_for", { command: `touch ${interruptMarker}; false`, timeout: 20 });
       case "service":
         return member.name === "nginx" ? renderNginx(member) : renderShop(member);
       case "module": {
