@@ -296,8 +296,8 @@ export interface ApplyRequest {
 export interface UnfinishedChange {
   /** Whether a planned change of a step that notifies the handler has not been made. */
   readonly isIncomplete: boolean;
-  /** The name of a step whose change the old files may not suit, such as an upgrade. */
-  readonly lastingChange: string | undefined;
+  /** Returns the name of a step whose change the old files may not suit, such as an upgrade. */
+  readonly findLastingChange: () => string | undefined;
 }
 
 /** Waits until crash recovery data is saved, and returns the error if it could not be. */

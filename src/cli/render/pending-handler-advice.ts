@@ -49,7 +49,8 @@ function suggestRepair(
     ...(isEveryHost ? [] : [`-limit=${quote([...hosts].join(","))}`]),
   ];
   const names = formatNameList([...new Set(repairs.map(formatName))]);
-  const text = `Step ${formatName(failed)} failed before ${names}, which may repair it. Run this command with the same variables, and then repeat the full apply:`;
+  // An external engine would include the failed step, because it precedes the selected ones.
+  const text = `Step ${formatName(failed)} failed before ${names}, which may repair it. Run this command with the same variables and without -engine, and then repeat the full apply:`;
   // The command is not wrapped, so that it can be copied.
   return `${wrapToString(text, width)}\n  conn3x apply ${sanitizeText(options.join(" "))}`;
 }

@@ -25,7 +25,11 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
   restores: new Map(
     [...context.restores.hosts].flatMap(([host, handlers]) => {
       const begun = [...handlers.values()].filter(
-        ({ progress }) => progress.saving || progress.outcome || progress.unrestorable.length > 0,
+        ({ progress }) =>
+          progress.saving ||
+          progress.hasInheritedFiles ||
+          progress.outcome ||
+          progress.unrestorable.length > 0,
       );
       return begun.length > 0 ? [[host, begun.map(({ store, progress }) => [store, progress] as const)]] : [];
     }),

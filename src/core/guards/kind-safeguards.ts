@@ -54,6 +54,12 @@ export const changesOnlyFiles = isOneOf(
 /** Checks whether the kind writes a unit file, and runs scripts only to reload systemd and to control the unit. */
 export const writesUnitFile = isOneOf("systemd_unit");
 
+const hasUnit = isOneOf("systemd_unit timer");
+
+/** Checks whether the removal of a step stops a unit, which restoring its file does not undo. */
+export const stopsUnitOnRemoval = (kind: StepKind, object: Value): boolean =>
+  hasUnit(kind) && !readSetting(object, "drop_in");
+
 const hasRestorableFiles = isOneOf("certificate download hosts_entry systemd_unit timer");
 /** Restoring one of these files could give back access that a step has revoked. The lockout guards protect them instead. */
 const unrestorablePath =

@@ -144,7 +144,7 @@ async function applyFinalRun(
       : await recordAction(context, kind, request, idle);
     return { ...recorded, diagnostics: progress.warnings, ...skip };
   } catch (error) {
-    const advice = `The handler runs because a step that notified it was removed. It stays pending. To discard it, run: conn3x state rm '${request.instance?.address}'`;
+    const advice = `The handler runs because a step that notified it was removed. To discard it and leave its files as they are now, run: conn3x state rm '${request.instance?.address}'`;
     const failure = toDiagnostic(error);
     const detail = `${failure.detail}\n\n${advice}`;
     return prependDiagnostics(progress.warnings, failureResponse(request, { ...failure, detail }));

@@ -8,6 +8,7 @@ import { formatId } from "../../resources/framework/instance-id.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { computeShortHash } from "../../values/sha256.ts";
 import { stepPath } from "../../values/step-name.ts";
 import type { Value } from "../../values/value.ts";
 import { assertWritesAllowed } from "../apply/preflight-check.ts";
@@ -66,8 +67,12 @@ export async function runAction(
   const renewal = kind.restarts?.(hookRequest);
   const mustStart = renewal !== undefined && restarts.getDeferred(host).has(renewal.serviceKey);
   if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
+  // The markers can name further handlers of the service.
+  if (restoring) await context.machines.getId(session);
   // The action also loads the files that are saved for the service's other handlers.
-  const group = restoring ? listGroup(context, restoring) : listServiceHandlers(context, session, renewal);
+  const group = restoring
+    ? listGroup(context, restoring)
+    : listServiceHandlers(context, session, renewal && computeShortHash(renewal.serviceKey));
   if (restoring) await deleteReturnedFiles(context, group, progress.note);
   const stores = group.flatMap((one) => (one === restoring || one.progress.saving ? one.store : []));
   const runRequest = {

@@ -25,7 +25,7 @@ import type { StartedStep } from "../apply/started-step.ts";
 import { setsPermissions } from "../later-edits/edit-step.ts";
 import { getEditKey } from "../later-edits/get-deliveries.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
-import { listRemovingStores } from "../restore/restorable-step.ts";
+import { listRemovalMarkers } from "../restore/restorable-step.ts";
 import { createdObject, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { inheritDirectories, selectPathClaims } from "./created-directories.ts";
@@ -72,7 +72,7 @@ export function listCreatedKeys(work: StartedStep): readonly Key[] {
 
 /** OpenTofu and Terraform on their own cannot keep an object for another step, so only its creator may delete it. */
 function inheritsObject(work: DecodedStep, claims: readonly Claim[]): boolean {
-  if (listRemovingStores(work, work.request.planned).length > 0) return true;
+  if (listRemovalMarkers(work, work.request.planned).length > 0) return true;
   const { created } = getOwners(work);
   if (work.context.engine !== "standalone" && created.hasObject(claims)) return true;
   // The file or directory of a delivering step may exist only because one of its later edits created it.

@@ -2,17 +2,24 @@
 import { type DiagnosticCallback, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getSshBlock } from "../../host/login/index.ts";
 import { hasFlag, parseRestoreMarkers } from "../../host/shell/restore/restore-markers.ts";
-import { discardStore, listMarkers } from "../../host/shell/restore/restore-store.ts";
+import { discardStore } from "../../host/shell/restore/restore-store.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { pendingTrigger, skippedRevision } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
-import { computeShortHash } from "../../values/sha256.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
+import { getStoreName } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { describeStores, getRestoreName, sendStoreRequest } from "./restoring-handlers.ts";
+import {
+  describeStores,
+  getRestoreName,
+  listGroup,
+  queryMarkers,
+  sendStoreRequest,
+} from "./restoring-handlers.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";
 
 /** Returns the revisions that stand for changes in the triggers of a handler. */
@@ -29,9 +36,7 @@ export async function isReverted(
   { session, store }: RestoringHandler,
   { planned, lastRun }: ApplyRequest,
 ): Promise<boolean> {
-  const output = (await session.query(listMarkers, { purpose: "list the saved files" })).stdout.toString(
-    "utf8",
-  );
+  const output = await queryMarkers(session);
   const markers = parseRestoreMarkers(output).filter((marker) => marker.store === store);
   const now = new Set(listChanges(planned));
   if (markers.some(({ state, to }) => state === "restored" && now.has(to)))
@@ -50,18 +55,20 @@ async function discard(
   context: ProviderContext,
   handler: RestoringHandler,
   note: DiagnosticCallback,
+  successor?: RestoringHandler,
 ): Promise<void> {
   await deleteReturnedFiles(context, [handler], note);
   const stores = describeStores(context, [handler]);
+  if (successor) successor.progress.hasInheritedFiles = true;
   await sendStoreRequest(
     handler.session,
     "delete the old versions of the handler's files",
-    discardStore(stores),
+    discardStore(stores, successor?.store),
   );
 }
 
 /**
- * Completes the removals of a handler, and deletes the old versions that its steps have saved. A skipped handler does so
+ * Completes the removals of a handler, and deletes the old versions that its steps have saved or passes them on. A skipped handler does so
  * too, because a later failure must not restore them.
  *
  * @throws InstanceFailure or HostError if the host cannot be changed
@@ -80,15 +87,26 @@ export async function finishHandler(
     hasSavedFiles(context, handler) ||
     listChanges(planned).some((one) => !seen.includes(one))
   )
-    await discard(context, handler, note);
+    await discard(context, handler, note, findSuccessor(context, handler));
   handler.progress.outcome = "finished";
 }
+
+/** Returns a later handler of the same service. If it restored only its own files, it could undo half of a change. */
+const findSuccessor = (context: ProviderContext, handler: RestoringHandler): RestoringHandler | undefined =>
+  listGroup(context, handler)
+    .slice(1)
+    .find(
+      ({ declared, progress }) =>
+        !progress.outcome && typeof (declared && getOwnerRevision(declared.planned)) !== "string",
+    );
 
 const hasSavedFiles = (
   { machines }: ProviderContext,
   { session, store, progress }: RestoringHandler,
 ): boolean =>
-  progress.saving !== undefined || machines.getRestoreMarkers(session).some((one) => one.store === store);
+  progress.saving !== undefined ||
+  progress.hasInheritedFiles ||
+  machines.getRestoreMarkers(session).some((one) => one.store === store);
 
 /**
  * Finishes a handler that is deleted without a final run, is renamed or loses `restore_on_failure`. The host is contacted
@@ -109,7 +127,7 @@ export async function abandonHandler(
       : decodePlanned(plannedPrivate).creating === name;
   const session = name && !isContinued && findSession(context, request.login ?? getSshBlock(stored));
   if (!session) return;
-  const handler = context.restores.getHandler(session, computeShortHash(name));
+  const handler = context.restores.getHandler(session, getStoreName(name));
   handler.lastRun ??= stored;
   handler.progress.outcome = "finished";
   if (hasSavedFiles(context, handler))

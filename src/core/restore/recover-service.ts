@@ -75,7 +75,7 @@ export async function recoverService(
     const obstacle = hasTimedOut && parseSkipReason((await run(kind.checkBusy?.(request) ?? [])).at(-1));
     if (obstacle)
       return {
-        text: `The action was not repeated, because ${obstacle}. It may be recovering its data, so nothing has stopped it. Before the next apply restarts it, wait until it has started, or stop it yourself.`,
+        text: `The action was not repeated, because ${obstacle}. It may be recovering its data, so Conn3x did not stop it. Before the next apply restarts it, wait until it has started, or stop it yourself.`,
       };
     await run(withTimeLimit(kind.run(request)));
     const restored = findRestoredVerification(handler, action);
@@ -89,17 +89,17 @@ export async function recoverService(
     );
     if (doubt === undefined)
       return {
-        text: "The action ran with the restored files, and the service is healthy again.",
+        text: "The action ran again, and the service is healthy again.",
         isHealthy: true,
       };
     // The action of a service that has just started only checks that it has not crashed.
     if (service) await run(kind.run({ ...request, started: { ...service, isComplete: true } }));
     return {
-      text: `The action ran with the restored files. Check the service yourself, because only the verification of the new configuration is known, and it still fails:\n${doubt.detail}`,
+      text: `The action ran again. Check the service yourself, because only the verification of the new configuration is known, and it still fails:\n${doubt.detail}`,
     };
   } catch (error) {
     return {
-      text: `The action ran with the restored files, but the service is still not healthy:\n${toDiagnostic(error).detail}`,
+      text: `The action ran again, but the service is still not healthy:\n${toDiagnostic(error).detail}`,
     };
   }
 }

@@ -1,12 +1,12 @@
 /** @module Determines whether a handler can restore the change of a step, and whether it has done so (rule C24). */
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { printEdited } from "../../host/shell/restore/restore-store.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { getFields, isElements } from "../../values/nested-values.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import type { Value } from "../../values/value.ts";
-import { isRestorableObject } from "../guards/kind-safeguards.ts";
+import { isRestorableObject, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 
 /** Returns the `restored_by` of an object, or undefined if it notifies no handler with `restore_on_failure`. */
@@ -15,9 +15,20 @@ export function listRestoringHandlers(object: Value): readonly string[] | undefi
   return isElements(names) ? names.flatMap(({ data }) => (typeof data === "string" ? data : [])) : undefined;
 }
 
+/** The number of characters at the start of a directory's name that depend only on the handler's circuit. */
+const circuitLength = 6;
+
+/** Returns the name of a handler's directory on the host. */
+export const getStoreName = (handler: string): string =>
+  computeShortHash(handler.split("/")[0]!).slice(0, circuitLength) +
+  computeShortHash(handler).slice(circuitLength);
+
+export const isOfSameCircuit = (store: string, other: string): boolean =>
+  store.startsWith(other.slice(0, circuitLength));
+
 /** Returns the names of the host's directories in which a step saves its files. */
 export const listStores = (object: Value): readonly string[] =>
-  listRestoringHandlers(object)?.map((name) => computeShortHash(name)) ?? [];
+  listRestoringHandlers(object)?.map(getStoreName) ?? [];
 
 /** Checks whether a step saves its files for a handler. */
 export const savesFiles = (kind: Kind, object: Value): boolean =>
@@ -29,31 +40,42 @@ export const ownsFiles = (kind: Kind): boolean =>
 
 /** Checks whether the removal of a step can be restored. Without the step, a handler can only repeat a deletion. */
 export const savesRemoval = (kind: Kind, object: Value): boolean =>
-  savesFiles(kind, object) && ownsFiles(kind);
+  savesFiles(kind, object) && ownsFiles(kind) && !stopsUnitOnRemoval(kind as StepKind, object);
 
-/**
- * Returns the name of a step's marker. It depends on the object, so it survives a rename and the loss of the instance, and
- * passes to a step of any kind that manages the same path.
- */
-export const getMarkerName = (kind: Kind, id: unknown): string =>
-  computeShortHash(ownsFiles(kind) && String(id).startsWith("/") ? String(id) : `${kind.type} ${String(id)}`);
+/** Returns the name of a step's marker. It depends on the object, so it survives a rename and the loss of the instance. */
+export const getMarkerName = (type: string, id: unknown): string => computeShortHash(`${type} ${String(id)}`);
 
-/** Returns the markers that an object had when this run identified the host. */
-function listOwnMarkers({ context, session, kind }: StepScope, object: Value): readonly RestoreMarker[] {
+/** Returns the marker of an object whose change a handler had restored when this run identified the host. */
+export function findRestoredMarker(
+  { context, session, kind }: StepScope,
+  object: Value,
+): RestoreMarker | undefined {
   const markers = context.machines.getRestoreMarkers(session);
-  const name = markers.length > 0 && getMarkerName(kind, getFields(object)?.get("id")?.data);
-  return markers.filter(({ step }) => step === name);
+  if (markers.length === 0) return undefined;
+  const [name, stores] = [getMarkerName(kind.type, getFields(object)?.get("id")?.data), listStores(object)];
+  return markers.find(
+    ({ state, step, store }) => state === "restored" && step === name && stores.includes(store),
+  );
 }
 
-/** Returns the marker of an object whose change one of its handlers has restored. */
-export const findRestoredMarker = (scope: StepScope, object: Value): RestoreMarker | undefined =>
-  listOwnMarkers(scope, object).find(
-    ({ state, store }) => state === "restored" && listStores(object).includes(store),
-  );
-
-/** Returns the directories of the handlers that have saved an object for its removal. A step that finds it is its creator. */
-export const listRemovingStores = (scope: StepScope, object: Value): readonly string[] =>
-  listOwnMarkers(scope, object).flatMap(({ to, store }) => (to === "gone" ? store : []));
+/**
+ * Returns the markers of the removals that a step takes back by managing their object, which makes it the creator. A
+ * returned file may have had a step of another kind.
+ */
+export function listRemovalMarkers(
+  { context, session, kind }: StepScope,
+  object: Value,
+): readonly RestoreMarker[] {
+  const id = getFields(object)?.get("id")?.data;
+  const isPath = ownsFiles(kind) && String(id).startsWith("/");
+  return context.machines.getRestoreMarkers(session).filter(({ state, step, to }) => {
+    const hasType = (type: string) => getMarkerName(type, id) === step;
+    return (
+      to === "gone" &&
+      (hasType(kind.type) || (isPath && state === "restored" && [...context.kinds.keys()].some(hasType)))
+    );
+  });
+}
 
 /**
  * Rewords the plan lines of a removal if the files differ from the last apply only because a handler has restored them.

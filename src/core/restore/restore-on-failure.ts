@@ -2,20 +2,21 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { hasFlag } from "../../host/shell/restore/restore-markers.ts";
-import {
-  keepFiles,
-  listMarkers,
-  markHealthy,
-  restoreFiles,
-  selectLines,
-} from "../../host/shell/restore/restore-store.ts";
+import { keepFiles, markHealthy, restoreFiles, selectLines } from "../../host/shell/restore/restore-store.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { settle } from "../concurrency.ts";
 import type { UnfinishedChange } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { recoverService, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { describeStores, findAction, listGroup, sendStoreRequest } from "./restoring-handlers.ts";
+import {
+  describeStores,
+  findAction,
+  findServiceHash,
+  listGroup,
+  queryMarkers,
+  sendStoreRequest,
+} from "./restoring-handlers.ts";
 
 /** Restores the files of a handler that has failed, and returns the text to add to its error. */
 export async function restoreAfterFailure(
@@ -31,7 +32,7 @@ export async function restoreAfterFailure(
   return (
     advice +
     (await restore(context, group).then(
-      (output) => recover(context, group, output, hasTimedOut),
+      (output) => recover(context, group, output, { hasTimedOut }),
       describeError,
     ))
   );
@@ -40,12 +41,12 @@ export async function restoreAfterFailure(
 /**
  * Restores the files of a handler that the run will not finish, unless its service can keep the new ones.
  *
- * @returns a warning if files were restored, or if half a change stays on the host
+ * @returns a warning if files were restored, or if files that may not work stay on the host
  */
 export async function restoreUnfinished(
   context: ProviderContext,
   handler: RestoringHandler,
-  { isIncomplete, lastingChange }: UnfinishedChange,
+  { isIncomplete, findLastingChange }: UnfinishedChange,
 ): Promise<readonly Diagnostic[]> {
   const { session, progress } = handler;
   const group = listGroup(context, handler);
@@ -61,31 +62,35 @@ export async function restoreUnfinished(
   const isDoubtful = isIncomplete || progress.outcome === "started";
   try {
     const stores = describeStores(context, group);
-    const { stdout } = await session.query(listMarkers, { purpose: "list the saved files" });
-    const wasKept = stores.stores.some((store) => hasFlag(stdout.toString("utf8"), store, "kept"));
-    const obstacle = lastingChange ?? (wasKept ? "an earlier apply" : undefined);
-    const check = isDoubtful && obstacle === undefined ? undefined : await runChecks(group);
-    if (typeof check === "object" || (isDoubtful && obstacle === undefined)) {
+    const markers = await queryMarkers(session);
+    const wasKept = group.some(({ store }) => hasFlag(markers, store, "kept"));
+    const obstacle = findLastingChange() ?? (wasKept ? "an earlier apply" : undefined);
+    const mustRestore = isDoubtful && obstacle === undefined;
+    // A step that has not run may have been about to replace a secret, which can then no longer be masked.
+    const check = mustRestore ? undefined : await runChecks(group, isIncomplete);
+    if (mustRestore || typeof check === "object") {
       const output = await restore(context, group);
       if (!/^(?:restored|returned|deleted|foreign|moved|failed) /m.test(output)) return [];
-      const reason = check
-        ? `, and its check failed with the new files:\n${(check as Diagnostic).detail}`
-        : ", which left its change incomplete.";
-      const detail = `${cause}${reason}\n${await recover(context, group, output, false)}`;
+      const reason =
+        typeof check === "object"
+          ? `, and its check failed with the new files:\n${check.detail}`
+          : ", which left its change incomplete.";
+      const detail = `${cause}${reason}\n${await recover(context, group, output, { isPrivate: isIncomplete })}`;
       return [warningDiagnostic("files-restored", "Files were restored", detail)];
     }
-    if (obstacle === undefined) return [];
-    const paths = selectLines(
-      await sendStoreRequest(session, "keep the new files", keepFiles(stores)),
-      "kept",
-    );
-    if (!isDoubtful || paths.length === 0) return [];
+    const keeping = keepFiles(stores, obstacle !== undefined);
+    const paths = selectLines(await sendStoreRequest(session, "keep the new files", keeping), "changed");
+    if (paths.length === 0 || (check && !isDoubtful)) return [];
     for (const one of group) one.progress.outcome = "kept";
-    const state = check ? "The handler's check passes." : "The service may fail at its next start.";
+    const reason = isDoubtful
+      ? `The old files may not suit the changes of ${obstacle}`
+      : "Its change is complete";
+    const state = check
+      ? "The handler's check passes."
+      : "The handler has no check, so the service may fail at its next start.";
+    const files = `these changed or removed files stay as they are:${formatList(paths)}`;
     return [
-      notRestoredWarning(
-        `${cause}. The old files may not suit the changes of ${obstacle}, so these changed or removed files stay as they are:${formatList(paths)}\n${state} Apply again to complete the change.`,
-      ),
+      notRestoredWarning(`${cause}. ${reason}, so ${files}\n${state} Correct the failure, and apply again.`),
     ];
   } catch (error) {
     return [notRestoredWarning(`${cause}.\n${describeError(error)}`)];
@@ -105,14 +110,15 @@ const hasRunBefore = (
       machines.getRestoreMarkers(session).some((one) => one.store === store && one.state === "restored")
     : !isSkipped(lastRun);
 
-function restore(context: ProviderContext, group: readonly RestoringHandler[]): Promise<string> {
+async function restore(context: ProviderContext, group: readonly RestoringHandler[]): Promise<string> {
   const { session } = group[0]!;
   for (const { progress } of group) progress.outcome = "restored";
+  await Promise.all(group.map(({ runningSteps }) => runningSteps));
   // A later run of this provider must read the new markers.
   return sendStoreRequest(
     session,
     "restore the old files",
-    restoreFiles(describeStores(context, group)),
+    restoreFiles(describeStores(context, group), findServiceHash(context, group[0]!)),
   ).finally(() => context.machines.forget(session));
 }
 
@@ -121,7 +127,7 @@ async function recover(
   context: ProviderContext,
   group: readonly RestoringHandler[],
   output: string,
-  hasTimedOut: boolean,
+  { hasTimedOut = false, isPrivate: hasOldSecrets = false },
 ): Promise<string> {
   const handler = group[0]!;
   const host = getHostIdentity(handler.session);
@@ -138,7 +144,7 @@ async function recover(
     ...list("failed", ", because it could not be written"),
     ...group.flatMap(({ progress }) => progress.unrestorable),
   ]);
-  const isPrivate = output.split("\n").includes("private");
+  const isPrivate = hasOldSecrets || output.split("\n").includes("private");
   const serviceKey = findAction(handler)?.service?.serviceKey;
   const started = list("started");
   const mayBeLoaded =

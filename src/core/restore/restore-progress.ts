@@ -8,6 +8,8 @@ export interface RestoreProgress {
   readonly unrestorable: string[];
   /** Set once this run has saved a file: `first` unless an earlier run has left new files, which the service may have loaded. */
   saving?: "first" | "continued";
+  /** Whether an earlier handler of the service has passed on its old versions. */
+  hasInheritedFiles?: boolean;
   hasRepeatedRemovals?: boolean;
   /**
    * - `started`: the action has begun.

@@ -18,6 +18,8 @@ export interface RestoringHandler {
   declared?: HandlerRequest & { readonly kind: ActionKind };
   /** The stored instance from before this run. */
   lastRun?: Value;
+  /** Resolves when the notifying steps have ended that an external engine runs next to another handler of the service. */
+  runningSteps?: Promise<unknown>;
 }
 
 export class RestoreRecords {

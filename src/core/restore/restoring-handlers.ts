@@ -1,6 +1,7 @@
 /** @module Tracks the handlers with `restore_on_failure` during one run, and finds those that restore together (rule C24). */
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
-import type { Stores } from "../../host/shell/restore/restore-store.ts";
+import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
+import { listMarkers, type Stores } from "../../host/shell/restore/restore-store.ts";
 import type { Script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
@@ -21,7 +22,7 @@ import type { ApplyRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getMarkerName, listRestoringHandlers } from "./restorable-step.ts";
+import { getMarkerName, getStoreName, isOfSameCircuit, listRestoringHandlers } from "./restorable-step.ts";
 import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
 
 /** Returns the name under which a handler's steps save their files, or undefined without `restore_on_failure`. */
@@ -49,7 +50,7 @@ export function recordHandler(
   const session =
     name && findSession(context, isDeletion ? (login ?? getSshBlock(prior)) : getSshBlock(planned));
   if (!session) return undefined;
-  const handler = context.restores.getHandler(session, computeShortHash(name));
+  const handler = context.restores.getHandler(session, getStoreName(name));
   if (!isDeletion || handler.declared === undefined)
     handler.declared = { kind, prior, planned, config, sensitivePaths: sensitivePaths ?? [] };
   if (!isNull(prior)) handler.lastRun ??= prior;
@@ -94,51 +95,68 @@ export function findAction({ declared, lastRun }: RestoringHandler): HandlerActi
   };
 }
 
+/**
+ * Returns the markers in which a restore has recorded the services of its handlers. An external engine drops a pending handler
+ * from the state, so the provider does not see that handler before its turn.
+ */
+const listServiceMarkers = (
+  { engine, machines }: ProviderContext,
+  session: ReadOnlySession,
+): readonly RestoreMarker[] =>
+  engine === "embedded" ? [] : machines.getRestoreMarkers(session).filter(({ state }) => state === "service");
+
+/** Returns the hash of a handler's service, or undefined for a command and if the service is not known. */
+export function findServiceHash(context: ProviderContext, handler: RestoringHandler): string | undefined {
+  const action = findAction(handler);
+  return action
+    ? action.service && computeShortHash(action.service.serviceKey)
+    : listServiceMarkers(context, handler.session).find(({ store }) => store === handler.store)?.step;
+}
+
 /** Returns the unfinished handlers that act on a service as the same user. */
 export const listServiceHandlers = (
-  { restores }: ProviderContext,
+  context: ProviderContext,
   session: ReadOnlySession,
-  service: ServiceRestart | undefined,
+  serviceHash: string | undefined,
 ): readonly RestoringHandler[] =>
-  service === undefined
-    ? []
-    : restores
-        .listHandlers(session)
-        .filter(
-          (one) =>
-            one.progress.outcome !== "finished" &&
-            getEffectiveUser(one.session.login) === getEffectiveUser(session.login) &&
-            findAction(one)?.service?.serviceKey === service.serviceKey,
-        );
+  context.restores
+    .listHandlers(session)
+    .filter(
+      (one) =>
+        serviceHash !== undefined &&
+        one.progress.outcome !== "finished" &&
+        getEffectiveUser(one.session.login) === getEffectiveUser(session.login) &&
+        findServiceHash(context, one) === serviceHash,
+    );
 
 /** Returns a handler, followed by the others that restore with it. A command handler stands alone. */
-export const listGroup = (
-  context: ProviderContext,
-  handler: RestoringHandler,
-): readonly RestoringHandler[] => [
-  ...new Set([handler, ...listServiceHandlers(context, handler.session, findAction(handler)?.service)]),
-];
+export function listGroup(context: ProviderContext, handler: RestoringHandler): readonly RestoringHandler[] {
+  const { session } = handler;
+  for (const { store } of listServiceMarkers(context, session))
+    if (isOfSameCircuit(store, handler.store)) context.restores.getHandler(session, store);
+  return [...new Set([handler, ...listServiceHandlers(context, session, findServiceHash(context, handler))])];
+}
 
 /**
- * Returns the directories of some handlers on one host, with the evidence that tells their markers from those of another
- * configuration. No engine tells the provider which state it uses, but revisions are unique.
+ * Returns the directories of some handlers on one host, with the evidence that distinguishes their markers from those of another
+ * configuration. No engine reports which state it uses, but revisions are unique.
  */
 export function describeStores(
-  { plannedChanges }: ProviderContext,
+  { plannedChanges, engine }: ProviderContext,
   handlers: readonly RestoringHandler[],
 ): Stores {
   const steps = plannedChanges
     .on(getHostIdentity(handlers[0]!.session))
     .instances.flatMap(({ kind, prior, planned }) =>
       [prior, planned].flatMap((one) =>
-        listRestoringHandlers(one) ? getMarkerName(kind, getFields(one)!.get("id")!.data) : [],
+        listRestoringHandlers(one) ? getMarkerName(kind.type, getFields(one)!.get("id")!.data) : [],
       ),
     );
   const evidence = handlers.flatMap(({ progress, declared, lastRun }) => [
     ...progress.savedSteps,
     ...(declared ? listTriggers(declared.planned) : []),
     // An external engine drops a pending handler from the state, and with it the revisions of removed steps.
-    ...(lastRun ? listTriggers(lastRun) : ["gone"]),
+    ...(lastRun ? listTriggers(lastRun) : engine === "embedded" ? [] : ["gone"]),
   ]);
   return { stores: handlers.map(({ store }) => store), owned: [...new Set([...steps, ...evidence])] };
 }
@@ -153,6 +171,10 @@ export function recordSaving(
     .some((one) => one.store === store && one.state === "saved");
   progress.saving ??= isContinued ? "continued" : "first";
 }
+
+/** Returns the current markers of all handlers, in the form that `parseRestoreMarkers` reads. */
+export const queryMarkers = async (session: ReadOnlySession): Promise<string> =>
+  (await session.query(listMarkers, { purpose: "list the saved files" })).stdout.toString("utf8");
 
 /** Runs a script on the saved files and returns its output. It does not count as progress of a step or handler. */
 export async function sendStoreRequest(

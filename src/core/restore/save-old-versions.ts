@@ -1,6 +1,7 @@
 /** @module Saves the files of a step for the handlers that restore them, and records the step's result (rule C24). */
 import { getHostIdentity } from "../../host/login/index.ts";
 import { finishStep, type SavingStep, saveFiles } from "../../host/shell/restore/restore-store.ts";
+import { lines } from "../../host/shell/script.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
@@ -8,13 +9,12 @@ import type { Operation } from "../../resources/framework/operation.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
-import { computeShortHash } from "../../values/sha256.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { resolveId } from "../apply/apply-response.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { type GuardedStep, listStepPaths } from "../guards/find-guarded-change.ts";
-import { isRestorablePath, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
+import { isRestorablePath, leavesHostUnchanged, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { areInPlace, getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { toEditStep } from "../later-edits/edit-step.ts";
@@ -27,7 +27,8 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import {
   findRestoredMarker,
   getMarkerName,
-  listRemovingStores,
+  getStoreName,
+  listRemovalMarkers,
   listStores,
   ownsFiles,
   savesFiles,
@@ -60,6 +61,8 @@ export async function saveOldVersions(
   const isRestorable = savesFiles(kind, instance) && (action === "apply" || isRemoval || request.isRecreated);
   if (action === "remove" && !isRestorable && !request.isRecreated)
     recordUnrestorable({ ...step, kind }, instance, "the removal of ");
+  else if (isRemoval && stopsUnitOnRemoval(kind, instance))
+    recordUnrestorable({ ...step, kind }, instance, "the stop of ");
   if (!isRestorable || operations[0]!.do === "refuse") return;
   const host = getHostIdentity(session);
   const written = listStepPaths(step, object, operations).filter(
@@ -68,7 +71,7 @@ export async function saveOldVersions(
   const paths = written.filter(isRestorablePath);
   if (paths.length < written.length) recordUnrestorable({ ...step, kind }, instance);
   await save(step, listStores(instance), {
-    step: getMarkerName(kind, resolveId(kind, plainObject(instance))),
+    step: getMarkerName(kind.type, resolveId(kind, plainObject(instance))),
     from: getPriorRevision(kind, request),
     mode: isRemoval ? "remove" : step.kind.occupies.editedFile ? "edit" : "write",
     paths,
@@ -114,8 +117,13 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
     if (!savesFiles(kind, fromPlain(object, schemaType(kind.schema)))) continue;
     if (await areInPlace({ ...context, facts }, session, [edit], "act")) continue;
     const paths = [context.names.resolve(getHostIdentity(session), edit.path)].filter(isRestorablePath);
-    const stores = object.restored_by.map((name) => computeShortHash(String(name)));
-    await save(step, stores, { step: getMarkerName(kind, object.id), from: "none", mode: "edit", paths });
+    const stores = object.restored_by.map((name) => getStoreName(String(name)));
+    await save(step, stores, {
+      step: getMarkerName(kind.type, object.id),
+      from: "none",
+      mode: "edit",
+      paths,
+    });
   }
 }
 
@@ -141,14 +149,19 @@ export async function recordNewVersions(
   const { session, kind } = step;
   const isSaved = savesFiles(kind, state);
   if (!isSaved && !isIdle) recordUnrestorable(step, state);
-  // Any step takes a returned file over from the handler that would delete it.
-  const stores = [...new Set([...(isSaved ? listStores(state) : []), ...listRemovingStores(step, state)])];
-  if (stores.length === 0) return undefined;
+  const removals = listRemovalMarkers(step, state);
+  if (!isSaved && removals.length === 0) return undefined;
   const marker = findRestoredMarker(step, state);
   const outcome = marker && hasDrift ? "restored" : marker && isIdle ? "reverted" : "saved";
-  const name = getMarkerName(kind, plainObject(state).id);
+  const [name, stores] = [getMarkerName(kind.type, plainObject(state).id), isSaved ? listStores(state) : []];
   const [from, to] = [getPriorRevision(kind, step.request), String(getOwnerRevision(state))];
-  const finish = finishStep({ stores }, name, { state: outcome, from, to });
+  const finish = lines([
+    // A step that adopts a returned file keeps other handlers from deleting it.
+    ...removals
+      .filter((one) => one.step !== name || !stores.includes(one.store))
+      .map((one) => finishStep({ stores: [one.store] }, one.step, { state: "saved", from, to })),
+    finishStep({ stores }, name, { state: outcome, from, to }),
+  ]);
   const output = await sendStoreRequest(session, "record the new version for its handler", finish);
   if (marker === undefined || marker.from === "none" || !output.includes("reverted")) return undefined;
   // Any other handler would miss the change of its triggers, although its service may not have recovered.
@@ -166,7 +179,7 @@ export async function recordLeftVersions(step: StepScope & HostChange, error?: u
   const instance = action === "apply" ? request.planned : request.prior;
   if (!savesFiles(kind, instance) || (error !== undefined && isConnectionFailure(toDiagnostic(error))))
     return;
-  const name = getMarkerName(kind, resolveId(kind, plainObject(instance)));
+  const name = getMarkerName(kind.type, resolveId(kind, plainObject(instance)));
   const stores = listStores(instance).filter((store) =>
     context.restores.getHandler(session, store).progress.savedSteps.has(name),
   );

@@ -1,9 +1,10 @@
 /**
- * @module Restores files after a failure under OpenTofu or Terraform (rule C24). They tell the provider neither which changes
+ * @module Restores files after a failure under OpenTofu or Terraform (rule C24). They report neither which changes
  * remain nor which of them a failure prevents, so a failure on a host makes every unfinished change there incomplete.
  */
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
@@ -18,7 +19,7 @@ import { restoreUnfinished } from "./restore-on-failure.ts";
 
 type Apply = (request: ApplyRequest) => Promise<ApplyResponse>;
 
-/** The work on one host. The engine goes on with independent instances after a failure, and they must not meet a restore. */
+/** The work on one host. The engine goes on with independent instances after a failure, and they must not run during a restore. */
 interface HostActivity {
   readonly running: Set<Promise<unknown>>;
   restoring?: Promise<unknown>;
@@ -28,6 +29,18 @@ interface HostActivity {
 export function watchFailures(context: ProviderContext, apply: Apply): Apply {
   const hosts = new Map<string, HostActivity>();
   let lastingChange: string | undefined;
+  const applyAndRecord = async (kind: Kind, request: ApplyRequest): Promise<ApplyResponse> => {
+    const response = await apply(request);
+    const { state, idle, diagnostics } = response;
+    const isApplied = !hasErrors(diagnostics) && !idle && !isNull(state) && !wasSkipped(getFields(state));
+    if (
+      isApplied &&
+      makesLastingChanges(kind.type) &&
+      getOwnerRevision(state) !== getOwnerRevision(request.prior)
+    )
+      lastingChange ??= `a ${kind.name} step`;
+    return response;
+  };
   return async (request) => {
     const kind = context.kinds.get(request.type)!;
     const object = isNull(request.planned) ? request.prior : request.planned;
@@ -36,34 +49,27 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
     const activity = hosts.get(getHostIdentity(session)) ?? { running: new Set() };
     hosts.set(getHostIdentity(session), activity);
     for (let awaited: unknown; awaited !== activity.restoring; await awaited) awaited = activity.restoring;
-    if (
-      listStores(object).some(
-        (store) => context.restores.getHandler(session, store).progress.outcome === "restored",
-      )
-    )
+    const notified = listStores(object).map((store) => context.restores.getHandler(session, store));
+    if (notified.some(({ progress }) => progress.outcome === "restored"))
       return failureResponse(request, alreadyRestoredError(session.login.host));
 
-    const applying = apply(request);
+    const applying = applyAndRecord(kind, request);
+    for (const handler of notified)
+      handler.runningSteps = Promise.allSettled([handler.runningSteps, applying]).then();
     activity.running.add(applying);
     const response = await applying.finally(() => activity.running.delete(applying));
-    const hasFailed = hasErrors(response.diagnostics);
-    const hasChanged =
-      !hasFailed && !response.idle && !isNull(response.state) && !wasSkipped(getFields(response.state));
-    if (
-      hasChanged &&
-      makesLastingChanges(kind.type) &&
-      getOwnerRevision(response.state) !== getOwnerRevision(request.prior)
-    )
-      lastingChange ??= `a ${kind.name} step`;
-    const handlers = context.restores.listHandlers(session);
-    const stops = context.stopping.aborted || (hasFailed && !isIsolated(context, kind, request));
-    if (!stops || handlers.length === 0) return response;
+    const hasFailed = hasErrors(response.diagnostics) && !isIsolated(context, kind, request);
+    if (!(hasFailed || context.stopping.aborted) || context.restores.listHandlers(session).length === 0)
+      return response;
 
     const diagnostics = [...response.diagnostics];
     activity.restoring = Promise.allSettled([activity.restoring, ...activity.running]).then(async () => {
       for (const handler of context.restores.listHandlers(session))
         diagnostics.push(
-          ...(await restoreUnfinished(context, handler, { isIncomplete: true, lastingChange })),
+          ...(await restoreUnfinished(context, handler, {
+            isIncomplete: true,
+            findLastingChange: () => lastingChange,
+          })),
         );
     });
     await activity.restoring;
@@ -75,5 +81,5 @@ const alreadyRestoredError = (host: string) =>
   errorDiagnostic(
     "restored-change-not-applied",
     "Step was not applied after a restore",
-    `${host}: an earlier failure has restored the other files of this step's handler, so this step was left out. Correct that failure, and apply again.`,
+    `${host}: an earlier failure has restored the other files of this step's handler, so this step was skipped. Correct that failure, and apply again.`,
   );

@@ -23,7 +23,7 @@ import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { completeEarlyUpdate } from "./disabled-instance.ts";
 import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
-import { restoreUnfinished } from "./restore-unfinished.ts";
+import { requestRestore } from "./request-restore.ts";
 import { createServiceWatches } from "./service-monitors.ts";
 import { applySharedHandler } from "./shared-handlers.ts";
 import { applyStepSequence } from "./step-sequences/apply-step-sequence.ts";
@@ -78,7 +78,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
         : completeEarlyUpdate(context, instance, resolveCurrentSelf(context, instance)));
     const run = (taskType === "apply" && context.applyInstance) || instanceTaskRunners[taskType];
     await run(context, instance, onWatching);
-    if (taskType === "apply" || isFinalRun(instance)) await restoreUnfinished(context, instance);
+    if (taskType === "apply" || isFinalRun(instance)) await requestRestore(context, instance);
   } catch (error) {
     failInstance(context, instance, [internalErrorDiagnostic(error)]);
   }

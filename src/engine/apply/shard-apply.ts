@@ -20,6 +20,8 @@ export interface ShardApply extends ShardBoundary {
   readonly deleteDependencies: ReadonlyMap<string, readonly string[]>;
   /** The changing steps of other shards that can notify a shared handler of this shard. */
   readonly foreignSteps: readonly PlannedInstance[];
+  /** Checks whether any shard creates or updates an instance of a resource. */
+  hasPlannedChanges(resource: string): boolean;
   /** Returns the marked value of an own instance that an earlier stage or attempt has applied. */
   loadApplied(resource: string, key: InstanceKey): Value | undefined;
   /**

@@ -3,7 +3,7 @@
  * written back to the state without being run.
  */
 
-import type { ApplyResponse } from "../../core/index.ts";
+import { type ApplyResponse, getRestoreName } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
@@ -59,7 +59,9 @@ export async function skipUntriggeredHandler(
   if (hasErrors(response.diagnostics) || requiresReplace.length > 0) return undefined;
   // A handler that has lost its last step runs in an update, which does not force replacement.
   if (decision.runEvidence?.cause && response.decision.runEvidence?.cause) return undefined;
-  if (valuesEqual(planned, prior)) return { state: prior, private: priorPrivate, diagnostics: [] };
+  // A handler that restores files may have to discard those of an earlier one.
+  if (valuesEqual(planned, prior) && getRestoreName(prior) === undefined)
+    return { state: prior, private: priorPrivate, diagnostics: [] };
   return provider.applyResource({
     type: type.name,
     prior,

@@ -72,6 +72,8 @@ export function resumeApply(
     members: schedule.members,
     deleteDependencies: schedule.deleteDependencies,
     foreignSteps: imports.importNotifiers(decided.others, loaded),
+    hasPlannedChanges: (resource) =>
+      [...schedule.stageOf.keys()].some((key) => key.startsWith("apply ") && key.endsWith(` ${resource}`)),
     loadApplied(resource, key) {
       const instance = byResource.get(resource)?.get(key);
       const applied = loadApplied(instance);

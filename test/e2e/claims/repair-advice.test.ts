@@ -25,7 +25,7 @@ describeLab("a service that cannot start without a later step", () => {
       const { output } = await conn3x(directory, "apply", "-auto-approve", engine);
       const command = /^ {2}conn3x (apply -step=\w+\/conf)$/m.exec(output)?.[1];
       expect(command, output).toBeDefined();
-      await run(steps, `${command} -auto-approve ${engine}`);
+      await run(steps, `${command} -auto-approve`);
       expect(await lab.hosts[0]!.must("systemctl is-active app")).toBe("active\n");
       await run(steps, `apply -auto-approve ${engine}`);
       await run(steps, `plan -detailed-exitcode ${engine}`);

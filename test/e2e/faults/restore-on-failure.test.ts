@@ -197,6 +197,27 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     },
   );
 
+  test.each(engines)(
+    "restores the files of an earlier handler of the service under $name",
+    async ({ options }) => {
+      // A setting moves from the file of the later handler to that of the earlier one, whose validation rejects a duplicate.
+      const steps = (main: string, rest: string) =>
+        `${config(main).replace("handler.restart", "handler.early").replace("content", `validate = "! grep -q moved %s || ! ls /srv/app/moved"\ncontent`)}
+handler "early" {\nservice {\nname = "lab-web"\naction = "reload"\n}\nrestore_on_failure = true\n}\n${rest}`;
+      const site = (content: string) =>
+        file("site", "/srv/app/site", content, "depends_on = [handler.early]");
+      await applyAndSettle(steps("old", site("fine") + file("moved", "/srv/app/moved", "fine")));
+      for (const _ of [1, 2]) {
+        expect(await applyAndFail(steps("moved", site("typo")), ...options)).toContain("healthy again");
+        expect(await sh("cat /srv/app/moved")).toBe("fine");
+        await expectServing("old");
+      }
+      await applyAndSettle(steps("moved", site("better")), ...options);
+      expect(await sh("ls /srv/app")).toBe("site");
+      await expectServing("moved");
+    },
+  );
+
   test("a step that manages a restored file again becomes its creator, even if it notifies no handler", async () => {
     const [library, needs] = [
       file("library", "/srv/app/library", "fine"),
@@ -256,6 +277,49 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     expect(await sh("cat /etc/lab-web/config")).toBe("other");
     expect(await applyAndFail(steps("typo"))).toMatch(/check failed with the new files.*healthy again/);
     await expectServing("good");
+  });
+
+  test.each([
+    [
+      "restores a hot-fix instead of the version that an earlier apply has saved",
+      "echo manual >/etc/lab-web/config",
+      "manual",
+    ],
+    ["keeps a file whose saved copy is missing", "rm /var/lib/conn3x-restore/*/????????????????", "typo"],
+  ])("%s", async (_, script, content) => {
+    await applyAndFail(config("first") + failure);
+    await sh(script);
+    await applyAndFail(config("typo"));
+    expect(await sh("cat /etc/lab-web/config")).toBe(content);
+  });
+
+  test("a link that a restore has brought back belongs to its step again", async () => {
+    const link =
+      'step "link" {\nlink {\npath = "/srv/app/site"\ntarget = "x"\n}\nnotify = [handler.restart]\n}\n';
+    await applyAndSettle(link);
+    await applyAndFail(file("site", "/srv/app/site", "typo"));
+    await applyAndSettle(link);
+    await applyAndSettle(config("good"));
+    expect(await sh("ls /srv/app")).toBe("");
+  });
+
+  test.each([
+    ["creates in place of root's", "/var/tmp/app", "true", "mkdir /var/tmp/app"],
+    [
+      "moves there from root",
+      "/srv/app/own",
+      "chown plain /srv/app; mkdir -m 700 /srv/app/root",
+      "mv /srv/app/root /srv/app/own",
+    ],
+  ])("does not return a removed file to a directory that a user %s", async (_, path, setUp, attack) => {
+    await sh(setUp);
+    const mode = path.startsWith("/var") ? 'mode = "0700"' : 'owner = "plain"';
+    await applyAndSettle(
+      `${config("good")}step "keys" {\ndirectory {\npath = "${path}"\n${mode}\n}\n}\n${file("key", `${path}/key`, "fine")}`,
+    );
+    await sh(`echo 'rm /srv/app/hook; su plain -c "${attack}"' >/srv/app/hook`);
+    expect(await applyAndFail(config("unhealthy"))).toContain("key, because its directory has been replaced");
+    expect(await sh(`ls -A ${path}; rmdir ${path}`)).toBe("");
   });
 
   test("an ignored failure restores nothing", async () => {

@@ -6,7 +6,8 @@ export interface RestoreMarker {
   readonly store: string;
   /**
    * `saved` while the step's change is on the host, and `restored` after a failure has undone it. The state is `reverted`
-   * if the configuration has since returned to the restored version.
+   * if the configuration has since returned to the restored version. A marker with the state `service` has no step, and
+   * holds the hash of the handler's service instead.
    */
   readonly state: string;
   readonly step: string;
@@ -24,9 +25,9 @@ for d in $c3x_private_dirs; do cd "$d" && printf 'marker %s\n' */*.*.*.* */start
 export const parseRestoreMarkers = (output: string): readonly RestoreMarker[] =>
   [
     ...output.matchAll(
-      /^marker ([\da-f]{16})\/(saved|restored|reverted)\.([\da-f]{16})\.([\da-f]{16}|none)\.([\da-f]{16}|none|gone)$/gm,
+      /^marker ([\da-f]{16})\/(saved|restored|reverted|service)\.([\da-f]{16})\.(?:([\da-f]{16})|none|passed)\.([\da-f]{16}|none|gone)$/gm,
     ),
-  ].map(([, store, state, step, from, to]) => ({ store, state, step, from, to }) as RestoreMarker);
+  ].map(([, store, state, step, from = "none", to]) => ({ store, state, step, from, to }) as RestoreMarker);
 
 /** Checks in the same output whether a handler's directory has a file that `restore-store.sh` describes. */
 export const hasFlag = (output: string, store: string, flag: "started" | "kept"): boolean =>

@@ -5,19 +5,21 @@
 #   ENTRY, ENTRY.saved  The copy, as written by c3x_save_entry.
 #   ENTRY.before        The fingerprint of the old version.
 #   ENTRY.after         The fingerprint of the new version. It is missing while a step is changing the file.
-#   ENTRY.directories   For a removal, the owner, mode and path of each ancestor.
+#   ENTRY.directories   The identity, owner, mode and path of each ancestor.
 #   ENTRY.path          The path. It is written last, so an entry without it is incomplete.
 # A restore leaves only ENTRY.restored, which holds the path, and ENTRY.before.
 # Each step has a marker named STATE.STEP.FROM.TO, which lists its entries. restore-markers.ts describes the name.
 # These files describe the whole directory:
 #   started  The actions that may have run since the service was last known to be healthy: "restart" or "reload".
 #   kept     Exists if the old versions may no longer suit the host.
-#   created  The directories that a restore has created for removed files.
+#   created  The directories that a restore has created again, each with its identity.
 #
 # Two configurations can have handlers with the same name. $c3x_owned lists the steps and revisions of the current one.
 
-# A user may have moved a directory of root to a saved path, so nothing is deleted recursively.
-c3x_discard() { rm -f -- "$1"; }
+# A user may have moved a directory of root to a saved path, so only a file with the fingerprint $c3x_now is deleted.
+c3x_discard() { [ "$(c3x_stat_fingerprint "$1")" = "$c3x_now" ] && rm -f -- "$1"; }
+
+c3x_stat_fingerprint() { stat -c '%f %u %g %s %y' "$1"; }
 
 # c3x_open_store HANDLER [y]
 # Sets $c3x_store to the directory of a handler. With "y", it creates the directory. Fails if there is none.
@@ -40,7 +42,7 @@ c3x_open_store() {
 c3x_print_fingerprint() (
   c3x_cd_parent "$1" n
   case $? in 0) ;; 2) echo missing; exit ;; *) echo other; exit ;; esac
-  if [ -L "./$c3x_name" ] || [ -f "./$c3x_name" ]; then stat -c '%f %u %g %s %y' "./$c3x_name"
+  if [ -L "./$c3x_name" ] || [ -f "./$c3x_name" ]; then c3x_stat_fingerprint "./$c3x_name"
   elif [ -e "./$c3x_name" ]; then echo other
   else echo missing; fi
 )
@@ -65,11 +67,11 @@ c3x_find_marker() {
 }
 
 # c3x_is_own MARKER
-# Succeeds if a marker belongs to the current configuration. A removal without a revision has nothing else to identify it.
+# Succeeds if a marker belongs to the current configuration, or has no revision that could identify it.
 c3x_is_own() {
   set -- "${1#"$c3x_store"/*.}"
   set -- "${1%%.*}" "${1#*.}"
-  case " $c3x_owned " in *" $1 "* | *" ${2%.*} "* | *" ${2#*.} "*) ;; *) [ "$2" = none.gone ] ;; esac
+  case " $c3x_owned passed " in *" $1 "* | *" ${2%.*} "* | *" ${2#*.} "*) ;; *) [ "$2" = none.gone ] ;; esac
 }
 
 # c3x_list_own_entries TO
@@ -98,37 +100,54 @@ c3x_save_files() {
   while [ $# -gt 0 ]; do
     c3x_entry=$c3x_store/$1 c3x_now=$(c3x_print_fingerprint "$2")
     echo "$1" >>"$c3x_own" || return
+    # A version that someone has written since, such as a hot-fix, is more likely to work than the saved one.
+    if [ "$c3x_save_mode" != edit ] && [ -s "$c3x_entry.after" ] && read -r c3x_x <"$c3x_entry.after"; then
+      case $c3x_now in missing | other | *" ${c3x_x#* * * }") ;; *) c3x_is_fingerprint "$c3x_entry.before" || rm -f "$c3x_entry.path" ;; esac
+    fi
     if [ -s "$c3x_entry.path" ]; then
       if [ "$c3x_save_mode" != edit ] || c3x_is_fingerprint "$c3x_entry.after" || c3x_is_fingerprint "$c3x_entry.before"; then
         rm -f "$c3x_entry.after"
       fi
     elif [ "$c3x_now" != other ]; then
       [ ! -e "$c3x_entry.before" ] || rm -f "$c3x_entry" "$c3x_entry".*
+      [ "$c3x_now" = missing ] || c3x_print_ancestors "$2" >"$c3x_entry.directories" || return
       echo "$c3x_now" >"$c3x_entry.before" && c3x_save_entry "$c3x_entry" "$2" && printf '%s\n' "$2" >"$c3x_entry.path" || return
     fi
-    [ "$c3x_save_mode" != remove ] || [ "$c3x_now" = other ] || c3x_print_ancestors "$2" >"$c3x_entry.directories" 2>/dev/null
     shift 2
   done
   find "$c3x_store" ! -type l -exec sync {} + 2>/dev/null || :
 }
 
 # c3x_print_ancestors PATH
-# Prints the owner, mode and path of each directory that leads to PATH, from the top.
+# Prints the identity, owner, mode and path of each directory that leads to PATH, from the top. A slash ends each path.
 c3x_print_ancestors() {
-  while [ -n "${1%/*}" ]; do set -- "${1%/*}" "$@"; done
-  stat -L -c '%u:%g %a %n' -- "$@"
+  set -- "${1%/*}/"
+  while [ "$1" != / ]; do set -- "${1%/*/}/" "$@"; done
+  stat -c '%i:%W:%u %u:%g %a %n' -- "$@"
 }
 
+# c3x_is_same_directory OLD NEW
+# Compares two identities. If they have a time of birth, a step may have changed the owner.
+c3x_is_same_directory() { case $1 in *:[1-9]*:*) [ "${1%:*}" = "${2%:*}" ] ;; *) [ "$1" = "$2" ] ;; esac; }
+
 # c3x_restore_ancestors ENTRY
-# Creates the directories that a removal has deleted with the file at $c3x_path. A default mode could expose the file.
+# Creates the missing directories of an entry as they were, and makes c3x_restore_entry accept only the last of them. The
+# status is 3 if a user may have replaced one. A directory that has kept a user from the file is never created again.
 c3x_restore_ancestors() (
   [ -e "$1.directories" ] && [ ! -s "$1.parent" ] || exit 0
-  while read -r c3x_old_owner c3x_old_mode c3x_directory; do
-    case $c3x_path in "$c3x_directory"/*) [ ! -e "$c3x_directory" ] || continue ;; *) continue ;; esac
-    c3x_created=0
-    c3x_cd_create "$c3x_directory" && [ "$c3x_created" -gt 0 ] && chown -- "$c3x_old_owner" . && chmod -- "$c3x_old_mode" . || exit
-    printf '%s\n' "$c3x_directory" >>"$c3x_store/created"
+  while read -r c3x_old_id c3x_old_owner c3x_old_mode c3x_directory; do
+    c3x_directory=${c3x_directory%/} c3x_created=0
+    if c3x_cd "$c3x_directory"; then
+      c3x_id=$(c3x_print_directory)
+      [ -z "$c3x_shared" ] || c3x_is_same_directory "$c3x_old_id" "$c3x_id" ||
+        grep -qsxF "$c3x_id $c3x_directory" "$c3x_store/created" || exit 3
+    else
+      c3x_cd_create "$c3x_directory" && [ "$c3x_created" = 1 ] && [ "$(cd -P .. && c3x_print_directory)" = "$c3x_id" ] || exit 3
+      chown -- "$c3x_old_owner" . && chmod -- "$c3x_old_mode" . && c3x_id=$(c3x_print_directory) || exit
+      printf '%s %s\n' "$c3x_id" "$c3x_directory" >>"$c3x_store/created"
+    fi
   done <"$1.directories"
+  echo "$c3x_id" >"$1.parent"
 )
 
 # c3x_finish_step STEP [STATE FROM TO]
@@ -157,6 +176,10 @@ c3x_finish_step() {
   [ "$c3x_own" = "$c3x_marker" ] || mv -f "$c3x_marker" "$c3x_own"
 }
 
+# c3x_has_copy ENTRY
+# Succeeds if the old version of an entry is complete. Without its copy, a restore would delete the file.
+c3x_has_copy() { [ -e "$1.saved" ] && { [ -e "$1" ] || [ -L "$1" ] || [ ! -e "$1.directories" ]; }; }
+
 # c3x_restore_files
 # Restores the saved files. For each one that differs from its old version, it prints "restored", "returned" (a removal had
 # deleted it), "deleted", "foreign" (someone else has changed it), "moved" (its directory has been replaced) or "failed", a
@@ -172,13 +195,14 @@ c3x_restore_files() {
     elif [ -e "$c3x_entry.after" ] && ! c3x_is_fingerprint "$c3x_entry.after"; then printf 'foreign %s\n' "$c3x_path"; continue
     elif [ "$c3x_now" = other ]; then :
     # The markers come first, so that a kill cannot hide a restored change.
-    elif [ -e "$c3x_entry.saved" ] && c3x_mark_restored "${c3x_entry##*/}" && c3x_restore_ancestors "$c3x_entry" &&
+    elif c3x_has_copy "$c3x_entry" && c3x_mark_restored "${c3x_entry##*/}" && c3x_restore_ancestors "$c3x_entry" &&
       c3x_restore_entry "$c3x_entry" "$c3x_path"; then
       read -r c3x_old_mode c3x_x <"$c3x_entry.before"
       if [ "$c3x_old_mode" = missing ]; then c3x_outcome=deleted
       elif [ $((0x$c3x_old_mode & 4)) -eq 0 ]; then echo private; fi
       printf '%s %s\n' "$c3x_outcome" "$c3x_path"
-    elif [ $? -eq 3 ]; then printf 'moved %s\n' "$c3x_path"; continue
+    # The refusal is final, so that a user cannot try another directory.
+    elif [ $? -eq 3 ]; then printf 'moved %s\n' "$c3x_path"; rm -f "$c3x_entry.path" "$c3x_entry" "$c3x_entry".*; continue
     else printf 'failed %s\n' "$c3x_path"; continue; fi
     c3x_reload_units
     mv -f "$c3x_entry.path" "$c3x_entry.restored" && c3x_print_fingerprint "$c3x_path" >"$c3x_entry.before"
@@ -187,13 +211,12 @@ c3x_restore_files() {
   [ ! -e "$c3x_store/started" ] || sed 's/^/started /' "$c3x_store/started"
 }
 
-# c3x_keep_files
-# Records that the old versions may no longer suit the host, and prints "kept" and the path of each changed file.
-c3x_keep_files() {
+# c3x_print_changed
+# Prints "changed" and the path of each saved file.
+c3x_print_changed() {
   for c3x_entry in $(c3x_list_own_entries '*'); do
-    ! c3x_read_entry "$c3x_store/$c3x_entry.path" || printf 'kept %s\n' "$c3x_path"
+    ! c3x_read_entry "$c3x_store/$c3x_entry.path" || printf 'changed %s\n' "$c3x_path"
   done
-  true >"$c3x_store/kept"
 }
 
 # c3x_reload_units
@@ -212,7 +235,7 @@ c3x_print_returned() {
     if c3x_is_fingerprint "$c3x_entry.before"; then c3x_outcome=returned; else c3x_outcome=changed; fi
     printf '%s %s\n' "$c3x_outcome" "$c3x_path"
   done
-  [ ! -e "$c3x_store/created" ] || sed 's/^/directory /' "$c3x_store/created"
+  [ ! -e "$c3x_store/created" ] || sed 's/^[^ ]*/directory/' "$c3x_store/created"
 }
 
 # c3x_repeat_removals [ENTRY]...
@@ -222,8 +245,9 @@ c3x_repeat_removals() {
     c3x_read_entry "$c3x_store/$c3x_returned.restored" && c3x_is_fingerprint "$c3x_store/$c3x_returned.before" || continue
     c3x_step=$(cd "$c3x_store" && grep -lx "$c3x_returned" -- *.gone) || continue
     c3x_step=${c3x_step#*.}
-    c3x_save_files "${c3x_step%%.*}" none remove "$c3x_returned" "$c3x_path" || return
-    (c3x_cd_parent "$c3x_path" n && rm -f -- "./$c3x_name") && c3x_reload_units && c3x_finish_step "${c3x_step%%.*}" || return
+    c3x_checked=$c3x_now
+    c3x_save_files "${c3x_step%%.*}" none remove "$c3x_returned" "$c3x_path" && [ "$c3x_now" = "$c3x_checked" ] || return
+    (c3x_cd_parent "$c3x_path" n && c3x_discard "./$c3x_name") && c3x_reload_units && c3x_finish_step "${c3x_step%%.*}" || return
   done
 }
 
@@ -232,6 +256,24 @@ c3x_repeat_removals() {
 c3x_remove_directories() {
   for c3x_path; do (c3x_cd_parent "$c3x_path" n && rmdir -- "./$c3x_name") 2>/dev/null || :; done
 }
+
+# c3x_hand_over HANDLER
+# Moves the old versions to the directory of another handler, unless it has older ones. Their markers get the FROM "passed".
+c3x_hand_over() (
+  c3x_source=$c3x_store
+  for c3x_old in "$c3x_source"/saved.*; do
+    c3x_store=$c3x_source c3x_step=${c3x_old#"$c3x_source"/saved.}
+    [ -f "$c3x_old" ] && c3x_is_own "$c3x_old" || continue
+    case $c3x_old in *.gone) c3x_x=remove ;; *) c3x_x=write ;; esac
+    c3x_open_store "$1" y && c3x_save_files "${c3x_step%%.*}" passed "$c3x_x" && cat "$c3x_old" >>"$c3x_own" || exit
+    while read -r c3x_entry; do
+      if [ ! -e "$c3x_source/$c3x_entry.after" ]; then :
+      elif [ -e "$c3x_store/$c3x_entry.path" ]; then mv -f "$c3x_source/$c3x_entry.after" "$c3x_store"
+      else rm -f "$c3x_store/$c3x_entry"* && mv -f "$c3x_source/$c3x_entry"* "$c3x_store"; fi || exit
+    done <"$c3x_old"
+    [ ! -e "$c3x_source/started" ] || cat "$c3x_source/started" >>"$c3x_store/started"
+  done
+)
 
 # c3x_discard_store
 # Deletes the directory, apart from the old versions and the removals of other configurations. The paths go first, so that

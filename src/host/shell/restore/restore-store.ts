@@ -14,7 +14,7 @@ const functions = lines([
 
 /** The directories of some handlers. */
 export interface Stores {
-  /** The hashes of the handlers' names. */
+  /** The names of the directories. */
   readonly stores: readonly string[];
   /** The steps and revisions by which the markers of the current configuration are recognised. */
   readonly owned?: readonly string[];
@@ -68,11 +68,24 @@ export const markStarted = (stores: Stores, isRestart: boolean): Script =>
 
 export const markHealthy = (stores: Stores): Script => inStores(stores, raw('rm -f "$c3x_store/started"'));
 
-/** Returns the script whose output `c3x_keep_files` describes. */
-export const keepFiles = (stores: Stores): Script => inStores(stores, raw("c3x_keep_files"));
+/**
+ * Returns the script whose output `c3x_print_changed` describes.
+ *
+ * @param isFinal whether to record that the old versions may no longer suit the host
+ */
+export const keepFiles = (stores: Stores, isFinal: boolean): Script =>
+  inStores(stores, raw(`c3x_print_changed${isFinal ? ' && true >"$c3x_store/kept"' : ""}`));
 
-/** Returns the script whose output `c3x_restore_files` describes. */
-export const restoreFiles = (stores: Stores): Script => inStores(stores, raw("c3x_restore_files"));
+/**
+ * Returns the script whose output `c3x_restore_files` describes.
+ *
+ * @param service the hash that a `service` marker records, if the handlers have a service
+ */
+export const restoreFiles = (stores: Stores, service: string | undefined): Script =>
+  inStores(
+    stores,
+    script`${service ? script`true >"$c3x_store"/${`service.${service}.none.none`} && ` : []}c3x_restore_files`,
+  );
 
 /** Returns the script whose output `c3x_print_returned` describes. */
 export const printReturned = (stores: Stores): Script => inStores(stores, raw("c3x_print_returned"));
@@ -86,7 +99,9 @@ export const repeatRemovals = (
   script`${inStores(stores, script`c3x_repeat_removals ${files.map((path) => computeShortHash(path))}`)}
 c3x_remove_directories ${directories.toSorted().reverse()}`;
 
-export const discardStore = (stores: Stores): Script => inStores(stores, raw("c3x_discard_store"));
+/** @param successor the directory of the handler that keeps the old versions from now on, if there is one */
+export const discardStore = (stores: Stores, successor?: string): Script =>
+  inStores(stores, script`${successor ? script`c3x_hand_over ${successor} && ` : []}c3x_discard_store`);
 
 /** Returns the distinct values of the lines that start with a word, in order. */
 export const selectLines = (output: string, word: string): readonly string[] =>

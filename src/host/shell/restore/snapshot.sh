@@ -29,8 +29,9 @@ c3x_copy_entry() {
 }
 
 # c3x_print_directory
-# Prints the identity of the working directory. Its device can change at a reboot, and a user's new directory can reuse its inode.
-c3x_print_directory() { stat -c '%i %u' .; }
+# Prints the identity of the working directory. Its device can change at a reboot, and a new directory can reuse its inode.
+# Not every file system has a time of birth.
+c3x_print_directory() { stat -c %i:%W:%u .; }
 
 # c3x_save_entry BACKUP PATH [FOLLOW]
 # Copies the file, link or directory at PATH to BACKUP, which is not created if PATH does not exist. With FOLLOW "y", it

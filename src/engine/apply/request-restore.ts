@@ -12,35 +12,22 @@ import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context
 import { mayChangeHost } from "./handler-invalidation.ts";
 import { hasChangedHost } from "./shared-handlers.ts";
 
-const indexChanges = memoize(({ deletes, others }: PlanningResult) => {
-  const changes = [...deletes, ...others].filter(mayChangeHost);
-  const lasting = changes.filter(({ type, planned }) => makesLastingChanges(type.name) && !isNull(planned));
-  return {
-    byHost: groupBy(changes, ({ subject }) => subject.host),
-    lasting: [...groupBy(lasting, ({ resource }) => resource).values()],
-  };
-});
+const indexChanges = memoize(({ deletes, others }: PlanningResult) => ({
+  byHost: groupBy([...deletes, ...others].filter(mayChangeHost), ({ subject }) => subject.host),
+  byResource: groupBy(others.filter(mayChangeHost), ({ resource }) => resource),
+}));
 
 /** Restores the files after the task of an instance, if it is such a handler. All steps that notify it have ended by then. */
-export async function restoreUnfinished(context: ApplyContext, handler: PlannedInstance): Promise<void> {
+export async function requestRestore(context: ApplyContext, handler: PlannedInstance): Promise<void> {
   const { decided, failureTracker, provider } = context;
   const { subject, type, existing, planned, config, plannedPrivate } = handler;
   if (subject.role !== "handler" || !failureTracker.isFailedOrSkipped(handler)) return;
   const [object, marks] = isNull(planned) ? [existing!.object, existing!.marks] : [planned, handler.marks];
   const name = getRestoreName(object);
   if (name === undefined) return;
-  const { byHost, lasting } = indexChanges(decided);
-  const onHost = byHost.get(subject.host) ?? [];
+  const onHost = indexChanges(decided).byHost.get(subject.host) ?? [];
   const notifies = (step: PlannedInstance) =>
     [step.planned, step.existing?.object].some((one) => one && listRestoringHandlers(one)?.includes(name));
-  const predecessors = handler.loaded?.allPredecessors ?? [];
-  const lastingChange = lasting
-    .flatMap((instances) => {
-      const [{ resource, subject: step, loaded }] = instances as [PlannedInstance];
-      if (step.circuit !== subject.circuit) return predecessors.includes(resource) ? instances : [];
-      return loaded?.resource.origin?.runOnce ? instances : onHost.filter((one) => one.resource === resource);
-    })
-    .find((step) => !failureTracker.isFailedOrSkipped(step) && hasChangedHost(context, step));
   const diagnostics = await provider.restoreFiles?.(
     {
       type: type.name,
@@ -52,8 +39,31 @@ export async function restoreUnfinished(context: ApplyContext, handler: PlannedI
     },
     {
       isIncomplete: onHost.some((step) => notifies(step) && failureTracker.blocksHost(step)),
-      lastingChange: lastingChange && stepPath(lastingChange.subject),
+      findLastingChange: () => findLastingChange(context, handler, onHost),
     },
   );
   reportAll(context, locateDiagnostics(handler, withoutSecrets(diagnostics ?? [], object, marks)));
+}
+
+/** Finds a change in the handler's circuit on its host, in a `run_once` step, or in a circuit that the handler depends on. */
+function findLastingChange(
+  context: ApplyContext,
+  { subject, loaded }: PlannedInstance,
+  onHost: readonly PlannedInstance[],
+): string | undefined {
+  const { decided, failureTracker, shard } = context;
+  const hasChanged = (step: PlannedInstance) =>
+    !isNull(step.planned) && !failureTracker.isFailedOrSkipped(step) && hasChangedHost(context, step);
+  for (const [address, { resource, type }] of context.loaded.resources) {
+    const { circuit, runOnce } = resource.origin ?? {};
+    const isEarlier = loaded?.allPredecessors.includes(address) ?? false;
+    if (!makesLastingChanges(type.name) || !(isEarlier || circuit === subject.circuit)) continue;
+    const own = onHost.filter((step) => step.resource === address);
+    const isShared = runOnce || (circuit !== subject.circuit && own.length === 0);
+    const step = (isShared ? (indexChanges(decided).byResource.get(address) ?? []) : own).find(hasChanged);
+    if (step !== undefined) return stepPath(step.subject);
+    // Only the plans of other shards are known.
+    if (isShared && isEarlier && shard?.hasPlannedChanges(address)) return address;
+  }
+  return undefined;
 }
