@@ -1,5 +1,10 @@
 /** @module Decides whether a restored service needs its handler, and discards the old versions of its files (rule C24). */
-import { type DiagnosticCallback, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import {
+  type Diagnostic,
+  type DiagnosticCallback,
+  errorDiagnostic,
+  warningDiagnostic,
+} from "../../diagnostics/diagnostic.ts";
 import { getSshBlock } from "../../host/login/index.ts";
 import { hasFlag, parseRestoreMarkers } from "../../host/shell/restore/restore-markers.ts";
 import { discardStore } from "../../host/shell/restore/restore-store.ts";
@@ -132,6 +137,25 @@ export async function abandonHandler(
   handler.progress.outcome = "finished";
   if (hasSavedFiles(context, handler))
     await discard(context, handler, note).catch((error) => note(leftoverWarning(error)));
+}
+
+/**
+ * Deletes the old versions that a stopped handler has only inherited. The earlier handler has verified their replacements,
+ * and a revert need not run this one.
+ */
+export async function discardInheritedFiles(
+  context: ProviderContext,
+  handler: RestoringHandler,
+): Promise<readonly Diagnostic[]> {
+  const { session, store, progress } = handler;
+  const hasOlderFiles = context.machines.getRestoreMarkers(session).some((one) => one.store === store);
+  if (!progress.hasInheritedFiles || progress.outcome || hasOlderFiles) return [];
+  progress.hasInheritedFiles = false;
+  const script = discardStore(describeStores(context, [handler]), undefined);
+  return sendStoreRequest(session, "delete the old versions of the handler's files", script).then(
+    () => [],
+    (error) => [leftoverWarning(error)],
+  );
 }
 
 const leftoverWarning = (error: unknown) =>

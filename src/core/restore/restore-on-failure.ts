@@ -7,6 +7,7 @@ import { isSkipped } from "../../revision/skipped-instances.ts";
 import { settle } from "../concurrency.ts";
 import type { UnfinishedChange } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { discardInheritedFiles } from "./finish-handler.ts";
 import { recoverService, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
@@ -51,12 +52,9 @@ export async function restoreUnfinished(
   const { session, progress } = handler;
   const group = listGroup(context, handler);
   const isHandled = progress.outcome !== undefined && progress.outcome !== "started";
-  if (
-    isHandled ||
-    !group.some((one) => one.progress.saving) ||
-    !group.some((one) => hasRunBefore(context, one))
-  )
-    return [];
+  if (isHandled) return [];
+  if (!group.some((one) => one.progress.saving)) return discardInheritedFiles(context, handler);
+  if (!group.some((one) => hasRunBefore(context, one))) return [];
   const cause = `${session.login.host}: the apply ${context.stopping.aborted ? "was interrupted" : "failed"} before this handler could finish`;
   // A verification that was interrupted has not shown that the new files work.
   const isDoubtful = isIncomplete || progress.outcome === "started";
