@@ -1,7 +1,7 @@
 /** Checks that a step on each host profile runs with the programs that the profile names. */
 import { describe, expect, test } from "vitest";
 import { describeLab } from "../support/lab/for-tests.ts";
-import { defaultProfile, type HostPrograms, hostProfiles, profileNames } from "../support/lab/profiles.ts";
+import { defaultProfile, type HostPrograms, hostProfiles, programProfiles } from "../support/lab/profiles.ts";
 import { createKindFixture } from "./kind-fixture.ts";
 
 /** Prints the executable of the shell and of each of its ancestors. */
@@ -27,7 +27,7 @@ const packages: Record<HostPrograms["utilities"], string> = {
 describeLab("host profiles", () => {
   const { lab, host, made } = createKindFixture();
 
-  for (const name of profileNames) {
+  for (const name of programProfiles) {
     describe(name, () => {
       if (name !== defaultProfile) lab.useProfile(name);
       const { programs } = hostProfiles[name];

@@ -6,7 +6,7 @@ import { listJobs } from "../../scripts/ci/jobs.mjs";
 import { parseSelection } from "../../scripts/ci/selection.mjs";
 import { unsupportedKinds } from "../contract/host-matrix.ts";
 import { contracts } from "../contract/kinds.ts";
-import { defaultProfile, hostProfiles, profileNames } from "../support/lab/profiles.ts";
+import { defaultProfile, hostProfiles, programProfiles } from "../support/lab/profiles.ts";
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 const [profiles, unsupported, limits] = read("docs/reference/hosts.md").split(/^## /m);
@@ -17,7 +17,7 @@ const formatKind = (type: string): string => `\`${type.replace("conn3x_", "")}\`
 
 test("the page lists every profile with its programs", () => {
   expect(listRows(profiles)).toEqual(
-    profileNames.map((name) => {
+    programProfiles.map((name) => {
       const { system, shell, utilities, sudo, sshServer } = hostProfiles[name].programs;
       return formatRow(`\`${name}\``, system, shell, utilities, sudo, sshServer);
     }),
@@ -42,5 +42,5 @@ test(".ci/run --all runs the contract suite on every additional profile", () => 
   const listed = listJobs(parseSelection(["--all"], "0")).flatMap(
     ({ env }) => env?.CONN3X_TEST_PROFILE ?? [],
   );
-  expect([defaultProfile, ...listed]).toEqual(profileNames);
+  expect([defaultProfile, ...listed]).toEqual(programProfiles);
 });

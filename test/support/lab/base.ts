@@ -70,8 +70,11 @@ const images: Readonly<Record<Suite, Readonly<Record<"installed" | "offered" | "
       ...["rust-coreutils", "sudo-rs", "dropbear-bin"],
     ],
     offered: [...repositoryPackages, "docker-cli", "aardvark-dns"],
-    // Debian 12 has only Compose 1.
-    servers: ["docker-compose", "certbot", "pebble"],
+    // Debian 12 has only Compose 1. The second line serves the cloud profile and the production example.
+    servers: [
+      "docker-compose certbot pebble apache2 php-fpm fail2ban python3-systemd",
+      "cloud-init needrestart prometheus promtool",
+    ].flatMap((line) => line.split(" ")),
   },
 };
 

@@ -3,6 +3,7 @@
  * the utilities, sudo and the SSH server that a login uses.
  */
 import type { Suite } from "./base.ts";
+import { enableServerPackages } from "./base-files.ts";
 import { LabError } from "./run.ts";
 
 /** The implementations that a login uses, as they are named in the documentation. */
@@ -53,6 +54,44 @@ WantedBy=multi-user.target
 END
 systemctl enable dropbear.service`;
 
+/** Installs packages into a disk that has not booted. */
+const install = (packages: string) => `${enableServerPackages} >/dev/null
+printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
+DEBIAN_FRONTEND=noninteractive PATH=$PATH:/sbin:/bin apt-get install -qy --no-install-recommends -o DPkg::Options::=--force-unsafe-io ${packages}
+rm /usr/sbin/policy-rc.d`;
+
+/** Like an image of a cloud provider, except that cloud-init leaves the lab's network, users and host keys alone. */
+const useCloud = `${install("cloud-init needrestart")}
+mkdir -p /var/lib/cloud/seed/nocloud
+echo "instance-id: lab" >/var/lib/cloud/seed/nocloud/meta-data
+echo '#cloud-config' >/var/lib/cloud/seed/nocloud/user-data
+cat >/etc/cloud/cloud.cfg.d/90-lab.cfg <<'END'
+datasource_list: [NoCloud]
+manage_etc_hosts: true
+preserve_hostname: true
+network: { config: disabled }
+cloud_init_modules: [update_etc_hosts]
+cloud_config_modules: []
+cloud_final_modules: []
+END
+echo '$nrconf{restart} = "a";' >/etc/needrestart/conf.d/automatic.conf
+systemctl disable ssh.service
+systemctl enable ssh.socket`;
+
+const useHardening = `${install("firewalld")}
+cat >/etc/ssh/sshd_config.d/50-policy.conf <<'END'
+KexAlgorithms curve25519-sha256,diffie-hellman-group14-sha256
+MACs hmac-sha2-512-etm@openssh.com
+Ciphers aes256-gcm@openssh.com
+END
+printf 'readonly TMOUT=600\\nexport TMOUT\\numask 077\\n' >/etc/profile.d/00-policy.sh
+echo '* hard nproc 2000' >/etc/security/limits.d/05-policy.conf
+echo 'UMASK 077' >>/etc/login.defs
+echo 'session optional pam_umask.so umask=077' >>/etc/pam.d/common-session
+echo 'session optional pam_umask.so umask=077' >>/etc/pam.d/common-session-noninteractive
+# The kernel of a test machine may lack the module for this filter.
+sed -i 's/^IPv6_rpfilter=.*/IPv6_rpfilter=no/' /etc/firewalld/firewalld.conf`;
+
 const debian12: HostPrograms = {
   system: "Debian 12",
   shell: "dash",
@@ -62,7 +101,13 @@ const debian12: HostPrograms = {
 };
 const debian13: HostPrograms = { ...debian12, system: "Debian 13" };
 
-export const profileNames = ["debian-12", "debian-13", "uutils", "sudo-rs", "busybox"] as const;
+/** The profiles that differ in their programs. The contract suite runs on each of them. */
+export const programProfiles = ["debian-12", "debian-13", "uutils", "sudo-rs", "busybox"] as const;
+
+/** The profiles that already have a policy, on which the ready-made circuits are tested together. */
+export const policyProfiles = ["cloud", "hardened"] as const;
+
+export const profileNames = [...programProfiles, ...policyProfiles] as const;
 
 export type ProfileName = (typeof profileNames)[number];
 
@@ -93,4 +138,6 @@ export const hostProfiles: Readonly<Record<ProfileName, HostProfile>> = {
     programs: { ...debian13, shell: "BusyBox", utilities: "BusyBox", sshServer: "Dropbear" },
     setUp: `${useDropbear}\n${useBusybox}`,
   },
+  cloud: { suite: "trixie", programs: debian13, setUp: useCloud },
+  hardened: { suite: "trixie", programs: debian13, setUp: useHardening },
 };
