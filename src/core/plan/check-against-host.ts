@@ -139,6 +139,7 @@ async function inspectStep(step: CheckedStep) {
     ...step.needs.map((need) => readNeed(context, session, need)),
   ]);
   const host = getHostIdentity(session);
+  await context.plannedChanges.on(host).changes.whenDecided();
   const created = isNew && privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
   const isResumed = created !== false && decodePlanned(created).begun === true;
   return {

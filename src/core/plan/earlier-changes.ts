@@ -24,6 +24,28 @@ export class EarlierChanges {
   /** An external engine plans again during the apply, and must then not find the later steps of its first walk. */
   readonly #completed = new WeakMap<EngineWalk, CompletedChange[]>();
 
+  #undecided = 0;
+  readonly #waiting: (() => void)[] = [];
+
+  /**
+   * Records that an instance may still be announced, because its decision takes time, as for a password or a large file.
+   *
+   * @returns the function that ends this state. Further calls of it have no effect.
+   */
+  beginDecision(): () => void {
+    let isOpen = true;
+    this.#undecided++;
+    return () => {
+      if (isOpen && --this.#undecided === 0) for (const resolve of this.#waiting.splice(0)) resolve();
+      isOpen = false;
+    };
+  }
+
+  /** Resolves when {@link hasOthers} covers all instances whose plans have started. */
+  async whenDecided(): Promise<void> {
+    if (this.#undecided > 0) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+  }
+
   /**
    * Records that an instance changes the host. Call it before reading the host, for the instances that share that read.
    *

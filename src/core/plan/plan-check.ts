@@ -71,6 +71,7 @@ export async function checkPlan(
     const [result, paths] = await Promise.all([
       checking,
       checkPaths(context, session, kind.schema, plainObject(config)),
+      changes.whenDecided(),
     ]);
     if (!isNew && result.forecast === upToDate) return result;
     return addPathProblems(result, paths, {
@@ -85,7 +86,7 @@ export async function checkPlan(
     if (decision.action !== "create") return checkPrivilegeEscalation(context, session);
     const look = kind.plan.check?.(toConfigRequest(kind, object));
     const checking = look
-      ? checkAction(context, session, look, changes.hasOthers(instance))
+      ? changes.whenDecided().then(() => checkAction(context, session, look, changes.hasOthers(instance)))
       : checkPrivilegeEscalation(context, session);
     return withPaths(checking, true).catch((error) => handleHostError(context, session, error));
   }

@@ -16,6 +16,7 @@ import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
 import { findPendingCover, withoutHiddenObject } from "../covers/pending-cover.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
+import { findHost } from "../forecast/instance-transition.ts";
 import { withStoredPaths } from "../host-lifecycle/current-login.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile, recordPlannedRestores } from "../later-edits/plan-edits.ts";
@@ -40,6 +41,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
   const kind = context.kinds.get(given.type)!;
   const isRepeated = runsOnLiveCondition(kind, given);
   const request = isRepeated ? { ...given, unsettled: true } : given;
+  let endDecision: (() => void) | undefined;
   try {
     if (isLiveRead(kind) && !isNull(request.config)) {
       const stored = decodePrivate(kind.schema, request.priorPrivate);
@@ -49,6 +51,8 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     const defersFacts = mustDeferFacts(context, request);
     const unchanged = defersFacts ? undefined : planUnchanged(context, kind, request);
     if (unchanged !== undefined) return unchanged;
+    const host = findHost(kind.type, request.config);
+    endDecision = host === undefined ? undefined : context.plannedChanges.on(host).changes.beginDecision();
     const local: LocalFiles = isNull(request.config)
       ? noLocalFiles
       : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
@@ -56,7 +60,8 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     const own = await decideIgnoringPaths(context, kind, request, data, local);
     const isNew = isNull(request.prior) && request.priorPrivate.length === 0;
     const tainted = isNew ? findTaintedPrivate(context, kind, own.planned) : undefined;
-    if (tainted !== undefined) return await planResource(context, { ...given, priorPrivate: tainted });
+    // The second plan waits for all open decisions, so this one must end without awaiting it.
+    if (tainted !== undefined) return planResource(context, { ...given, priorPrivate: tainted });
     const cover =
       request.cover === undefined ? findPendingCover(context, kind, request, own.planned) : request.cover;
     const aspect = findInvalidatedAspect(context, kind, own, request.config, cover);
@@ -79,7 +84,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     const isUndone = editsDeliveredFile(context, kind, request.prior, "restoring");
     const concealed = concealLaterEdits(context, kind, request.prior, planned, request.priorPrivate);
     const removal = await withRemovalCredentials(context, kind, request, decision);
-    const [checkResult, removalResult] = await Promise.all([
+    const checking = Promise.all([
       checkPlan(concealed, kind, {
         ...request,
         ...outcome,
@@ -89,6 +94,9 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       }).then((result) => (cover ? withoutHiddenObject(result, cover) : result)),
       hasErrors(diagnostics) ? undefined : checkRemoval(context, kind, removal.request, decision, planned),
     ]);
+    // The check has announced the instance by now, and waits for this call.
+    endDecision?.();
+    const [checkResult, removalResult] = await checking;
     const checks = { checkResult, removalResult, removalErrors: removal.errors };
     const response = await buildPlanResponse(
       context,
@@ -107,6 +115,8 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       private: request.priorPrivate,
       diagnostics: [toDiagnostic(error)],
     };
+  } finally {
+    endDecision?.();
   }
 }
 
