@@ -30,7 +30,7 @@ export const describeLeftAccess = ({ decision }: PlannedObjectChange): readonly 
 
 /** The next step for the sentences of {@link describeLeftAccess}. */
 export const leftAccessAdvice =
-  'To delete the account in one apply, keep a step for it with state = "absent" and end_processes = true. To keep the account without this warning, apply its step with on_remove = "keep" before you remove it.';
+  'To delete the account in one apply, keep a step for it with state = "absent". A user step also needs end_processes = true. To keep the account without this warning, apply its step with on_remove = "keep" before you remove it.';
 
 /** Returns the address of the host that a stored object is on, with its port if that is not 22, or "a host". */
 export function describeStoredHost(stored: Value): string {

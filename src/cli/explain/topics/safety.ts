@@ -79,6 +79,7 @@ export const safety: ExplanationTopic = {
       title: "A removed step leaves an account that can log in",
       cause: [
         "Removing a `user` step keeps the account by default. The account has a login shell, has not expired, and has a password, an `authorized_keys` file or a membership in the group `sudo`, `wheel` or `admin`.",
+        "Removing a `mysql_user` step, or changing its `name` or `host`, also keeps the old account. The warning gives the `DROP USER` command.",
       ],
       fix: [
         'To keep the account without this warning, apply its step with `on_remove = "keep"` before you remove it.',

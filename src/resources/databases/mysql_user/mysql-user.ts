@@ -105,6 +105,14 @@ export const mysqlUserKind = defineStep({
     isDropped(request.desired) ? dropAccount(request.desired, request.facts) : createOrAlter(request),
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(facts), dropAccount(prior, facts)),
+  removal: {
+    leavesAccess: ({ prior, facts: { user, ownLogin } }) =>
+      user === undefined || user.locked || ownLogin
+        ? []
+        : [
+            `The database account stays and can still log in. It also hides an account with the same name and a wider host. Delete it with: DROP USER ${quoteAccount(prior.name, prior)};`,
+          ],
+  },
   import: { format: "NAME or NAME@HOST", parse: ({ id }) => parseAccount(id.slice(1)) },
 });
 
