@@ -62,6 +62,21 @@ Remove  1 Package (+2 Dependent packages)
 Installed size: 0.0
 Exiting on user command`;
 
+/** dnf 5 lists the old version of each upgraded package, in the same form as an obsoleted package. */
+const dnf5 = `Package             Arch   Version Repository      Size
+Upgrading:
+ x-lib              noarch 2.0-1   x            0.0   B
+   replacing x-lib  noarch 1.0-1   x            0.0   B
+Installing:
+ x-new              noarch 1.0-1   x            0.0   B
+   replacing x-use1 noarch 1.0-1   x            0.0   B
+
+Transaction Summary:
+ Installing:         1 package
+ Upgrading:          1 package
+ Replacing:          2 packages
+Operation aborted by the user.`;
+
 const tools: Readonly<Record<string, () => void>> = {
   apt() {
     fake(
@@ -80,6 +95,15 @@ const tools: Readonly<Record<string, () => void>> = {
 *assumeno*remove*) ${fixture("dnf-remove")}; exit 1 ;; *assumeno*) ${fixture("dnf-install")}; exit 1 ;; *) ${recordCall()} ;; esac`,
     );
     fake("rpm", "exit 1");
+  },
+  "dnf 5"() {
+    fake("rpm", "exit 1");
+    fake(
+      "dnf",
+      `case "$*" in
+*repoquery*) printf 'x-new\\tnoarch\\t1.0-1\\n' ;;
+*assumeno*) cat <<'E'\n${dnf5}\nE\nexit 1 ;; *) ${recordCall()} ;; esac`,
+    );
   },
   yum() {
     fake("yum", `case "$*" in *assumeno*) cat <<'E'\n${yum}\nE\nexit 1 ;; *) ${recordCall()} ;; esac`);
@@ -132,6 +156,7 @@ const expected: readonly (readonly [string, PackageChange, readonly string[]])[]
   ],
   ["dnf", change("remove", "x-lib"), two],
   ["dnf", change("install", "x-new", "x-rival"), [two[0]!, "changes x-lib to 2.0-1"]],
+  ["dnf 5", change("install", "x-new"), [two[0]!, "changes x-lib to 2.0-1"]],
   ["yum", change("remove", "x-lib"), [two[0]!, "removes x-use2-with-a-name-that-is-too-long:i686 2:1.0-1"]],
   ["zypper", change("remove", "x-lib"), two],
   ["zypper", change("install", "x-new", "x-rival"), [two[0]!, "changes x-lib from 1.0-1 to 2.0-1"]],
@@ -151,7 +176,7 @@ describe.each(shells)("in %s", (...shell) => {
     "%s reports the side effects of %j and refuses removals that are not allowed",
     (name, packageChange, effects) => {
       tools[name]!();
-      const manager = managers.find((one) => one.name === name)!;
+      const manager = managers.find((one) => one.name === name.split(" ")[0])!;
       const simulated = run(querySimulation(manager, packageChange).text, shell);
       expect(simulated.stderr).toBe("");
       expect(listSideEffects(parseSimulation(simulated.stdout), [])?.text.toSorted()).toEqual(

@@ -72,7 +72,7 @@ import { listAvailableChanges, listPendingChanges } from "./upgrade/upgrade-quer
 export const packageKind = defineStep({
   name: "package",
   description:
-    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. The apply warns if it writes the new version of such a file as `.dpkg-dist`, `.rpmnew` or `.pacnew`. It does not report the files that ucf or apk keep. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. apt is tested on Debian, and apk on Alpine. dnf, zypper and pacman are tested only as Debian builds them, and yum is not tested with the real program.",
+    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. It does not let needrestart restart other services, so notify a handler instead. The apply warns if it writes the new version of such a file as `.dpkg-dist`, `.rpmnew` or `.pacnew`. It does not report the files that ucf or apk keep. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. apt is tested on Debian, and apk on Alpine. dnf, zypper and pacman are tested only as Debian builds them, and yum is not tested with the real program.",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {

@@ -50,7 +50,7 @@ import { type PackageUpgradeSettings, packageUpgradeSettings } from "./schema.ts
 export const packageUpgradeKind = defineStep({
   name: "package_upgrade",
   description:
-    "Upgrades the installed packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The plan lists every package with its old and new version, including new dependencies and removals. The apply installs exactly those versions, and fails without changing a package if that is no longer possible. Available upgrades count as drift. Held packages and phased updates are left alone, and edited configuration files are kept, with the same warning as in a `package` step. Removing the step does not change the host. Support for yum is not tested with the real program.",
+    "Upgrades the installed packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The plan lists every package with its old and new version, including new dependencies and removals. The apply installs exactly those versions, and fails without changing a package if that is no longer possible. Available upgrades count as drift. Held packages and phased updates are left alone, and edited configuration files are kept, with the same warning as in a `package` step. needrestart does not restart any services, so reboot or notify a handler to load new libraries. Removing the step does not change the host. Support for yum is not tested with the real program.",
   example: `step "upgrade" {
   package_upgrade {
     security_only = true

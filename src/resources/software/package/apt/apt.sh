@@ -2,6 +2,8 @@
 
 export DEBIAN_FRONTEND=noninteractive LC_ALL=C
 unset LANGUAGE
+# needrestart would restart services that the plan has not shown.
+export NEEDRESTART_SUSPEND=1
 
 # c3x_try_without_starts COMMAND...
 # Runs a command like c3x_try. In an image without a policy of its own, a temporary policy keeps package scripts from
