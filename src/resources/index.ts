@@ -293,15 +293,15 @@ export {
   ruleFromSettings,
   rulesOverlap,
   withPositions,
-} from "./access/firewall_rule/rule.ts";
+} from "./framework/firewall/rule.ts";
 export { factsData, factsKind, customFactsKind, templateStep };
 export { parseFacts } from "./data/facts/parse.ts";
 export { describeSampleHost, sampleSystems } from "./data/facts/sample-systems.ts";
 
 // A survey reads and names objects as their kinds do.
 export { getKeyFileKey } from "./access/authorized_key/key-tracking.ts";
-export { type FirewallQueryKey, firewallFacts } from "./access/firewall_rule/facts.ts";
-export { formatRule as formatFirewallRule, isCatchAll } from "./access/firewall_rule/rule.ts";
+export { type FirewallQueryKey, firewallFacts } from "./framework/firewall/facts.ts";
+export { formatRule as formatFirewallRule, isCatchAll } from "./framework/firewall/rule.ts";
 export { getKeyFingerprint, isBlankOrComment, parseKeyLine } from "./access/shared/openssh/public-key.ts";
 export { removeUnwantedLines, withLine } from "./edits/line/edit.ts";
 export { getJobKey, identifyUnmarkedJob } from "./services/cron/job.ts";

@@ -270,7 +270,7 @@ export {
   temporaryFamily,
   temporaryName,
 } from "../../host/shell/temporary-files.ts";
-export { findConnection, rollbackDirectory } from "../../host/shell/unconfirmed-change.ts";
+export { findConnection } from "../../host/shell/unconfirmed-change.ts";
 
 // Parsing, matching and displaying values.
 export {
@@ -313,7 +313,7 @@ export {
 } from "../../values/file-mode.ts";
 export { groupBy } from "../../values/group-by.ts";
 export { isWithin, removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
-export { formatIpAddress, canonicalIPv6, parseIpAddress } from "../../values/ip-address.ts";
+export { canonicalIPv6 } from "../../values/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json } from "../../values/json/json-tree.ts";
 export { editedSuffix, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
@@ -340,3 +340,36 @@ export { needUserAndHome } from "./accounts/settings.ts";
 export type { OperationNeeds } from "./operation.ts";
 
 export { needRunningUnit } from "./system/unit-claims.ts";
+
+// Reading and editing the firewall of a host.
+export {
+  firewallFacts,
+  firewallFollowUp,
+  firewallSelection,
+  type FirewallFacts,
+  type FirewallQueryKey,
+  type FirewallSelection,
+} from "./firewall/facts.ts";
+export type { FirewallRuleEdit, FirewallSnapshot, OrderedRuleList } from "./firewall/firewall.ts";
+export { nftablesFiles } from "./firewall/nftables.ts";
+export {
+  describeLostRule,
+  findCoveringRule,
+  findEffectiveRule,
+  formatMatch,
+  formatRule,
+  hasRule,
+  isBlocking,
+  isCatchAll,
+  isSameList,
+  matchFromSettings,
+  maxListLength,
+  normaliseNetwork,
+  parseNetwork,
+  parseRule,
+  parseRuleSettings,
+  ruleFromSettings,
+  type FirewallRule,
+  type RuleMatchSettings,
+  withPositions,
+} from "./firewall/rule.ts";

@@ -47,6 +47,12 @@ step "nice" {\nsystemd_unit {\nname = "${unit}"\ndrop_in = "a"\ncontent = "[Serv
     detail: "Line 1 of /etc/hosts maps mail to 127.0.1.1",
   });
 
+  triggers("hosts_entry", "hosts-file-rewritten", {
+    setUp: `echo "# Your system has configured 'manage_etc_hosts' as True." >>/etc/hosts`,
+    settings: 'name = "cloud.test"; addresses = ["192.0.2.3"]',
+    detail: "cloud-init rewrites /etc/hosts",
+  });
+
   triggers("limits", "limit-overridden", {
     ...unchanged('name = "50-a"; domain = "plain"; soft = { nofile = 2000 }'),
     drift: `echo 'plain - nofile 3000' >/etc/security/limits.d/60-b.conf; [ "$(su - plain -c 'ulimit -n')" = 3000 ]`,

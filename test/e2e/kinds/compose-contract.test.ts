@@ -24,4 +24,10 @@ describeLab("compose", { timeout: 300_000 }, () => {
       'name = "bad"; engine = "docker"; directory = "/srv/bad"; secret_environment = { PORT = "hush" }; content = "services: { web: { image: a, ports: [$PORT] } }"',
     detail: /containerPort: \(sensitive\)$/,
   });
+  triggers("compose", "port-bypasses-firewall", {
+    setUp: "apt-get install -y ufw && ufw allow 22/tcp && ufw --force enable && ufw deny 8080/tcp",
+    settings:
+      'name = "open"; engine = "docker"; directory = "/srv/open"; content = "services: { web: { image: a, ports: [\'8080:80\'] } }"',
+    detail: "publishes port 8080 on all addresses",
+  });
 });

@@ -1,6 +1,5 @@
 /** @module Validates the settings of a firewall rule, and produces its plan errors and warnings. */
 
-import type { PlannedClaims } from "../../framework/index.ts";
 import {
   type CheckRequest,
   type Config,
@@ -8,34 +7,34 @@ import {
   type Displayed,
   definiteValue,
   errorAt,
-  isDesiredAbsent,
-  knownSettings,
-  listClaimedNames,
-  lockoutWarning,
-  type PlanContext,
-  type Planned,
-  type Problems,
-  type ReadFailureRequest,
-  type Refusal,
-  readFailureRefusal,
-  type Stored,
-  type ValidateRequest,
-  warningAt,
-} from "../../framework/index.ts";
-import { planRuleEdit } from "./edit.ts";
-import type { FirewallFacts, FirewallSelection } from "./facts.ts";
-import {
+  type FirewallFacts,
   type FirewallRule,
+  type FirewallSelection,
   findCoveringRule,
   findEffectiveRule,
   formatMatch,
   hasRule,
   isBlocking,
   isCatchAll,
+  isDesiredAbsent,
+  knownSettings,
+  listClaimedNames,
+  lockoutWarning,
+  type PlanContext,
+  type Planned,
+  type PlannedClaims,
+  type Problems,
   parseRule,
+  type ReadFailureRequest,
+  type Refusal,
+  readFailureRefusal,
   ruleFromSettings,
+  type Stored,
+  type ValidateRequest,
+  warningAt,
   withPositions,
-} from "./rule.ts";
+} from "../../framework/index.ts";
+import { planRuleEdit } from "./edit.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 /** Checks whether all settings that define the firewall rule have known values. */
@@ -163,15 +162,17 @@ function warnIfPortStaysOpen(
 
 function warnIfIneffective(
   rule: FirewallRule,
-  { backend, firewall, droppingTable }: FirewallFacts,
+  { backend, firewall, blockingFirewall }: FirewallFacts,
   context?: PlanContext,
 ): readonly Diagnostic[] {
   const warn = (detail: string) => [
     warningAt("backend", "firewall-rule-ineffective", "Firewall rule may have no effect", detail),
   ];
-  if (droppingTable !== undefined && rule.action === "allow")
+  if (blockingFirewall !== undefined && rule.action === "allow")
     return warn(
-      `The nftables ${droppingTable} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`,
+      blockingFirewall.startsWith("table ")
+        ? `The nftables ${blockingFirewall} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`
+        : `${blockingFirewall} is active on the host, and blocks the traffic that its own rules do not allow. Set backend = "${blockingFirewall}", or turn it off.`,
     );
   const first = findCoveringRule([...firewall.implied, rule], rule)!;
   if (first.position === undefined && first.action !== rule.action && !isBlocking(rule))

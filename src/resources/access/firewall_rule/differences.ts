@@ -1,7 +1,12 @@
 /** @module Describes how a host's active firewall rules differ from the rules that are saved for the next boot. */
-import { type Difference, excerpt } from "../../framework/index.ts";
-import type { FirewallSnapshot } from "./firewall.ts";
-import { type FirewallRule, formatRule, hasRule } from "./rule.ts";
+import {
+  type Difference,
+  excerpt,
+  type FirewallRule,
+  type FirewallSnapshot,
+  formatRule,
+  hasRule,
+} from "../../framework/index.ts";
 
 /**
  * The fallback description of firewall drift, which is used when the host's rulesets are not available for comparison.

@@ -3,15 +3,21 @@
  */
 
 import {
+  type FirewallRule,
+  type FirewallRuleEdit,
+  type FirewallSnapshot,
+  formatMatch,
+  formatRule,
+  hasRule,
+  isBlocking,
   isDesiredAbsent,
   lines,
   type Operation,
   type Planned,
+  ruleFromSettings,
   type Stored,
   script,
 } from "../../framework/index.ts";
-import type { FirewallRuleEdit, FirewallSnapshot } from "./firewall.ts";
-import { type FirewallRule, formatMatch, formatRule, hasRule, isBlocking, ruleFromSettings } from "./rule.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 /**

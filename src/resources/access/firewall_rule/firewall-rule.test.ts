@@ -1,6 +1,16 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { script } from "../../../host/shell/script.ts";
+import { firewalld } from "../../framework/firewall/firewalld.ts";
+import { nftables } from "../../framework/firewall/nftables.ts";
+import {
+  findCoveringRule,
+  findEffectiveRule,
+  formatRule,
+  parseRuleSettings,
+  ruleFromSettings,
+} from "../../framework/firewall/rule.ts";
+import { ufw } from "../../framework/firewall/ufw.ts";
 import { toObjectRequest, validateConfig } from "../../framework/hook-requests.ts";
 import { buildSectionsScript, parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
@@ -8,16 +18,6 @@ import { buildApplyOperations, buildDeleteOperations } from "../../framework/ste
 import { testObject } from "../../framework/testing/test-object.ts";
 import { describeRulesets } from "./differences.ts";
 import { firewallRuleKind } from "./firewall-rule.ts";
-import { firewalld } from "./firewalld.ts";
-import { nftables } from "./nftables.ts";
-import {
-  findCoveringRule,
-  findEffectiveRule,
-  formatRule,
-  parseRuleSettings,
-  ruleFromSettings,
-} from "./rule.ts";
-import { ufw } from "./ufw.ts";
 
 const rule = (text: string) => ruleFromSettings(parseRuleSettings(text));
 const toSections = (sections: Record<string, readonly string[]>) => parseSections(encodeResponse(sections));

@@ -10,22 +10,33 @@
  * - Loading the rules flushes the rules of Docker and fail2ban.
  */
 
-import type { Claim } from "../../framework/index.ts";
 import {
   asAbsent,
   asRefusal,
   at,
+  type Claim,
   claimIfMissing,
   type Desired,
   defineStep,
+  describeLostRule,
+  type FirewallFacts,
+  firewallFacts,
+  firewallFollowUp,
+  formatMatch,
+  formatRule,
   isDesiredAbsent,
   isPlainObject,
   type ModifyRequest,
+  matchFromSettings,
+  nftablesFiles,
   type Operation,
   type PartialValues,
   type Planned,
+  parseRuleSettings,
   pathKey,
   type ReadRequest,
+  type RuleMatchSettings,
+  ruleFromSettings,
   type Stored,
   unconfirmedChangeLock,
 } from "../../framework/index.ts";
@@ -39,17 +50,6 @@ import {
 } from "./check.ts";
 import { describeRulesets, genericRulesetDifference } from "./differences.ts";
 import { buildEditOperations, findMatchingRules, isInSync, planRuleEdit } from "./edit.ts";
-import { type FirewallFacts, firewallFacts, firewallFollowUp } from "./facts.ts";
-import { nftablesFiles } from "./nftables.ts";
-import {
-  describeLostRule,
-  formatMatch,
-  formatRule,
-  matchFromSettings,
-  parseRuleSettings,
-  type RuleMatchSettings,
-  ruleFromSettings,
-} from "./rule.ts";
 import { type FirewallRuleSettings, firewallRuleSettings } from "./schema.ts";
 
 const formatId = (settings: RuleMatchSettings & { readonly zone?: string | null }): string =>

@@ -1,8 +1,17 @@
 /**
  * @module Settings of `conn3x_firewall_rule`.
  */
-import { bool, oneOf, onRemove, presence, type Show, string } from "../../framework/index.ts";
-import { normaliseNetwork, parseNetwork } from "./rule.ts";
+import {
+  bool,
+  firewallSelection,
+  normaliseNetwork,
+  oneOf,
+  onRemove,
+  parseNetwork,
+  presence,
+  type Show,
+  string,
+} from "../../framework/index.ts";
 
 export function validatePort(text: string, show: Show): string | undefined {
   const [first = 0, last] = text.split("-").map(Number);
@@ -57,18 +66,7 @@ export const firewallRuleSettings = {
     ...presence("the rule for this port and source is removed, even if Conn3x did not create it."),
     inheritsHostValue: true,
   } as const,
-  backend: oneOf(["firewalld", "ufw", "nftables"], {
-    optional: true,
-    identity: true,
-    description:
-      "The firewall to configure: `firewalld`, `ufw` or `nftables`. If omitted, Conn3x uses the first of these that is active. If no firewall is active, it uses ufw if that is installed, and nftables otherwise. With nftables, the rules are kept in a separate table, `inet conn3x`.",
-  }),
-  zone: string({
-    identity: true,
-    optional: true,
-    description: "The firewalld zone to add the rule to. If omitted, firewalld's default zone is used.",
-    check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
-  }),
+  ...firewallSelection,
   in_sync: bool({
     computed: true,
     observed: true,

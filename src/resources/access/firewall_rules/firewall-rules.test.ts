@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
+import { nftables } from "../../framework/firewall/nftables.ts";
+import { parseRule } from "../../framework/firewall/rule.ts";
+import { ufw } from "../../framework/firewall/ufw.ts";
 import { parseSections } from "../../framework/query-output-sections.ts";
 import { encodeResponse } from "../../framework/sections.test-helper.ts";
 import { observeObject } from "../../framework/step-lifecycle.ts";
 import { testObject } from "../../framework/testing/test-object.ts";
-import { nftables } from "../firewall_rule/nftables.ts";
-import { parseRule } from "../firewall_rule/rule.ts";
-import { ufw } from "../firewall_rule/ufw.ts";
 import { firewallRulesKind } from "./firewall-rules.ts";
 
 const allowPorts = (...ports: readonly number[]) => ports.map((port) => parseRule(`allow ${port}`));

@@ -7,27 +7,40 @@
  * - A deny rule is applied before the allow rule that precedes it, and locks the login out.
  */
 
-import type { Claim } from "../../framework/index.ts";
 import {
   asRefusal,
   at,
   type CheckRequest,
+  type Claim,
   claimIfMissing,
   defineStep,
+  describeLostRule,
+  type FirewallFacts,
+  type FirewallRule,
+  findEffectiveRule,
+  firewallFacts,
+  firewallFollowUp,
+  formatMatch,
+  formatRule,
   ignored,
+  isBlocking,
   isPlainObject,
   knownStrings,
   lines,
   listClaimedNames,
   lockoutWarning,
+  nftablesFiles,
   type Operation,
+  type OrderedRuleList,
   type PartialValues,
   type Problems,
+  parseRule,
   pathKey,
   reportReadFailure,
   script,
   unconfirmedChangeLock,
   warningAt,
+  withPositions,
 } from "../../framework/index.ts";
 import {
   checkActions,
@@ -35,19 +48,6 @@ import {
   duplicateUfwRuleError,
   firewallNotFoundError,
 } from "../firewall_rule/check.ts";
-import { type FirewallFacts, firewallFacts, firewallFollowUp } from "../firewall_rule/facts.ts";
-import type { OrderedRuleList } from "../firewall_rule/firewall.ts";
-import { nftablesFiles } from "../firewall_rule/nftables.ts";
-import {
-  describeLostRule,
-  type FirewallRule,
-  findEffectiveRule,
-  formatMatch,
-  formatRule,
-  isBlocking,
-  parseRule,
-  withPositions,
-} from "../firewall_rule/rule.ts";
 import { type FirewallRulesSettings, firewallRulesSettings } from "./schema.ts";
 
 export const firewallRulesKind = defineStep({

@@ -1,13 +1,16 @@
 /** @module Settings of `conn3x_firewall_rules`. */
-import { bool, onRemove, type Show, stringList } from "../../framework/index.ts";
 import {
+  bool,
   formatMatch,
   isCatchAll,
   isSameList,
   maxListLength,
+  onRemove,
   parseRule,
   parseRuleSettings,
-} from "../firewall_rule/rule.ts";
+  type Show,
+  stringList,
+} from "../../framework/index.ts";
 import { firewallRuleSettings, validatePort, validateSource } from "../firewall_rule/schema.ts";
 
 function validateRule(text: string, show: Show): string | undefined {

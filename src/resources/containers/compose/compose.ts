@@ -34,6 +34,7 @@ import { reportEngineFailure } from "../container/engine.ts";
 import { type ComposeFacts, composeFacts, modelQuery } from "./facts.ts";
 import { bringUp, removeProject, writeProject } from "./operations.ts";
 import { getProjectPaths, getSecretLines, hasVariables, isManaged, renderProject } from "./project-files.ts";
+import { warnOfExposedPorts } from "./published-ports.ts";
 import { type ComposeSettings, composeSettings } from "./schema.ts";
 import { listServiceChanges } from "./service-changes.ts";
 
@@ -87,6 +88,7 @@ export const composeKind = defineStep({
       differing: ({ found }) =>
         describeEach(found.differing, (text) => text, "The project differs from its Compose file."),
     },
+    warnings: ({ facts }) => warnOfExposedPorts(facts.current, facts),
     secret: ({ facts }) => ({ fingerprint: getSecretLines(getFileText(facts.files.variables)) }),
     onFailure: reportEngineFailure("project"),
   },
@@ -96,6 +98,9 @@ export const composeKind = defineStep({
       if (hasAnyChange(diff, ["content", "environment", "triggers"]) || !diff.isIgnored("content"))
         diff.setNew("differing", []);
     },
+    // The refresh has already checked the files of an existing step.
+    check: ({ prior, facts }) =>
+      warnOfExposedPorts(facts.planned ?? (prior ? undefined : facts.current), facts),
     sideEffects: ({ planned, prior, facts }) => ({ text: describeChanges(planned, prior, facts) }),
   },
   apply: applyProject,

@@ -3,7 +3,11 @@
 import {
   buildSectionsScript,
   defineTextQuery,
+  type FirewallQueryKey,
+  type FirewallRule,
   type FollowUpHooks,
+  firewallFacts,
+  isPlanRead,
   lines,
   type Planned,
   parseSections,
@@ -37,6 +41,12 @@ export interface Service {
   readonly scale?: number;
   readonly deploy?: { readonly replicas?: number };
   readonly build?: object;
+  readonly ports?: readonly {
+    readonly host_ip?: string;
+    /** A port or a range. Compose 2.2 and earlier print a number. */
+    readonly published?: string | number;
+    readonly protocol?: "tcp" | "udp";
+  }[];
   readonly depends_on?: Readonly<Record<string, { readonly condition: string }>>;
   readonly network_mode?: string;
   readonly ipc?: string;
@@ -76,6 +86,8 @@ export interface ComposeFacts {
   readonly current?: Model | string | undefined;
   /** Like {@link current}, for the planned files. It is only set if they are known and differ from the host's. */
   readonly planned?: Model | string | undefined;
+  /** The rules of the host's active firewall. They are only read for a project that has ports. */
+  readonly firewallRules?: readonly FirewallRule[] | undefined;
 }
 
 export const getLabel = ({ Config }: ProjectContainer, name: string): string =>
@@ -152,6 +164,13 @@ export const modelQuery: FollowUpHooks<ComposeSettings, ComposeFacts> = {
         ...(found.content === "" ? [] : [script`c3x_print_model current ${found.content}`]),
         ...(isEdited ? [printPlannedModel(desired, found)] : []),
         raw("else c3x_section 'current error' 'an untrusted user can modify compose.yaml or .env'; fi"),
+        ...(desired.content.includes("ports") && (purpose === "refresh" || isPlanRead(purpose))
+          ? [
+              raw("c3x_section firewall; ("),
+              firewallFacts.buildScript([anyFirewall], false),
+              raw(") 2>/dev/null || :"),
+            ]
+          : []),
       ),
     };
   },
@@ -164,9 +183,18 @@ export const modelQuery: FollowUpHooks<ComposeSettings, ComposeFacts> = {
       uid: sections.get("uid"),
       current: parseModel(sections, "current", variables),
       planned: parseModel(sections, "planned", sections.get("variables") ?? variables),
+      firewallRules: parseFirewallRules(sections.bytes("firewall")),
     };
   },
 };
+
+const anyFirewall: FirewallQueryKey = [null, ""];
+
+function parseFirewallRules(stdout: Buffer | undefined): readonly FirewallRule[] | undefined {
+  const [found] = stdout === undefined ? [] : firewallFacts.parse(stdout, [anyFirewall]);
+  if (found?.state !== "present" || !found.facts.firewall.isActive) return undefined;
+  return [...found.facts.firewall.stored, ...found.facts.firewall.implied];
+}
 
 const getLastLine = (text: string): string => text.trim().split("\n").at(-1)!;
 

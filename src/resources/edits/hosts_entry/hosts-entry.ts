@@ -70,7 +70,13 @@ export const hostsEntryKind = defineStep({
           ] as const)),
     ],
   },
-  read: { ...file.read, warnings: ({ settings, facts }) => warnOfOverriddenAliases(settings, facts) },
+  read: {
+    ...file.read,
+    warnings: ({ settings, facts }) => [
+      ...warnOfOverriddenAliases(settings, facts),
+      ...warnOfCloudInit(settings, facts),
+    ],
+  },
   plan: {
     ...file.plan,
     check({ planned, known, prior, facts, context }) {
@@ -85,6 +91,7 @@ export const hostsEntryKind = defineStep({
       return [
         ...file.plan.check({ planned, facts }),
         ...(known ? warnOfOverriddenAliases({ ...known, aliases }, facts) : []),
+        ...(known && prior === undefined ? warnOfCloudInit(known, facts) : []),
       ];
     },
   },
@@ -135,6 +142,16 @@ function warnOfOverriddenAliases(
     const detail = `Line ${other.lineNumber} of ${hostsFile} maps ${alias} to ${other.address}, so programs may use that address instead of the address of ${name}. To remove the alias from that line, add a later hosts_entry step with name = "${alias}" and the same addresses as this step. If two steps declare the alias, remove it from one of them instead.`;
     return [warningAt("aliases", "host-alias-overridden", "Another line overrides the alias", detail)];
   });
+}
+
+/** cloud-init's templates for the file start with this comment. */
+function warnOfCloudInit(
+  { state }: Pick<Stored<HostsEntrySettings>, "state">,
+  { content }: TextFile,
+): readonly Diagnostic[] {
+  if (state === "absent" || !content?.includes("has configured 'manage_etc_hosts' as True")) return [];
+  const detail = `cloud-init rewrites ${hostsFile} at every boot, which deletes this entry. Set manage_etc_hosts to localhost in the machine's user data or in /etc/cloud/cloud.cfg.d, and delete cloud-init's comment from the file.`;
+  return [warningAt("name", "hosts-file-rewritten", "Entry will be lost at the next boot", detail)];
 }
 
 const localhost = /^(?:localhost[46]?(?:\.localdomain[46]?)?|ip6-localhost|ip6-loopback)\.?$/i;

@@ -1,6 +1,8 @@
 /** @module Defines the interface that the nftables, ufw and firewalld backends implement. */
 
-import type { Operation, Script, Sections } from "../../framework/index.ts";
+import type { Script } from "../../../host/shell/script.ts";
+import type { Operation } from "../operation.ts";
+import type { Sections } from "../query-output-sections.ts";
 import type { FirewallRule } from "./rule.ts";
 
 export interface FirewallBackend {

@@ -1,26 +1,21 @@
 /** @module Detects which firewall a host uses, and reads its rules. */
 
+import { script } from "../../../host/shell/script.ts";
+import { oneOf, string } from "../../../values/schema/schema.ts";
 import {
-  buildSectionsScript,
   buildUnconfirmedChangeScript,
   connectionScript,
-  definiteValue,
-  type FactQuery,
-  type FollowUpHooks,
   hasUnconfirmedChange,
-  isPlanRead,
-  type Planned,
   parseConnection,
-  parseSections,
-  type ReadResult,
-  type Sections,
   type SshConnection,
-  script,
-} from "../../framework/index.ts";
+} from "../accounts/ssh-connection.ts";
+import { type FactQuery, isPlanRead, type ReadResult } from "../fact-query.ts";
+import { buildSectionsScript, parseSections, type Sections } from "../query-output-sections.ts";
+import type { FollowUpHooks } from "../step-definition.ts";
+import { definiteValue, type Planned } from "../typed-settings.ts";
 import type { FirewallBackend, FirewallSnapshot } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";
-import { findDroppingTable, listChainsScript, nftables } from "./nftables.ts";
-import type { FirewallRuleSettings } from "./schema.ts";
+import { findBlockingFirewall, listChainsScript, nftables } from "./nftables.ts";
 import { ufw } from "./ufw.ts";
 
 /**
@@ -29,7 +24,22 @@ import { ufw } from "./ufw.ts";
 const backends: readonly FirewallBackend[] = [firewalld, ufw, nftables];
 
 /** The settings that select a firewall. */
-export type FirewallSelection = Pick<FirewallRuleSettings, "backend" | "zone">;
+export const firewallSelection = {
+  backend: oneOf(["firewalld", "ufw", "nftables"], {
+    optional: true,
+    identity: true,
+    description:
+      "The firewall to configure: `firewalld`, `ufw` or `nftables`. If omitted, Conn3x uses the first of these that is active. If no firewall is active, it uses ufw if that is installed, and nftables otherwise. With nftables, the rules are kept in a separate table, `inet conn3x`.",
+  }),
+  zone: string({
+    identity: true,
+    optional: true,
+    description: "The firewalld zone to add the rule to. If omitted, firewalld's default zone is used.",
+    check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
+  }),
+};
+
+export type FirewallSelection = typeof firewallSelection;
 
 export interface FirewallFacts {
   readonly backend: FirewallBackend["name"];
@@ -39,7 +49,7 @@ export interface FirewallFacts {
    * a change is planned.
    */
   readonly connection?: SshConnection | undefined;
-  readonly droppingTable?: string | undefined;
+  readonly blockingFirewall?: string | undefined;
 }
 
 /**
@@ -116,7 +126,7 @@ export const firewallFollowUp: FollowUpHooks<FirewallSelection, FirewallFacts> =
     return {
       ...facts,
       connection: parseConnection(sections),
-      droppingTable: findDroppingTable(sections.lines("chains")),
+      blockingFirewall: findBlockingFirewall(sections.lines("chains")),
     };
   },
 };

@@ -3,7 +3,9 @@
  * (firewalld.richlanguage(5)). The runtime and permanent configurations are changed separately, because a reload would
  * discard other programs' runtime rules.
  */
-import { lines, type Script, script, suggestOrListChoices } from "../../framework/index.ts";
+
+import { suggestOrListChoices } from "../../../diagnostics/suggestions.ts";
+import { lines, type Script, script } from "../../../host/shell/script.ts";
 import type { FirewallBackend, FirewallChange, FirewallRuleEdit } from "./firewall.ts";
 import {
   actionByVerdict,

@@ -3,7 +3,8 @@
  * disabled and avoids starting Python. A catch-all rule sets ufw's default policy and enables ufw.
  */
 
-import { lines, raw, rollbackDirectory, type Script, script } from "../../framework/index.ts";
+import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
+import { rollbackDirectory } from "../../../host/shell/unconfirmed-change.ts";
 import type { FirewallBackend, FirewallChange, FirewallRuleEdit, OrderedRuleList } from "./firewall.ts";
 import {
   actionByVerdict,

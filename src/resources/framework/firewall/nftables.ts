@@ -2,15 +2,12 @@
  * @module The nftables backend (nft(8)). It keeps all rules in the dedicated table `inet conn3x`, and replaces that
  * table in a single transaction. The tables of Docker, fail2ban and the administrator are never modified.
  */
-import {
-  hashOriginal,
-  type Operation,
-  putContent,
-  removeFileAt,
-  type Script,
-  script,
-  usesSystemd,
-} from "../../framework/index.ts";
+import { hashOriginal } from "../../../host/shell/edit/edit-guard.ts";
+import { type Script, script } from "../../../host/shell/script.ts";
+import { usesSystemd } from "../image.ts";
+import type { Operation } from "../operation.ts";
+import { removeFileAt } from "../paths/remove-file.ts";
+import { putContent } from "../text/write.ts";
 import type { FirewallBackend, FirewallChange } from "./firewall.ts";
 import {
   actionByVerdict,
@@ -245,11 +242,14 @@ rm -f ${unitFile}`,
 export const listChainsScript: Script = script`c3x_section chains; [ -n "$c3x_image" ] || nft list chains 2>/dev/null`;
 
 /**
- * Returns the first nftables table whose input chain has a `drop` policy, if any. Such a table can block traffic that
- * Conn3x allows, because a packet must be accepted by every table.
+ * Returns `firewalld` or `ufw` if one is active, or else the first nftables table whose input chain has a `drop` policy.
+ * Such a table can block traffic that Conn3x allows, because a packet must be accepted by every table.
  */
-export function findDroppingTable(chains: readonly string[]): string | undefined {
+export function findBlockingFirewall(chains: readonly string[]): string | undefined {
+  // firewalld ends its chain with a rule that rejects, and has the policy accept.
+  if (chains.some((line) => line.includes("chain filter_INPUT_POLICIES"))) return "firewalld";
   const dropping = chains.findIndex((line) => /hook input .*policy drop/.test(line));
+  if (dropping >= 0 && chains.some((line) => line.includes("chain ufw-user-input"))) return "ufw";
   return chains
     .slice(0, dropping + 1)
     .findLast((line) => line.startsWith("table "))

@@ -3,7 +3,9 @@
  * wins, so the result does not depend on the order in which the steps were added.
  */
 
-import { definiteValue, formatIpAddress, type MaybeUnknown, parseIpAddress } from "../../framework/index.ts";
+import { formatIpAddress, parseIpAddress } from "../../../values/ip-address.ts";
+import type { MaybeUnknown } from "../../../values/plain-data.ts";
+import { definiteValue } from "../typed-settings.ts";
 
 export type FirewallRuleAction = "allow" | "limit" | "deny" | "reject";
 
