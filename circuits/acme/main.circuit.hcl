@@ -6,8 +6,13 @@ locals {
 circuit "acme" {
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -27,7 +32,7 @@ circuit "acme" {
   }
 
   # A web server cannot start without its certificate. If port 80 is free, a temporary server therefore responds to the
-  # challenge. Python is a dependency of certbot.
+  # challenge. HAProxy cannot serve files, so it passes the challenge to that server on a local port. Python is a dependency of certbot.
   step "hook" {
     file {
       path     = local.hook
@@ -37,12 +42,13 @@ circuit "acme" {
       content  = <<-EOT
         #!/bin/sh
         # Managed by Conn3x: changes by hand are reverted.
-        listening() { ss -Hltn sport = :80 | grep -q .; }
+        listening() { ss -Hltnp sport = :$1 | grep -q "$2"; }
         case $1:$${RENEWED_LINEAGE##*/} in
           pre:*)
-            listening || systemd-run --quiet --collect --unit=acme-challenge -p RuntimeMaxSec=600 -p DynamicUser=yes \
-              -p AmbientCapabilities=CAP_NET_BIND_SERVICE python3 -m http.server --bind :: --directory ${local.webroot} 80
-            until listening; do systemctl is-active --quiet acme-challenge && sleep 1 || exit; done ;;
+            if listening 80 '"haproxy"'; then address=127.0.0.1 port=402; else address=:: port=80; fi
+            listening $port . || systemd-run --quiet --collect --unit=acme-challenge -p RuntimeMaxSec=600 -p DynamicUser=yes \
+              -p AmbientCapabilities=CAP_NET_BIND_SERVICE python3 -m http.server --bind $address --directory ${local.webroot} $port
+            until listening $port .; do systemctl is-active --quiet acme-challenge && sleep 1 || exit; done ;;
           post:*) ! systemctl is-active --quiet acme-challenge || systemctl stop acme-challenge ;;
         %{for name, certificate in var.certificates~}
           deploy:${name})
@@ -110,7 +116,7 @@ circuit "acme" {
 }
 
 output "files" {
-  description = "The certificate and key paths, keyed by certificate name. You can pass an entry to the tls attribute of the nginx or apache module."
+  description = "The certificate and key paths, keyed by certificate name. You can pass an entry to the tls attribute of the nginx, apache or haproxy module."
   value       = { for name in keys(var.certificates) : name => { certificate = "/etc/letsencrypt/live/${name}/fullchain.pem", key = "/etc/letsencrypt/live/${name}/privkey.pem" } }
 }
 

@@ -2,7 +2,7 @@ variable "certificates" {
   description = "The certificates to request for each host, keyed by name. Every DNS name must resolve to the host."
   type = map(object({
     dns_names = list(string)
-    reload    = optional(list(string), ["nginx", "apache2"]) # systemd units to reload, if they are running
+    reload    = optional(list(string), ["nginx", "apache2", "haproxy"]) # systemd units to reload, if they are running
   }))
   nullable = false
 

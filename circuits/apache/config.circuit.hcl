@@ -44,16 +44,17 @@ IncludeOptional mods-enabled/*.load
 </IfModule>
 %{endfor~}
 IncludeOptional mods-enabled/*.conf
-IncludeOptional conf-enabled/*.conf
-
-ServerTokens Prod
-ServerSignature Off
-Header always set X-Content-Type-Options nosniff
+# A TLS policy of the host in conf-enabled takes precedence.
 <IfModule ssl_module>
   SSLProtocol -all +TLSv1.2 +TLSv1.3
   SSLCipherSuite ECDHE+AESGCM:ECDHE+CHACHA20
   Protocols h2 http/1.1
 </IfModule>
+IncludeOptional conf-enabled/*.conf
+
+ServerTokens Prod
+ServerSignature Off
+Header always set X-Content-Type-Options nosniff
 <Directory />
   Options FollowSymLinks
   AllowOverride None
@@ -62,6 +63,7 @@ Header always set X-Content-Type-Options nosniff
 %{if !contains(var.modules, "status")~}
 # Debian shows this page to local clients, which behind a proxy on the same host means everyone.
 <Location /server-status>
+  SetHandler none
   Require all denied
 </Location>
 %{endif~}
@@ -115,18 +117,24 @@ Alias /.well-known/acme-challenge/ /var/lib/acme/webroot/.well-known/acme-challe
   </Directory>
 %{endif~}
 %{if site.php != null~}
-  # Only scripts that exist are passed, so that /upload.jpg/x.php cannot run an upload.
+  # Only scripts that exist are passed, so that /upload.jpg/x.php cannot run an upload. /x.php/y must also be allowed as /x.php.
   <FilesMatch \.php$>
-    <If "-f %%{REQUEST_FILENAME}">
-      SetHandler "proxy:unix:${site.php}|fcgi://${site.name}"
+    SetHandler "proxy:unix:${site.php}|fcgi://${site.name}"
+    <If "! -f %%{REQUEST_FILENAME} || (-n %%{PATH_INFO} && !(%%{REQUEST_URI} =~ m#^(.+?\.php)/# && -U $1))">
+      SetHandler none
     </If>
   </FilesMatch>
   # Other PHP files, such as a.php.bak, would be served as source.
   RedirectMatch 404 (?!\.php(/|$))(?i)\.ph(p|ps|t|tml|ar)([^a-z]|$)
 %{endif~}
-%{if site.root != null && site.php == null && site.proxy == null && !can(regex("(?i)php|fcgi", jsonencode([var.modules, site.directives])))~}
+%{if site.root != null && site.php == null && site.proxy == null && !can(regex("(?i)php|fcgi", jsonencode(var.modules))) && !can(regex("(?i)(Set|Add)Handler|fcgi", jsonencode(site.directives)))~}
   # Nothing runs PHP in this site, so scripts would be served as source.
   RedirectMatch 404 (?i)\.ph(p|ps|t|tml|ar)([^a-z]|$)
+%{endif~}
+%{if site.proxy != null || can(regex("(?i)ProxyPass", jsonencode(site.directives)))~}
+  RequestHeader unset X-Forwarded-For
+  RequestHeader unset X-Forwarded-Host
+  RequestHeader set X-Forwarded-Proto ${site.tls == null ? "http" : "https"}
 %{endif~}
 %{for directive in site.directives~}
   ${directive}
@@ -137,9 +145,6 @@ Alias /.well-known/acme-challenge/ /var/lib/acme/webroot/.well-known/acme-challe
 %{endif~}
   AllowEncodedSlashes NoDecode
   ProxyPreserveHost on
-  RequestHeader unset X-Forwarded-For
-  RequestHeader unset X-Forwarded-Host
-  RequestHeader set X-Forwarded-Proto ${site.tls == null ? "http" : "https"}
   ProxyPass /.well-known/acme-challenge/ !
   ProxyPass / ${trimsuffix(site.proxy, "/")}/ nocanon upgrade=websocket
   ProxyPassReverse / ${trimsuffix(site.proxy, "/")}/

@@ -2,6 +2,7 @@ locals {
   unit      = "restic-${var.name}"
   restic    = "/usr/local/sbin/${local.unit}"
   directory = "/etc/${local.unit}"
+  hold_file = "/var/lib/${local.unit}.hold"
 
   # Before version 0.16.1, restic reads REST server credentials only from the URL. The wrapper script inserts them
   # into the URL on the host.
@@ -15,10 +16,12 @@ locals {
 
   script = compact([
     "set -e",
-    var.before == "" ? "" : "(\n${var.before}\n)",
+    "[ ! -e ${local.hold_file} ] || { echo 'The repository has backups from an earlier installation. Restore them, and then delete ${local.hold_file}.' >&2; exit 1; }",
+    # In a POSIX shell, a pipeline such as "mariadb-dump | gzip" succeeds although the dump has failed.
+    var.before == "" ? "" : "bash -e -o pipefail -O inherit_errexit -c '${replace(var.before, "'", "'\\''")}'",
     # This removes only stale locks that were left by crashed runs.
     "${local.restic} unlock",
-    "${local.restic} backup --tag ${local.unit} --one-file-system --exclude-caches ${join(" ", local.sources)}",
+    "${local.restic} backup --tag ${local.unit} --tag \"machine-$(cat /etc/machine-id)\" --one-file-system ${join(" ", local.sources)}",
     # restic succeeds even if a path is missing. Fail here, so that pruning does not eventually delete every snapshot
     # that contains the path.
     "ls -d ${join(" ", local.paths)} >/dev/null",
@@ -32,6 +35,18 @@ locals {
 }
 
 circuit "backup" {
+  step "supported" {
+    assert {
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.init_system == "systemd"
+        error_message = "This module only supports hosts with systemd."
+      }
+    }
+  }
+
   step "package" {
     package {
       name = "restic"
@@ -81,9 +96,15 @@ circuit "backup" {
     }
   }
 
+  # A rebuilt host finds backups before it has its timer. Its empty directories must not become the latest snapshot.
   step "repository" {
     command {
-      run      = "${local.restic} --no-lock cat config >/dev/null || ${local.restic} init"
+      run      = <<-EOT
+        ${local.restic} --no-lock cat config >/dev/null || exec ${local.restic} init
+        [ ! -e /etc/systemd/system/${local.unit}.timer ] || exit 0
+        snapshots=$(${local.restic} --no-lock snapshots --json --tag ${local.unit}) || exit
+        case $snapshots in *"machine-$(cat /etc/machine-id)"*) ;; *'"time"'*) touch ${local.hold_file} ;; esac
+      EOT
       timeout  = 300
       triggers = { command = step.command.revision, environment = step.environment.revision, password = step.password.revision }
     }

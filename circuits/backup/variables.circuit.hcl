@@ -72,7 +72,7 @@ variable "exclude" {
 }
 
 variable "before" {
-  description = "A shell script that runs before each backup, for example to dump a database. If the script fails, the backup fails."
+  description = "A Bash script that runs before each backup, for example to dump a database. If one of its commands fails, even in a pipeline, the backup fails."
   type        = string
   default     = ""
   nullable    = false

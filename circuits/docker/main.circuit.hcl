@@ -25,15 +25,17 @@ circuit "docker" {
 
   step "supported" {
     assert {
-      condition = contains(keys(local.first_release_with_compose), host.facts.os.name)
-      message   = "This module only supports Debian and Ubuntu."
+      condition = true
     }
-  }
-
-  step "has_compose" {
-    assert {
-      condition = var.origin != "distribution" || local.has_compose
-      message   = "This release only has Compose 1. Set origin to \"vendor\"."
+    lifecycle {
+      precondition {
+        condition     = contains(keys(local.first_release_with_compose), host.facts.os.name)
+        error_message = "This module only supports Debian and Ubuntu."
+      }
+      precondition {
+        condition     = var.origin != "distribution" || local.has_compose
+        error_message = "This release only has Compose 1. Set origin to \"vendor\"."
+      }
     }
   }
 
@@ -74,7 +76,17 @@ circuit "docker" {
       path     = "/etc/docker/daemon.json"
       content  = "${jsonencode(local.settings)}\n"
       mode     = "0644"
-      validate = "dockerd --validate --config-file %s"
+      validate = <<-EOT
+        dockerd --validate --config-file %s || exit
+        # Docker would start with an empty directory, and lose track of the containers that keep running.
+        old=$(tr -d '\n' 2>/dev/null </etc/docker/daemon.json | sed -n 's/.*"data-root" *: *"\([^"]*\)".*/\1/p')
+        old=$${old:-/var/lib/docker} new='${try(var.settings["data-root"], "/var/lib/docker")}'
+        has_data() { ls -d "$1"/containers/*/ "$1"/volumes/*/ 2>/dev/null | grep -q .; }
+        if [ ! "$old" -ef "$new" ] && has_data "$old" && { ! has_data "$new" || systemctl is-active --quiet docker; }; then
+          echo "$old has containers or volumes. Stop the containers, docker.socket and docker.service, and move the directory to $new." >&2
+          exit 1
+        fi
+      EOT
     }
     notify    = [handler.reload, handler.restart]
     on_remove = "keep"

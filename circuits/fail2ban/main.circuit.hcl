@@ -8,21 +8,39 @@ circuit "fail2ban" {
     addresses   = distinct(regexall("\\S+", "${step.known_controllers.stdout} ${host.facts.ssh_connection.client_address}"))
     controllers = slice(local.addresses, max(0, length(local.addresses) - 10), length(local.addresses))
 
+    ssh_ports = sort(distinct(concat([tostring(coalesce(host.facts.ssh_connection.server_port, 22))], regexall("\\d+", step.ssh_ports.stdout))))
+
     # Debian 12 has no /var/log/auth.log unless rsyslog is installed.
-    sshd  = merge({ backend = "systemd", port = tostring(coalesce(host.facts.ssh_connection.server_port, 22)) }, lookup(var.jails, "sshd", {}))
+    sshd  = merge({ backend = "systemd", port = join(",", local.ssh_ports) }, lookup(var.jails, "sshd", {}))
     jails = merge(var.jails, { sshd = local.sshd })
   }
 
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
   step "known_controllers" {
     query {
       run           = "[ ! -e ${local.path} ] || sed -n 's/^controllers =//p' ${local.path}"
+      known_in_plan = true
+    }
+  }
+
+  # With socket activation, systemd holds the ports instead of sshd.
+  step "ssh_ports" {
+    query {
+      run           = <<-EOT
+        { /usr/sbin/sshd -T | grep '^listenaddress '; ! systemctl is-active --quiet ssh.socket || systemctl show -p Listen ssh.socket; } 2>/dev/null |
+          sed -n 's/.*:\([0-9][0-9]*\)\( .*\)*$/\1/p' | sort -u
+      EOT
       known_in_plan = true
     }
   }

@@ -21,9 +21,10 @@ locals {
 circuit "firewall" {
   on_remove = var.on_remove
 
+  # Installing firewalld would start it, and it could then block the SSH port. It depends on nftables.
   step "package" {
     package {
-      name = var.backend
+      name = var.backend == "ufw" ? "ufw" : "nftables"
     }
   }
 

@@ -58,14 +58,14 @@ variable "block" {
 }
 
 variable "backend" {
-  description = "The firewall to install and configure, either nftables or ufw."
+  description = "The firewall to configure: nftables, ufw or firewalld. The first two are installed, and firewalld must already be running."
   type        = string
   default     = "nftables"
   nullable    = false
 
   validation {
-    condition     = contains(["nftables", "ufw"], var.backend)
-    error_message = "The backend must be \"nftables\" or \"ufw\"."
+    condition     = contains(["nftables", "ufw", "firewalld"], var.backend)
+    error_message = "The backend must be \"nftables\", \"ufw\" or \"firewalld\"."
   }
 }
 

@@ -9,6 +9,19 @@ locals {
     for service in var.services : "--connect-to ':${service.port}:${replace(trim(service.listen, "[]"), "/.*:.*/", "[$0]")}:'" if !contains(["*", ""], service.listen)
   ])
 
+  # HAProxy finds a separate key only as NAME.key next to NAME.crt. Links also follow a renewal.
+  link_directory = "/etc/haproxy/conn3x-tls"
+  links = merge([for name, service in var.services : {
+    "${replace(name, ":", "+")}.crt" = service.tls.certificate
+    "${replace(name, ":", "+")}.key" = service.tls.key
+  } if try(service.tls.key, null) != null]...)
+  certificates = { for name, service in var.services : name => (
+    service.tls.key == null ? service.tls.certificate : "${local.link_directory}/${replace(name, ":", "+")}.crt"
+  ) if service.tls != null }
+
+  # HAProxy cannot serve a directory, so the acme module runs a server on port 402 during a challenge.
+  uses_acme = anytrue([for service in var.services : startswith(try(service.tls.certificate, ""), "/etc/letsencrypt/")])
+
   config = <<EOT
 # Managed by Conn3x: changes by hand are reverted.
 global
@@ -38,7 +51,7 @@ defaults
 
 listen ${name}
   mode ${service.mode}
-  bind ${service.listen}:${service.port}${service.tls == null ? "" : " ssl crt ${service.tls.certificate}"}
+  bind ${service.listen}:${service.port}${service.tls == null ? "" : " ssl crt ${local.certificates[name]}"}
   balance ${service.balance}
   option ${service.mode}log
   timeout client ${service.timeout}
@@ -47,13 +60,30 @@ listen ${name}
   option httpchk GET ${service.check_path}
   http-request set-header X-Forwarded-For %[src]
   http-request set-header X-Forwarded-Proto ${service.tls == null ? "http" : "https"}
+%{if local.uses_acme && contains([80, 443], service.port)~}
+  acl acme_challenge path_reg ^/[.]well-known/acme-challenge/[A-Za-z0-9_-]+$
+  http-request allow if acme_challenge
 %{endif~}
-%{for directive in service.directives~}
+%{endif~}
+%{for directive in [for one in service.directives : one if !startswith(one, "use_backend")]~}
+  ${directive}
+%{endfor~}
+%{if local.uses_acme && contains([80, 443], service.port) && service.mode == "http"~}
+  use_backend acme-challenge if acme_challenge
+%{endif~}
+%{for directive in [for one in service.directives : one if startswith(one, "use_backend")]~}
   ${directive}
 %{endfor~}
 %{for server, address in service.servers~}
   server ${server} ${address} check inter ${service.check_interval}
 %{endfor~}
 %{endfor~}
+%{if local.uses_acme~}
+
+backend acme-challenge
+  mode http
+  timeout server 10s
+  server certbot 127.0.0.1:402
+%{endif~}
 EOT
 }

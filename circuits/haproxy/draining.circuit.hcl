@@ -17,7 +17,7 @@ locals {
         print grep /./, <$socket>' "$@"
     }
 
-    status() { ask show stat -1 4 -1 | awk -F, 'NR > 1 { print $1 "/" $2, $5, $18 }'; }
+    status() { ask show stat -1 4 -1 | awk -F, 'NR > 1 && $1 != "acme-challenge" { print $1 "/" $2, $5, $18 }'; }
     is_idle() { status | cut -d' ' -f1,2 | grep -qxF "$server 0"; }
     is_up() { status | cut -d' ' -f1,3- | grep -qxF "$server UP"; }
     is_saved() { grep -s . ${local.state_file} | awk '{ print $2 "/" $4 }' | grep -qxF "$server"; }

@@ -1,8 +1,13 @@
 circuit "haproxy" {
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -26,6 +31,15 @@ circuit "haproxy" {
       owner   = "root"
       mode    = "0755"
     }
+  }
+
+  step "tls" {
+    for_each = local.links
+    link {
+      path   = "${local.link_directory}/${each.key}"
+      target = each.value
+    }
+    notify = [handler.reload]
   }
 
   step "config" {

@@ -8,9 +8,11 @@ variable "services" {
     balance        = optional(string, "roundrobin")
     check_path     = optional(string, "/") # in tcp mode, the check only opens a connection
     check_interval = optional(string, "2s")
-    timeout        = optional(string, "60s")                    # inactivity timeout for clients and servers
-    tls            = optional(object({ certificate = string })) # includes the key, or NAME.key is next to NAME.crt
+    timeout        = optional(string, "60s") # inactivity timeout for clients and servers
     directives     = optional(list(string), [])
+
+    # Without key, the certificate's file includes the key, or NAME.key is next to NAME.crt.
+    tls = optional(object({ certificate = string, key = optional(string) }))
   }))
   nullable = false
 

@@ -19,6 +19,10 @@ locals {
     ) : { match = match, directives = directives }])
   }) }
 
+  # nginx rejects a TLS handshake only since version 1.19.4. Older versions need a certificate, and then close the connection.
+  reject_handshake = "    ssl_reject_handshake on;\n"
+  port_tls         = { for site in var.sites : site.tls.port => site.tls... if site.tls != null }
+
   # TLS follows Mozilla's "intermediate" profile: https://wiki.mozilla.org/Security/Server_Side_TLS
   config = <<EOT
 # Managed by Conn3x: changes by hand are reverted.
@@ -60,23 +64,20 @@ http {
   }
   map $uri $php_script {
     volatile;
-    ~^(.+?\.php)(/.*)?\z $1;
+    ~\.php\z $uri;
+  }
+  map $uri $php_script_before_path {
+    volatile;
+    ~^(.+?\.php)/.*\z $1;
   }
   map $uri $php_source {
     volatile;
     ~*\.ph(p|ps|t|tml|ar)([^a-z]|$) 1;
   }
   proxy_http_version 1.1;
-  proxy_set_header Host $host$requested_port;
-  proxy_set_header Upgrade $http_upgrade;
-  proxy_set_header Connection $connection_upgrade;
-  proxy_set_header X-Forwarded-For $remote_addr;
-  proxy_set_header X-Forwarded-Proto $scheme;
 
   include /etc/nginx/conf.d/*.conf;
-%{for directive in var.http_directives~}
-  ${directive}
-%{endfor~}
+  ${indent(2, local.directives.http)}
 %{for port in [for port in local.ports : port if !contains(local.default_ports, port)]~}
 
   # Names that no site has get no answer, except to the challenge for the certificate of a new site.
@@ -84,7 +85,11 @@ http {
 %{for address in local.addresses~}
     listen ${address}${port}${contains(local.tls_ports, port) ? " ssl http2" : ""} default_server;
 %{endfor~}
-    ssl_reject_handshake on;
+%{for tls in slice(lookup(local.port_tls, port, []), 0, contains(local.tls_ports, port) ? 1 : 0)~}
+    ssl_certificate "${tls.certificate}";
+    ssl_certificate_key "${tls.key}";
+${local.reject_handshake~}
+%{endfor~}
     location ${local.challenge_match} { ${local.challenge_directives} }
     location / { return 444; }
   }
@@ -108,18 +113,10 @@ http {
 %{endfor~}
     ssl_certificate "${site.tls.certificate}";
     ssl_certificate_key "${site.tls.key}";
-%{if site.tls.hsts_seconds > 0~}
-    add_header Strict-Transport-Security "max-age=${site.tls.hsts_seconds}" always;
-%{endif~}
 %{endif~}
     access_log /var/log/nginx/${name}.access.log;
     client_max_body_size ${site.max_body_size};
-%{for header, value in merge({ X-Content-Type-Options = "nosniff" }, site.headers)~}
-    add_header ${header} "${replace(value, "\"", "\\\"")}" always;
-%{endfor~}
-%{for directive in site.directives~}
-    ${directive}
-%{endfor~}
+    ${indent(4, local.directives["site ${name}"])}
 %{if site.root != null~}
     root "${site.root}";
     location ~ /\.(?!well-known/) {
@@ -128,12 +125,29 @@ http {
 %{endif~}
 %{if site.php != null~}
     index index.php index.html;
+    set $php_path_info "";
+%{if !strcontains(join(" ", site.directives), "log_not_found")~}
+    log_not_found off;
 %{endif~}
-%{for location in site.locations~}
+    location @php_script {
+      rewrite ^(.+?\.php)(/.*)\z $1;
+      set $php_path_info $2;
+      rewrite ^ $uri last;
+    }
+%{endif~}
+%{for index, location in site.locations~}
     location ${location.match} {
-      ${indent(6, trimspace(location.directives))}
-%{if site.php != null && !can(regex("(?m)^[^#\\n]*_pass\\s", location.directives))~}
-%{if !startswith(location.match, "^~")~}
+%{if site.root != null && startswith(location.match, "^~") && !can(regex(local.passes_request, location.directives))~}
+      if ($uri ~ /\.(?!well-known/)) { return 404; }
+%{endif~}
+%{if site.php != null && can(regex("\\binternal\\s*;", location.directives))~}
+      if ($php_path_info) { return 404; }
+%{endif~}
+%{if local.blocks["site ${name} ${index}"].runs_php~}
+      include /etc/nginx/fastcgi_params;
+%{endif~}
+      ${indent(6, local.directives["site ${name} ${index}"])}
+%{if local.blocks["site ${name} ${index}"].runs_php~}
       # A separate location for scripts would bypass the rules above. Only scripts that exist are passed, so that
       # /upload.jpg/x.php cannot run an upload.
       if (-f "${site.root}$php_script") {
@@ -141,12 +155,14 @@ http {
         fastcgi_pass "unix:${site.php}";
         break;
       }
-      include /etc/nginx/fastcgi_params;
-      fastcgi_split_path_info ^(.+?\.php)(/.*)$;
-      fastcgi_param SCRIPT_FILENAME $realpath_root$fastcgi_script_name;
-      fastcgi_param PATH_INFO $fastcgi_path_info if_not_empty;
-      fastcgi_param HTTP_PROXY "";
+      # After the rules above, /x.php/y must also pass those for /x.php. No file has that path, so it ends in this error.
+      if (-f "${site.root}$php_script_before_path") {
+        root "${site.root}";
+        error_page 404 405 = @php_script;
+        break;
+      }
 %{endif~}
+%{if site.php != null && !can(regex(local.passes_request, location.directives))~}
       if ($php_source) { return 404; }
 %{endif~}
     }

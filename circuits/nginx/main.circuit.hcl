@@ -1,8 +1,13 @@
 circuit "nginx" {
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -24,7 +29,7 @@ circuit "nginx" {
   step "config" {
     file {
       path     = "/etc/nginx/nginx.conf"
-      content  = local.config
+      content  = contains(["bullseye", "focal", "jammy"], host.facts.os.codename) ? replace(local.config, local.reject_handshake, "") : local.config
       owner    = "root"
       mode     = "0644"
       validate = "nginx -t -q -c %s"

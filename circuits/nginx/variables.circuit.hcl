@@ -29,8 +29,8 @@ variable "sites" {
   }
 
   validation {
-    condition     = alltrue([for site in var.sites : length(compact([site.root, site.proxy, lookup(site.locations, "/", null)])) == 1])
-    error_message = "Each site must set exactly one of root, proxy or a \"/\" entry in locations."
+    condition     = alltrue([for site in var.sites : (site.proxy != null) != (site.root != null || contains(keys(site.locations), "/"))])
+    error_message = "Each site must set either proxy, or at least one of root and a \"/\" entry in locations."
   }
 
   validation {
@@ -48,6 +48,23 @@ variable "sites" {
       for site in var.sites : can(regex("(?m)(^|[;{}])\\s*location\\s", join("\n", site.directives, values(site.locations), site.ordered_locations[*].directives))) if site.php != null
     ])
     error_message = "A location block in the directives of a site with php would serve the source of its scripts. Move it to locations."
+  }
+
+  validation {
+    condition = !anytrue([
+      for text in flatten([for site in var.sites : [values(site.locations), site.ordered_locations[*].directives] if site.php != null]) :
+      can(regex("\\bbreak\\s*;|\\blimit_except\\s|\\btry_files[^;]*\\.php\\s+[^;\\s]|_pass\\s", text))
+      if !can(regex("_pass\\s", replace(text, "/\\{[^{}]*\\}/", "")))
+    ])
+    error_message = "In a site with php, a location would serve the source of its scripts if it has break, limit_except, a conditional proxy_pass, or a script before the last argument of try_files. Use rewrite with last, or if with return, instead."
+  }
+
+  validation {
+    condition = !anytrue([
+      for text in flatten([for site in var.sites : [join("\n", site.directives), values(site.locations), site.ordered_locations[*].directives]]) :
+      can(regex("\\s\\{[^{}]*\\s\\{[^{}]*\\}[^{}]*\\b(add_header|proxy_set_header)\\s", text))
+    ])
+    error_message = "In a nested block, add_header and proxy_set_header must precede the inner blocks. Otherwise, the module's own headers would be lost."
   }
 
   validation {

@@ -1,4 +1,6 @@
 locals {
+  addresses = [for address in [var.listen] : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
+
   textfile_directory = "/var/lib/prometheus/node-exporter"
 
   arguments = concat(
@@ -13,8 +15,13 @@ locals {
 circuit "node_exporter" {
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -43,6 +50,19 @@ circuit "node_exporter" {
       path    = "${local.textfile_directory}/conn3x.prom"
       content = "conn3x_host_info{${join(",", concat(["host=\"${host.name}\""], local.labels))}} 1\n"
       mode    = "0644"
+    }
+  }
+
+  # The service fails if it starts before the address of a tunnel or a bridge exists. The + lifts the unit's sandbox.
+  step "wait_at_boot" {
+    for_each = toset(length(local.addresses) > 0 ? ["addresses"] : [])
+    systemd_unit {
+      name    = "prometheus-node-exporter.service"
+      drop_in = each.key
+      content = <<-EOT
+        [Service]
+        ${join("\n", formatlist("ExecStartPre=-+timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}
+      EOT
     }
   }
 

@@ -1,8 +1,9 @@
 locals {
   # Debian puts the version in every path, and the plan needs these paths before PHP is installed.
-  release_versions = { bullseye = "7.4", bookworm = "8.2", trixie = "8.4", jammy = "8.1", noble = "8.3" }
+  release_versions = { bullseye = "7.4", bookworm = "8.2", trixie = "8.4", jammy = "8.1", noble = "8.3", resolute = "8.5" }
 
-  sockets = { for name in keys(var.pools) : name => "/run/php/${name}.sock" }
+  # www-data owns /run/php, and could swap a socket or the PID file for a link to a file of root.
+  sockets = { for name in keys(var.pools) : name => "/run/php-fpm-${name}.sock" }
 
   # All pools share one opcode cache. Without the permission check, a pool could load the cached files of another user.
   settings = merge({ expose_php = "Off", "opcache.validate_permission" = "On" }, var.settings)
@@ -18,12 +19,29 @@ locals {
 circuit "php_fpm" {
   locals {
     php = var.php_version != null ? var.php_version : lookup(local.release_versions, host.facts.os.codename, "")
+
+    # PHP ignores a setting that it does not know. The function takes a php.ini, and reads the names from standard input.
+    check_names = <<-EOT
+      check_names() {
+        known=$(php-fpm${local.php} -c "$1" -i) || return
+        while read -r name; do
+          case $name in extension | zend_extension | pdo.dsn.*) continue ;; esac
+          echo "$known" | cut -d' ' -f1 | grep -qxF -- "$name" ||
+            { echo "PHP has no setting $name. Correct the name, or add its package to extensions." >&2; return 1; }
+        done
+      }
+    EOT
   }
 
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian" && local.php != ""
-      message   = "This module only supports Debian and Debian-based distributions. Set php_version on a release other than ${join(", ", keys(local.release_versions))}."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian" && local.php != ""
+        error_message = "This module only supports Debian and Debian-based distributions. Set php_version on a release other than ${join(", ", keys(local.release_versions))}."
+      }
     }
   }
 
@@ -44,7 +62,11 @@ circuit "php_fpm" {
       EOT
       owner    = "root"
       mode     = "0644"
-      validate = "php${local.php} -n -r 'exit((int) (parse_ini_file($argv[1]) === false));' %s"
+      validate = <<-EOT
+        ${local.check_names}
+        php${local.php} -n -r 'exit((int) (parse_ini_file($argv[1]) === false));' %s &&
+          sed -n 's/^\([^; ]*\) = .*/\1/p' %s | check_names %s
+      EOT
     }
     notify    = [handler.reload]
     on_remove = "keep"
@@ -57,7 +79,7 @@ circuit "php_fpm" {
       content  = <<EOT
 ; Managed by Conn3x: changes by hand are reverted.
 [global]
-pid = /run/php/php${local.php}-fpm.pid
+pid = /run/php${local.php}-fpm.pid
 error_log = /var/log/php${local.php}-fpm.log
 ; A reload waits this long for running requests.
 process_control_timeout = 10s
@@ -71,7 +93,10 @@ ${directive} = ${value}
 EOT
       owner    = "root"
       mode     = "0640"
-      validate = "php-fpm${local.php} -t -y %s"
+      validate = <<-EOT
+        ${local.check_names}
+        php-fpm${local.php} -t -y %s && sed -n 's/^php_[a-z_]*\[\(.*\)\] = .*/\1/p' %s | check_names /etc/php/${local.php}/fpm/php.ini
+      EOT
     }
     notify = [handler.reload]
   }

@@ -19,6 +19,17 @@ locals {
   # Every plan runs a query, and the psql on the PATH is a Perl wrapper that takes longer than the query itself.
   query = "${local.as_postgres} ${local.bin_directory}/psql -XAt -p \"$(${local.as_postgres} sed -n 4p ${local.data_directory}/postmaster.pid)\" -c"
 
+  # PostgreSQL only warns about an address that does not exist yet, such as that of a tunnel or a bridge during the boot.
+  addresses = [for address in var.listen : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
+
+  # This lists the module's settings to which a later file gives another value. ALTER SYSTEM writes the last file.
+  overridden = <<-EOT
+    SELECT DISTINCT lower(own.name) || ' in ' || other.sourcefile
+    FROM pg_file_settings own JOIN pg_file_settings other ON lower(other.name) = lower(own.name)
+    WHERE own.sourcefile = '${local.config_directory}/conf.d/conn3x.conf' AND other.seqno > own.seqno AND other.setting <> own.setting
+    ORDER BY 1
+  EOT
+
   # This view reads the file, so it also reports errors in rules that the server has not loaded.
   access_errors = "${local.query} \"SELECT 'pg_hba.conf line ' || line_number || ': ' || error FROM pg_hba_file_rules WHERE type IS NULL\""
 }
@@ -26,8 +37,13 @@ locals {
 circuit "postgresql" {
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -103,6 +119,28 @@ circuit "postgresql" {
       name    = local.unit
       running = true
     }
+  }
+
+  # A stopped server has no overrides to report, because the step above already shows it.
+  step "overrides" {
+    custom {
+      name = "settings of ${local.unit}"
+      cwd  = "/"
+      # A new setting makes the step read the server again.
+      environment = { QUERY = local.overridden, SETTINGS = step.settings.revision }
+      want        = "in effect"
+      read        = <<-EOT
+        [ -d ${local.data_directory} ] || exit 1
+        ${local.query} "$QUERY" 2>/dev/null | sed 's/ in / is overridden in /' | grep . || echo in effect
+      EOT
+      update      = <<-EOT
+        ${local.query} "$QUERY" | while read -r name _ file; do
+          [ "$${file##*/}" = postgresql.auto.conf ] || { echo "$file overrides $name. Remove it from that file, or from settings." >&2; exit 1; }
+          ${local.query} "ALTER SYSTEM RESET $name" || exit
+        done
+      EOT
+    }
+    notify = [handler.reload, handler.restart_if_needed]
   }
 
   handler "reload" {
@@ -181,6 +219,47 @@ circuit "postgresql" {
         systemctl restart ${local.unit} || { journalctl -q -o cat -u ${local.unit} --since "@$since" | tail -n 20 >&2; exit 1; }
       EOT
       cwd = "/"
+    }
+  }
+
+  step "address_tools" {
+    for_each   = toset(length(local.addresses) > 0 ? ["iproute2"] : [])
+    depends_on = [handler.reload, handler.restart_if_needed]
+    package {
+      name = each.key
+    }
+  }
+
+  step "socket" {
+    for_each = toset(local.addresses)
+    custom {
+      name = "${local.unit} on ${each.key}"
+      cwd  = "/"
+      want = "listening on port ${var.port}"
+      # Without restart, a changed address or port is allowed to wait for the next manual restart.
+      read   = <<-EOT
+        ss -Hltn src '[${each.key}]' 2>/dev/null | grep -q ':${var.port} ' ||
+          %{if !var.restart}${local.query} "SELECT 1 FROM pg_settings WHERE pending_restart AND name IN ('listen_addresses', 'port')" 2>/dev/null | grep -q . || %{endif}{ echo not listening; exit; }
+        echo listening on port ${var.port}
+      EOT
+      update = <<-EOT
+        ip -o address show to ${each.key} | grep -q . ||
+          { echo "The host has no address ${each.key}. Create its interface before this module, or remove it from listen." >&2; exit 1; }
+        ${var.restart ? "systemctl restart ${local.unit}" : "echo 'PostgreSQL does not listen on ${each.key}. Restart ${local.unit}.' >&2; exit 1"}
+      EOT
+    }
+  }
+
+  # If an address does not appear within a minute, the server starts without it, and the next plan shows that.
+  step "wait_at_boot" {
+    for_each = toset(length(local.addresses) > 0 ? ["addresses"] : [])
+    systemd_unit {
+      name    = "${local.unit}.service"
+      drop_in = each.key
+      content = <<-EOT
+        [Service]
+        ${join("\n", formatlist("ExecStartPre=-timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}
+      EOT
     }
   }
 

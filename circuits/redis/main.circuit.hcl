@@ -1,4 +1,6 @@
 locals {
+  addresses = [for address in var.listen : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
+
   settings = merge({ protected-mode = "yes" }, var.settings, {
     port             = var.port
     maxmemory        = var.max_memory
@@ -31,8 +33,13 @@ locals {
 circuit "redis" {
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -123,6 +130,19 @@ circuit "redis" {
     }
     notify    = [handler.restart]
     on_remove = "keep"
+  }
+
+  # The service fails if it starts before the address of a tunnel or a bridge exists. The + lifts the unit's sandbox.
+  step "wait_at_boot" {
+    for_each = toset(length(local.addresses) > 0 ? ["addresses"] : [])
+    systemd_unit {
+      name    = "redis-server.service"
+      drop_in = each.key
+      content = <<-EOT
+        [Service]
+        ${join("\n", formatlist("ExecStartPre=-+timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}
+      EOT
+    }
   }
 
   step "service" {

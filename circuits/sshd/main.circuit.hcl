@@ -24,15 +24,50 @@ locals {
   }, var.settings)
 
   effective = { for keyword, value in local.settings : keyword => value if value != null && value != "" }
+
+  # These match the same names as the patterns above.
+  weak_algorithms = { KexAlgorithms = "-sha1$|^diffie-hellman-group14-", MACs = "sha1|^umac-64" }
 }
 
 circuit "sshd" {
   on_remove = var.on_remove
 
+  locals {
+    policy = { for line in regexall("(?m)^(\\w+) (\\S+)$", step.policy.stdout) : line[0] => line[1] }
+
+    # The module's file is read first, so it must repeat a stricter value of the host instead of widening it.
+    stricter = merge(
+      { for keyword, weak in local.weak_algorithms : keyword => coalesce(
+        join(",", [for name in split(",", local.policy[lower(keyword)]) : name if !can(regex(weak, name))]),
+        local.policy[lower(keyword)],
+      ) if contains(keys(local.policy), lower(keyword)) },
+      { for keyword in ["LoginGraceTime", "ClientAliveInterval"] : keyword => local.policy[lower(keyword)]
+      if try(local.policy[lower(keyword)] > 0 && local.policy[lower(keyword)] < local.settings[keyword], false) },
+    )
+  }
+
   # on_remove requires a first step without for_each.
   step "managed" {
     assert {
       condition = true
+    }
+  }
+
+  # This prints the values that differ from OpenSSH's defaults without the module's file.
+  step "policy" {
+    query {
+      run           = <<-EOT
+        PATH=$PATH:/usr/sbin
+        defaults=$(sshd -T -f /dev/null 2>/dev/null) || exit 0
+        {
+          for file in /etc/ssh/sshd_config.d/*.conf; do
+            [ "$${file##*/}" = 00-hardening.conf ] || echo "Include \"$file\""
+          done
+          grep -Evi '^\s*Include\s.*sshd_config\.d/\*' /etc/ssh/sshd_config
+        } | sshd -T -f /dev/stdin 2>/dev/null | grep -vxF "$defaults" |
+          grep -E '^(kexalgorithms|macs|logingracetime|clientaliveinterval) ' || true
+      EOT
+      known_in_plan = true
     }
   }
 
@@ -51,12 +86,12 @@ circuit "sshd" {
   step "hardening" {
     sshd {
       name     = "hardening"
-      settings = local.effective
+      settings = merge(local.effective, { for keyword, value in local.stricter : keyword => value if !contains(keys(var.settings), keyword) })
     }
   }
 }
 
 output "settings" {
-  description = "The sshd_config keywords that the module sets, with their values."
+  description = "The sshd_config keywords that the module sets, with their values. A host's stricter values are not included."
   value       = local.effective
 }

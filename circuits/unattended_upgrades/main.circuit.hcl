@@ -3,8 +3,13 @@ circuit "unattended_upgrades" {
 
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 
@@ -20,6 +25,7 @@ circuit "unattended_upgrades" {
       path     = "/etc/apt/apt.conf.d/52conn3x-upgrades"
       content  = <<-EOT
         // Managed by Conn3x: changes by hand are reverted.
+        APT::Periodic::Enable "1";
         APT::Periodic::Update-Package-Lists "always";
         APT::Periodic::Unattended-Upgrade "always";
         APT::Periodic::AutocleanInterval "7";
@@ -27,8 +33,7 @@ circuit "unattended_upgrades" {
         Unattended-Upgrade::Package-Blacklist { ${join(" ", formatlist("\"%s\";", var.exclude))} };
         Unattended-Upgrade::Remove-Unused-Kernel-Packages "true";
         Unattended-Upgrade::Automatic-Reboot "false";
-        Unattended-Upgrade::Mail "${var.mail}";
-        Unattended-Upgrade::MailReport "only-on-error";
+        ${var.mail == "" ? "" : "Unattended-Upgrade::Mail \"${var.mail}\";\nUnattended-Upgrade::MailReport \"only-on-error\";"}
       EOT
       owner    = "root"
       mode     = "0644"

@@ -23,7 +23,7 @@ variable "home_mode" {
 }
 
 variable "idle_minutes" {
-  description = "The number of minutes after which an idle login shell exits. Set it to 0 to disable the timeout."
+  description = "The number of minutes after which an idle login shell exits. With 0, the module sets no timeout."
   type        = number
   default     = 0
   nullable    = false

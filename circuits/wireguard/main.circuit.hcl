@@ -37,8 +37,13 @@ circuit "wireguard" {
 
   step "supported" {
     assert {
-      condition = host.facts.os.family == "debian"
-      message   = "This module only supports Debian and Debian-based distributions."
+      condition = true
+    }
+    lifecycle {
+      precondition {
+        condition     = host.facts.os.family == "debian"
+        error_message = "This module only supports Debian and Debian-based distributions."
+      }
     }
   }
 

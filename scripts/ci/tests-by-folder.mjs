@@ -11,6 +11,7 @@ export const testsByFolder = {
     "e2e/circuits/upkeep",
     "e2e/circuits/system",
     "e2e/circuits/lamp",
+    "e2e/circuits/policy-hosts",
     "e2e/circuits/web-services",
     "e2e/circuits/web-containers",
     "e2e/circuits/backend-services",

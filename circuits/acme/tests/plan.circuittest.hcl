@@ -21,7 +21,7 @@ run "requests_a_certificate_from_lets_encrypt" {
     error_message = "The default authority must be Let's Encrypt."
   }
   assert {
-    condition     = can(regex("deploy:shop\\)\\s+for unit in nginx apache2;", step.hook.content))
+    condition     = can(regex("deploy:shop\\)\\s+for unit in nginx apache2 haproxy;", step.hook.content))
     error_message = "A renewal must reload the web server."
   }
   assert {

@@ -65,7 +65,7 @@ run "rejects_compose_1" {
   variables {
     origin = "distribution"
   }
-  expect_failures = [step.has_compose]
+  expect_failures = [step.supported]
 }
 
 run "rejects_invalid_values" {

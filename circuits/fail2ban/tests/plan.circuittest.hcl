@@ -1,7 +1,7 @@
 host "debian" {
   mock {
     facts = { ssh_connection = { client_address = "198.51.100.7", server_port = 2222 } }
-    reads = { known_controllers = { stdout = " 192.0.2.7\n" } }
+    reads = { known_controllers = { stdout = " 192.0.2.7\n" }, ssh_ports = { stdout = "22\n" } }
   }
 }
 
@@ -9,11 +9,11 @@ host "rocky" {
   mock { system = "rocky-9" }
 }
 
-run "protects_the_port_of_the_connection" {
+run "protects_every_ssh_port" {
   hosts = ["debian"]
   assert {
-    condition     = strcontains(step.jails.content, "[sshd]\nbackend = systemd\nenabled = true\nport = 2222\n")
-    error_message = "The sshd jail must read the journal and ban on the port that sshd uses."
+    condition     = strcontains(step.jails.content, "[sshd]\nbackend = systemd\nenabled = true\nport = 22,2222\n")
+    error_message = "The sshd jail must read the journal and ban on the ports that sshd uses."
   }
 }
 

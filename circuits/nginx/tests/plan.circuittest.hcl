@@ -67,6 +67,22 @@ run "rejects_a_location_block_that_would_serve_scripts" {
   expect_failures = [var.sites]
 }
 
+run "rejects_a_location_that_would_serve_scripts" {
+  hosts = ["debian"]
+  variables {
+    sites = { blog = { root = "/srv/blog", php = "/run/php/blog.sock", locations = { "/" = "try_files $uri $uri.php =404;" } } }
+  }
+  expect_failures = [var.sites]
+}
+
+run "rejects_a_header_after_an_inner_block" {
+  hosts = ["debian"]
+  variables {
+    sites = { blog = { root = "/srv/blog", directives = ["location /a { if ($args) { return 204; } add_header A b; }"] } }
+  }
+  expect_failures = [var.sites]
+}
+
 run "rejects_php_without_a_root" {
   hosts = ["debian"]
   variables {

@@ -28,7 +28,7 @@ run "renders_a_pool_for_another_version" {
     pools       = { shop = { user = "shop", settings = { pm = "static" }, environment = { PRICE = "\"5$\"" } } }
   }
   assert {
-    condition     = step.pools.path == "/etc/php/8.4/fpm/php-fpm.conf" && output.sockets.shop == "/run/php/shop.sock"
+    condition     = step.pools.path == "/etc/php/8.4/fpm/php-fpm.conf" && output.sockets.shop == "/run/php-fpm-shop.sock"
     error_message = "The version must change the path of the file, but not that of the socket."
   }
   assert {

@@ -1,3 +1,13 @@
+host "debian" {
+  mock {
+    reads = { policy = { stdout = "macs hmac-sha2-512,hmac-sha1\nlogingracetime 10\n" } }
+  }
+}
+
+run "keeps_the_stricter_values_of_a_host" {
+  assert { condition = step.hardening.settings.MACs == "hmac-sha2-512" && step.hardening.settings.LoginGraceTime == "10" }
+}
+
 run "hardens_the_server_by_default" {
   assert { condition = step.hardening.settings.PermitRootLogin == "no" }
   assert { condition = step.hardening.settings.PasswordAuthentication == "no" }

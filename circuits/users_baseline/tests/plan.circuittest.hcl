@@ -9,7 +9,7 @@ host "rocky" {
 run "leaves_root_and_idle_shells_alone_by_default" {
   hosts = ["debian"]
 
-  assert { condition = strcontains(step.shell.content, "\numask 027\nTMOUT=0\n") }
+  assert { condition = strcontains(step.shell.content, "\numask g-w,o-rwx\n") && !strcontains(step.shell.content, "TMOUT") }
   assert { condition = step.cron.content == "root\n" && action.root == "skip" }
 }
 
@@ -25,7 +25,7 @@ run "renders_the_variables" {
   }
 
   assert { condition = step.homes.line == "HOME_MODE 0750" }
-  assert { condition = strcontains(step.shell.content, "\nTMOUT=90\n") }
+  assert { condition = strcontains(step.shell.content, " TMOUT=90\n") }
   assert { condition = step.cron.content == "deploy\nroot\n" }
   assert { condition = step.su.content == "auth requisite pam_wheel.so group=wheel\n" }
   assert { condition = action.root != "skip" && step.root.locked }

@@ -4,6 +4,7 @@ import { enableServerPackages } from "../../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createLabProject, readLabScript } from "./lab-project.ts";
+import { createServerProject } from "./server-project.ts";
 
 const steps = `
 module "docker" {
@@ -59,11 +60,33 @@ describeLab("the circuit docker", { timeout: 600_000 }, () => {
     expect(settings).toContain('"max-size":"1g"');
     expect(await run('apply -auto-approve -var extra={"colour":1}', 1)).toContain("colour");
     expect(await run('apply -auto-approve -var extra={"data-root":"/proc/missing"}', 1)).toContain(
-      "restored",
+      "has containers or volumes",
     );
+    // Only the start reveals this error.
+    expect(await run('apply -auto-approve -var extra={"pidfile":"/proc/missing"}', 1)).toContain("restored");
     await run("apply -auto-approve -var enabled=false");
     expect(await must("cat /etc/docker/daemon.json")).toBe(settings);
     expect(await inspect(".State.Status")).toBe("running");
     expect(await inspect(".State.StartedAt")).toBe(started);
+  });
+
+  test("warns of a published port that the firewall blocks, and only of that one", async () => {
+    const project = await createServerProject(lab.lab, lab.hosts);
+    project.configure(`module "firewall" {
+      source = "conn3x//firewall"
+      allow  = { web = { ports = [8081], from = ["anywhere"] } }
+    }
+    step "ports" {
+      compose {
+        name      = "ports"
+        engine    = "docker"
+        directory = "/srv/ports"
+        content   = yamlencode({ services = { web = { image = "localhost/web:1", ports = ["8080:80", "8081:80", "127.0.0.1:8082:80"] } } })
+      }
+    }`);
+    await project.apply("-step=firewall");
+    for (const output of [await project.apply(), await project.expectSettled()])
+      expect(output.match(/publishes port \d+/g)).toEqual(["publishes port 8080"]);
+    expect((await fetch(`http://${lab.hosts[0].address}:8080/`)).status).toBe(404);
   });
 });

@@ -15,6 +15,7 @@ echo token >/var/lib/acme/webroot/.well-known/acme-challenge/a
 echo '<?php echo "$_SERVER[REQUEST_URI] ", getenv("APP_ENV"), " ", ini_get("memory_limit"), " ", ini_get("post_max_size");' >index.php
 echo '<?php echo (new mysqli("localhost", "shop", $_POST["p"], "shop"))->query("SELECT @@max_connections")->fetch_column();' >sql.php
 echo '<?php echo 6 * 7;' | tee upload.jpg a.php.bak a.phtml a.PHP >.env
+mkdir denied files; echo '<?php echo "ran";' | tee denied/x.php >files/x.php
 for name in shop other; do
   openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=localhost -keyout /etc/ssl/$name.key -out /etc/ssl/$name.crt
 done`;
@@ -112,6 +113,19 @@ describeLab("ready-made circuits for PHP applications", { timeout: 600_000 }, ()
     const output = await withBackend(3001).run(1, "apply", "-auto-approve");
     expect(output.replace(/[\s│]+/g, " ")).toMatch(/upload\.jpg: .*503.*is healthy again/);
     await stage.check(scenarios.apache!.upgraded!);
+  });
+
+  test("apache runs no script that the directives deny or turn off", async () => {
+    const directives = [
+      "<LocationMatch ^/denied/.*php$>\nRequire all denied\n</LocationMatch>",
+      "<Directory /srv/shop/files>\n<FilesMatch php$>\nSetHandler none\n</FilesMatch>\n</Directory>",
+    ];
+    await stage.configure({ apache: { "php ": `directives = ${JSON.stringify(directives)}\nphp ` } }).apply();
+    await stage.check({
+      [`for path in denied/x.php denied/x.php/y; do ${status} https://localhost/$path; done`]: "403404",
+      [`${curl} https://localhost/files/x.php`]: '<?php echo "ran";',
+      [`${curl} https://localhost/index.php/a`]: /^\/index.php\/a production/,
+    });
   });
 
   defineUpgradeAndRemovalTests(stage);
