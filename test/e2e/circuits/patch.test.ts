@@ -44,7 +44,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
       hosts: { web1: web1.address, web2: web2.address },
       balancer: balancer.address,
     });
-    cpSync(join(repositoryRoot, "examples/cluster"), project.directory, { recursive: true });
+    cpSync(join(repositoryRoot, "test/e2e/examples/cluster"), project.directory, { recursive: true });
     await project.apply();
     const state = project.read("terraform.tfstate");
     const listDrains = async () => {
@@ -80,7 +80,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
     // The example's own procedure runs from here on. The service does not come back after the reboot.
     await makeOutdated(web2);
     await web2.must("systemctl disable shop");
-    const example = readFileSync(join(repositoryRoot, "examples/cluster/patch.circuit.hcl"), "utf8");
+    const example = readFileSync(join(repositoryRoot, "test/e2e/examples/cluster/patch.circuit.hcl"), "utf8");
     project.write("patch.circuit.hcl", example.replace('"conn3x//patch"', "$&\ntimeout = 30"));
     expect(await project.run(1, "procedure", "patch", "-auto-approve")).toMatch(
       /"patch"\s+have\s+not\s+succeeded\s+on\s+web2,/,

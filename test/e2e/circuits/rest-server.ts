@@ -1,6 +1,6 @@
 /**
- * @module A minimal in-memory restic REST backend (version 2) with basic authentication. It supports creating and
- * opening a repository.
+ * @module A minimal in-memory restic REST backend (version 2) with basic authentication. It supports backups and
+ * restores.
  */
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
@@ -19,6 +19,7 @@ export async function startRestServer(address: string, login: string): Promise<S
       files.set(url, await buffer(request));
       return response.end();
     }
+    if (method === "DELETE") return response.writeHead(files.delete(url) ? 200 : 404).end();
     if (url.endsWith("/")) {
       const below = [...files].filter(([path]) => path.startsWith(url));
       return response
@@ -27,8 +28,11 @@ export async function startRestServer(address: string, login: string): Promise<S
           JSON.stringify(below.map(([path, { length }]) => ({ name: path.slice(url.length), size: length }))),
         );
     }
-    const file = files.get(url);
-    return response.writeHead(file ? 200 : 404, { "content-length": file?.length ?? 0 }).end(file);
+    const [range, first = 0, last = Infinity] = /(\d+)-(\d+)?/.exec(headers.range ?? "") ?? [];
+    const file = files.get(url)?.subarray(Number(first), Number(last) + 1);
+    return response
+      .writeHead(file ? (range ? 206 : 200) : 404, { "content-length": file?.length ?? 0 })
+      .end(file);
   });
   await once(server.listen(0, address), "listening");
   return server;

@@ -1,4 +1,4 @@
-/** Fails and kills deployments of `examples/cluster`. `test/engines/maintenance` does so without real services. */
+/** Fails and kills deployments of the circuits in `cluster`. `test/engines/maintenance` does so without real services. */
 import { expect, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { startKillable } from "../../support/killable-run.ts";

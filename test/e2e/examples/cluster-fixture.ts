@@ -1,11 +1,11 @@
-/** @module Configures `examples/cluster` for lab hosts, and checks which of them are in service. */
+/** @module Configures the circuits in `cluster` for lab hosts, and checks which of them are in service. */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, onTestFinished } from "vitest";
 import type { LabHost } from "../../support/lab/host.ts";
 import type { Lab } from "../../support/lab/lab.ts";
-import { createLabProject, type LabProject, repositoryRoot } from "../circuits/lab-project.ts";
+import { createLabProject, type LabProject } from "../circuits/lab-project.ts";
 
 /** Returns the body of a successful response, or the status of any other. */
 export async function fetchPage(url: string): Promise<string> {
@@ -25,8 +25,7 @@ export function createClusterFixture(lab: { readonly lab: Lab; readonly hosts: r
   function createProject(example?: string): LabProject {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-cluster-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    if (example !== undefined)
-      cpSync(join(repositoryRoot, "examples", example), directory, { recursive: true });
+    if (example !== undefined) cpSync(join(import.meta.dirname, example), directory, { recursive: true });
     return createLabProject(directory, lab.lab);
   }
 

@@ -1,5 +1,5 @@
 /**
- * Operates `examples/cluster` on real hosts. HAProxy's statistics and the web servers' responses are the oracle.
+ * Operates the circuits in `cluster` on real hosts. HAProxy's statistics and the web servers' responses are the oracle.
  * `circuits/patch.test.ts` runs its procedure.
  */
 import { connect } from "node:net";

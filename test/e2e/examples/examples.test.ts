@@ -1,4 +1,4 @@
-/** Runs the examples on real hosts as their READMEs describe. Other files cover `fleet` and `cluster`. */
+/** Runs the examples on real hosts as their READMEs describe. Other files cover `fleet` and `production`. */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
