@@ -173,7 +173,7 @@ circuit "postgresql" {
           is_installed() {
             case $1:$2 in
               *:*/*) echo "$2" ;;
-              local_*) echo "\$libdir/plugins/$2" ;;
+              local_*) echo '$libdir/plugins/'"$2" ;;
               *) setting dynamic_library_path | tr : '\n' | while read -r directory; do echo "$directory/$2"; done ;;
             esac | sed 's|^$libdir|${local.library_directory}|' |
               while read -r file; do [ ! -f "$file" ] && [ ! -f "$file.so" ] || echo found; done | grep -q .

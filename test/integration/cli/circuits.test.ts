@@ -219,7 +219,7 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["logrotate", 'logs = { a = { paths = ["a.log"] } }', "Each path must be absolute"],
     ["mail_relay", 'relay = "a"\npassword = "HUSH"', "both user and password"],
     ["mariadb", 'passwords = { a = "HUSH" }', "defined in users"],
-    ["nginx", "sites = { a = {} }", "exactly one of root"],
+    ["nginx", "sites = { a = {} }", "at least one of root"],
     ["node_exporter", "port = 80", "does not run as root"],
     ["patch", 'services = ["a\'; reboot"]', "name of a systemd unit"],
     ["php_fpm", "pools = {}", "at least one pool"],
