@@ -186,6 +186,7 @@ Apply incomplete: 2 failed, 3 not applied. 5 created, 0 updated, 0 replaced, 0 d
 
 it.each([
   ["check", "reload", "[handler.reload] to the step."],
+  ["check", "nginx__reload", "[module.nginx.handler.reload] to the step."],
   ["app/check", "app/reload", "[handler.reload] to the step."],
   ["health/check", "reload", '[handler.reload] to module "health".'],
   ['app["a/b"]/site["c"]/page/check', 'app["a/b"]/reload', '[handler.reload] to module "site".'],

@@ -61,5 +61,8 @@ function suggestDependency(step: PlannedChange, handler: PlannedChange): string 
   // A step in a module cannot refer to a handler of the calling circuit, so `depends_on` belongs on the module block.
   const where =
     path.length > handlerPath.length ? `module "${path[handlerPath.length - 1]!.name}"` : "the step";
-  return `Step ${formatName(step)} failed before handler "${name}" had run. If the step needs the handler, add depends_on = [handler.${name}] to ${where}.`;
+  // Only the copy of a module's handler has two underscores in its name.
+  const [own, module] = name.split("__").reverse();
+  const reference = `${module === undefined ? "" : `module.${module}.`}handler.${own}`;
+  return `Step ${formatName(step)} failed before handler "${own}" had run. If the step needs the handler, add depends_on = [${reference}] to ${where}.`;
 }
