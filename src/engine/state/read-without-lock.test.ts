@@ -86,7 +86,12 @@ const removed = removeLine("conn3x_file.a", "x");
 
 test.each([
   ["in its header", "nonsense\n", ["mv ", ".journal.damaged"], "head -n"],
-  ["in a later line", joinLines([header, settled, "nonsense", removed]), ["line 3", "head -n 2 "], "xx"],
+  [
+    "in a later line",
+    joinLines([header, settled, "nonsense", removed]),
+    ["line 3", "head -n 2 "],
+    "nonsense",
+  ],
 ])("rejects a journal that is corrupt %s and explains how to recover", async (_, text, parts, not) => {
   await put();
   writeFileSync(journalPath(path), text);
