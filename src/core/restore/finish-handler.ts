@@ -22,6 +22,7 @@ import {
   describeStores,
   getRestoreName,
   listGroup,
+  listInitialMarkers,
   queryMarkers,
   sendStoreRequest,
 } from "./restoring-handlers.ts";
@@ -105,13 +106,10 @@ const findSuccessor = (context: ProviderContext, handler: RestoringHandler): Res
         !progress.outcome && typeof (declared && getOwnerRevision(declared.planned)) !== "string",
     );
 
-const hasSavedFiles = (
-  { machines }: ProviderContext,
-  { session, store, progress }: RestoringHandler,
-): boolean =>
-  progress.saving !== undefined ||
-  progress.hasInheritedFiles ||
-  machines.getRestoreMarkers(session).some((one) => one.store === store);
+const hasSavedFiles = (context: ProviderContext, handler: RestoringHandler): boolean =>
+  handler.progress.saving !== undefined ||
+  handler.progress.hasInheritedFiles ||
+  listInitialMarkers(context, handler).length > 0;
 
 /**
  * Finishes a handler that is deleted without a final run, is renamed or loses `restore_on_failure`. The host is contacted
@@ -147,11 +145,11 @@ export async function discardInheritedFiles(
   context: ProviderContext,
   handler: RestoringHandler,
 ): Promise<readonly Diagnostic[]> {
-  const { session, store, progress } = handler;
-  const hasOlderFiles = context.machines.getRestoreMarkers(session).some((one) => one.store === store);
+  const { session, progress } = handler;
+  const hasOlderFiles = listInitialMarkers(context, handler).length > 0;
   if (!progress.hasInheritedFiles || progress.outcome || hasOlderFiles) return [];
   progress.hasInheritedFiles = false;
-  const script = discardStore(describeStores(context, [handler]), undefined);
+  const script = discardStore(describeStores(context, [handler]));
   return sendStoreRequest(session, "delete the old versions of the handler's files", script).then(
     () => [],
     (error) => [leftoverWarning(error)],

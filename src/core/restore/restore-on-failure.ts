@@ -15,6 +15,7 @@ import {
   findAction,
   findServiceHash,
   listGroup,
+  listInitialMarkers,
   queryMarkers,
   sendStoreRequest,
 } from "./restoring-handlers.ts";
@@ -99,14 +100,11 @@ const notRestoredWarning = (detail: string) =>
   warningDiagnostic("files-not-restored", "Files were not restored", detail);
 
 /** An external engine drops a pending handler from the state, so an earlier restore is then the only evidence. */
-const hasRunBefore = (
-  { engine, machines }: ProviderContext,
-  { lastRun, session, store }: RestoringHandler,
-): boolean =>
-  lastRun === undefined
-    ? engine !== "embedded" &&
-      machines.getRestoreMarkers(session).some((one) => one.store === store && one.state === "restored")
-    : !isSkipped(lastRun);
+const hasRunBefore = (context: ProviderContext, handler: RestoringHandler): boolean =>
+  handler.lastRun === undefined
+    ? context.engine !== "embedded" &&
+      listInitialMarkers(context, handler).some(({ state }) => state === "restored")
+    : !isSkipped(handler.lastRun);
 
 async function restore(context: ProviderContext, group: readonly RestoringHandler[]): Promise<string> {
   const { session } = group[0]!;

@@ -161,15 +161,16 @@ export function describeStores(
   return { stores: handlers.map(({ store }) => store), owned: [...new Set([...steps, ...evidence])] };
 }
 
-/** Records that this run changes the files of a handler. */
-export function recordSaving(
+/** Returns the markers that a handler's directory had when this run identified the host. */
+export const listInitialMarkers = (
   { machines }: ProviderContext,
-  { session, store, progress }: RestoringHandler,
-): void {
-  const isContinued = machines
-    .getRestoreMarkers(session)
-    .some((one) => one.store === store && one.state === "saved");
-  progress.saving ??= isContinued ? "continued" : "first";
+  { session, store }: RestoringHandler,
+): readonly RestoreMarker[] => machines.getRestoreMarkers(session).filter((one) => one.store === store);
+
+/** Records that this run changes the files of a handler. */
+export function recordSaving(context: ProviderContext, handler: RestoringHandler): void {
+  const isContinued = listInitialMarkers(context, handler).some(({ state }) => state === "saved");
+  handler.progress.saving ??= isContinued ? "continued" : "first";
 }
 
 /** Returns the current markers of all handlers, in the form that `parseRestoreMarkers` reads. */

@@ -13,13 +13,12 @@ import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { describeStores, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
+import { describeStores, listInitialMarkers, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
 
 /** Returns the paths that no step claims, or undefined if the host had no removal when this run identified it. */
 async function findReturnedFiles(context: ProviderContext, handler: RestoringHandler) {
-  const { session, store } = handler;
-  if (!context.machines.getRestoreMarkers(session).some((one) => one.store === store && one.to === "gone"))
-    return undefined;
+  const { session } = handler;
+  if (!listInitialMarkers(context, handler).some(({ to }) => to === "gone")) return undefined;
   const query = printReturned(describeStores(context, [handler]));
   const output = (await session.query(query, { purpose: "list the restored files" })).stdout.toString("utf8");
   const host = getHostIdentity(session);
