@@ -1,5 +1,6 @@
 /** @module Renders the next step for a failure that the order of steps and handlers would repeat in every apply. */
 
+import { splitResourceName } from "../../compiler/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import { type ApplyOutcome, type Plan, type PlannedChange, parseStepPath } from "../../engine/index.ts";
@@ -61,8 +62,9 @@ function suggestDependency(step: PlannedChange, handler: PlannedChange): string 
   // A step in a module cannot refer to a handler of the calling circuit, so `depends_on` belongs on the module block.
   const where =
     path.length > handlerPath.length ? `module "${path[handlerPath.length - 1]!.name}"` : "the step";
-  // Only the copy of a module's handler has two underscores in its name.
-  const [own, module] = name.split("__").reverse();
-  const reference = `${module === undefined ? "" : `module.${module}.`}handler.${own}`;
+  // The copy of a module's handler is named like a resource, with the module in place of the circuit.
+  const copy = splitResourceName(name);
+  const own = copy?.member ?? name;
+  const reference = `${copy ? `module.${copy.circuit}.` : ""}handler.${own}`;
   return `Step ${formatName(step)} failed before handler "${own}" had run. If the step needs the handler, add depends_on = [${reference}] to ${where}.`;
 }
