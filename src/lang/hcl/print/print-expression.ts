@@ -23,7 +23,7 @@ import { printTemplate } from "./print-template.ts";
 import { quote } from "./quote.ts";
 
 /** The width in characters above which lists, objects and argument lists are printed on several lines. */
-const maximumWidth = 100;
+let maximumWidth = 100;
 /** The number of one-word strings up to which a long list has one on each line. */
 const maximumWordLines = 12;
 
@@ -72,7 +72,7 @@ export function print(expression: Expression): PrintedFragment {
     case "variable":
       return fragment(expression.name);
     case "template":
-      return printTemplate(expression, print);
+      return printTemplate(expression, expression.heredoc ? printOnOneLine : print);
     case "attributeAccess":
       return printAttribute(expression.object, expression.name);
     case "index":
@@ -105,12 +105,24 @@ export function print(expression: Expression): PrintedFragment {
   }
 }
 
+/** Prints an expression inside a heredoc. After a line break there, `tofu fmt` misindents the rest of the block. */
+function printOnOneLine(expression: Expression): PrintedFragment {
+  const outer = maximumWidth;
+  maximumWidth = Infinity;
+  try {
+    return print(expression);
+  } finally {
+    maximumWidth = outer;
+  }
+}
+
 /**
  * Prints the right-hand side of `name = value`, adding parentheses if a line break would otherwise end the value early.
  * An object is printed with one attribute per line.
  */
 export function printValue(expression: Expression): PrintedFragment {
-  const printed = expression.kind === "object" ? printObject(expression, true) : print(expression);
+  const printed =
+    expression.kind === "object" ? printObject(expression, maximumWidth < Infinity) : print(expression);
   return printed.needsParentheses ? parenthesize(printed) : printed;
 }
 

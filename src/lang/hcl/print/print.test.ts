@@ -129,6 +129,11 @@ describe("bodies", () => {
     );
   });
 
+  test("keeps a long interpolation in a heredoc on one line, so that the next argument stays indented", () => {
+    const text = `a {\n  b = <<-EOT\n    \${f("${"x".repeat(100)}", { c = { d = 1 } })}\n  EOT\n  e = 1\n}\n`;
+    expect(reparse(text)).toBe(text);
+  });
+
   test("prints a quoted string if a heredoc cannot represent the value", () => {
     const heredoc = (value: string): Expression => ({
       kind: "template",
