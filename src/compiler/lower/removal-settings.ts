@@ -58,6 +58,7 @@ export function buildRemovalScopes(step: StepDeclaration, scope: CircuitNameScop
   const scopes = [step, ...listed, ...former].map((one) =>
     build.template(buildCallPath(build), `${name}/${one.name}/`, scope.hostName(build)),
   );
+  if (literalString(onRemove) === "keep") return build.attribute("removal_scopes", build.tuple(scopes));
   // Only null and "delete" delete, so that a misspelt variable cannot destroy anything.
   const value = build.call(
     "coalesce",
