@@ -144,6 +144,7 @@ export function compileSources(parsed: ParsedSources, options: CompileOptions): 
   const diagnostics = [...context.diagnostics, ...modules.flatMap((module) => module.diagnostics)];
   return {
     directory: options.directory,
+    ...(options.isModule && { isModule: true }),
     files,
     sources: parsed.sources,
     ...objects,

@@ -53,8 +53,10 @@ export {
 } from "./packages/remote-source.ts";
 
 // Output for OpenTofu and Terraform, as HCL or JSON files.
+export { getOutputName } from "./emit/compiled-blocks.ts";
 export { emitHcl } from "./emit/hcl.ts";
 export { emitJson } from "./emit/json.ts";
+export { withPrivateCopies } from "./emit/private-copies/private-copies.ts";
 export { getCompiledLocalSource } from "./emit/relocate-block.ts";
 export { type GeneratedFilesInDirectory, emitTree } from "./emit/module-tree-files.ts";
 export { readHeader, relocateHeaderSource } from "./outputs/generated-file-header.ts";

@@ -18,6 +18,8 @@ export type { AllowedFinding, AnalyzerAnnotations, AnalyzerBlock };
 export interface Configuration {
   /** The directory as the user specified it. For the root module, this is the value of `path.module`. */
   readonly directory: string;
+  /** Set if the directory was compiled as a child module. */
+  readonly isModule?: true;
   readonly files: readonly SourceFile[];
   /** The parsed source files. Blocks that do not need compiling are copied from them into the generated files. */
   readonly sources: readonly ParsedFile[];
@@ -47,10 +49,12 @@ export interface Configuration {
    */
   readonly beforeOverrides?: CompiledMembers;
   /**
-   * The module as written, if this configuration is the copy for a call with per-host arguments. The `sources` of a
-   * copy hold rewritten syntax trees, in which the override files are already merged.
+   * The module as written, if this configuration is a copy in another directory. The `sources` of the copy for a call
+   * with per-host arguments hold rewritten syntax trees, in which the override files are already merged.
    */
   readonly original?: Configuration;
+  /** Set if the generated code suits only the calls of one configuration. See `withPrivateCopies`. */
+  readonly isPrivateCopy?: true;
   /** All `moved` blocks, including the ones that were compiled from inside `circuit` blocks. */
   readonly moved: readonly MovedBlock[];
   readonly removed: readonly RemovedBlock[];

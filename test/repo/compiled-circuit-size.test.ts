@@ -1,6 +1,7 @@
 /** Checks that the ready-made circuits compile to files that a reviewer can read. */
 import { describe, expect, it } from "vitest";
 import { emitHcl } from "../../src/compiler/emit/hcl.ts";
+import { emitTree } from "../../src/compiler/emit/module-tree-files.ts";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { readyMadeDirectory, readyMadeNames } from "../../src/compiler/source/module-source.ts";
 import { kinds } from "../../src/resources/index.ts";
@@ -11,6 +12,15 @@ const names = await readyMadeNames();
 
 it("finds the ready-made circuits", () => {
   expect(names).toContain("nginx");
+});
+
+it("compiles the WordPress example without the code that its calls do not use", async () => {
+  const configuration = await loadConfiguration("examples/wordpress", { kinds });
+  const compiled = emitTree(configuration, emitHcl)
+    .flatMap(({ outputs }) => [...outputs.values()])
+    .join("");
+  expect(countLines(compiled)).toBeLessThan(2500);
+  expect(compiled.match(/\btry\(/g)!.length).toBeLessThan(30);
 });
 
 describe.each(names)("the compiled circuit %s", (name) => {

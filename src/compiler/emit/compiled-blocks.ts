@@ -39,7 +39,7 @@ export interface CompiledBlock {
 
 /**
  * Returns the `*.circuit.hcl` files of a configuration and their JSON equivalents. Only these need compiling, because
- * OpenTofu reads the other files directly. The per-host copy of a module has its own directory, so it needs all files.
+ * OpenTofu reads the other files directly. The copy of a module has its own directory, so it needs all files.
  */
 export const listCircuitFiles = (configuration: Configuration): readonly ParsedFile[] =>
   configuration.sources.filter(

@@ -80,8 +80,9 @@ function emitFile(
   { sourceDirectory, packageChecksum, readExisting }: EmitOptions,
 ): string {
   const name = basename(source.file.name);
+  const isRewritten = configuration.original?.sources.includes(source) === false;
   const text =
-    isJsonSource(name) || configuration.original !== undefined
+    isJsonSource(name) || isRewritten
       ? printSyntaxTree(source, configuration)
       : replaceCircuits(source, configuration);
   const check =

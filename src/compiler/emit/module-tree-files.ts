@@ -8,6 +8,7 @@ import { findPackageChecksum } from "../packages/locate-module.ts";
 import { collectConfigurations } from "../source/collect-configurations.ts";
 import { findDeclaredProviderSource } from "../source/provider-requirement.ts";
 import type { EmitOptions } from "./emit-options.ts";
+import { withPrivateCopies } from "./private-copies/private-copies.ts";
 
 export interface GeneratedFilesInDirectory {
   /**
@@ -34,7 +35,7 @@ export function emitTree(
   outputRoot = configuration.directory,
 ): readonly GeneratedFilesInDirectory[] {
   const providerSource = findDeclaredProviderSource(configuration);
-  return collectConfigurations(configuration).map((one) => {
+  return collectConfigurations(withPrivateCopies(configuration)).map((one) => {
     const directory = relative(configuration.directory, one.directory);
     // The sources of a ready-made module are part of the Conn3x installation, which OpenTofu cannot locate.
     const written = (one.original ?? one).directory;

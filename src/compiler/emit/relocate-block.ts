@@ -1,10 +1,12 @@
 /**
- * @module Adjusts the paths in the blocks that call a module's per-host copy or belong to one. The copy is compiled
+ * @module Adjusts the paths in the blocks that call a module's private copy or belong to one. The copy is compiled
  * into another directory than the original, but must find the same files and modules. The calls of downloaded
  * modules are also redirected to their installed directories, so that OpenTofu uses the pinned content.
  */
 import { relative } from "node:path";
+import { findReferences } from "../../lang/eval/references.ts";
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { collectBodyExpressions } from "../lower/expressions.ts";
 import { rewriteBody, rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration } from "../model.ts";
@@ -15,10 +17,15 @@ import { isLocalSource, toCompiledSource } from "../source/module-source.ts";
 export function relocateBlock(block: Block, configuration: Configuration): Block {
   const { original, directory } = configuration;
   const moved = block.type === "module" ? relocateSource(block, configuration) : block;
-  if (original === undefined) return moved;
+  if (original === undefined || !usesPath(moved)) return moved;
   const path = relative(directory, original.directory);
   return { ...moved, body: rewriteBody(moved.body, (expression) => relocateModulePath(expression, path)) };
 }
+
+const usesPath = ({ body }: Block): boolean =>
+  collectBodyExpressions(body)
+    .flatMap(findReferences)
+    .some(({ root }) => root === "path");
 
 /** Returns the source that the named call needs in the generated files, or undefined if it keeps its own. */
 export function getRelocatedSource(

@@ -63,7 +63,7 @@ export function valueBlock(value: VariableBlock | OutputBlock): Block {
       ? build.block("output", [description, build.attribute("value", value.expression)])
       : build.block("variable", [
           description,
-          build.attribute("default", value.default ?? build.nullValue()),
+          ...(value.default === undefined ? [] : [build.attribute("default", value.default)]),
           ...(value.nullable ? [] : [build.attribute("nullable", build.keyword(false))]),
           ...value.validations.map(({ condition, message }) =>
             build.block("validation", [

@@ -34,7 +34,7 @@ export const isLocalSource = (source: string): boolean => /^\.\.?\//.test(toComp
 
 const prefix = "conn3x//";
 
-/** The subdirectory that receives the compiled files of ready-made modules and of the per-host copies of modules. */
+/** The subdirectory that receives the compiled files of ready-made modules and of the private copies of modules. */
 export const generatedModulesDirectory = "conn3x_circuits";
 
 /**

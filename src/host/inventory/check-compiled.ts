@@ -70,10 +70,14 @@ function listChanges(root: string, module: string, source: string, checksum: str
     const stem = circuitFile.exec(other)![1];
     // A source in the other syntax has the same compiled file, so the existence of that file does not cover it.
     if (stem === circuitFile.exec(name)?.[1]) return other === name;
-    return [".tf", ".tf.json"].some((ending) => existsSync(resolve(root, module, stem + ending)));
+    return hasCompiledFile(resolve(root, module, stem!));
   };
   const show = (file: string): string => join(module, dirname(source), file);
-  const added = circuits.filter((one) => !isCompiled(one)).map((one) => `${show(one)} is new`);
+  const isCopy = source !== name && resolve(root, module).includes("/conn3x_circuits/");
+  const uncopied = isCopy ? listUncopiedFiles(names, resolve(root, module)) : [];
+  const added = [...circuits.filter((one) => !isCompiled(one)), ...uncopied].map(
+    (one) => `${show(one)} is new`,
+  );
   if (names.includes(name)) {
     const isSame = hashSource(String(readRegularSync(join(directory, name)))) === checksum;
     return isSame ? added : [`${show(name)} was changed`, ...added];
@@ -83,6 +87,19 @@ function listChanges(root: string, module: string, source: string, checksum: str
   const isShipped = circuits.length === 0 && (source !== name || directory !== resolve(root));
   return isShipped ? [] : [`${show(name)} was deleted`, ...added];
 }
+
+/** Returns the hand-written OpenTofu files that are missing in the private copy of a module, which must have them all. */
+const listUncopiedFiles = (names: readonly string[], copy: string): readonly string[] =>
+  names.filter(
+    (name) =>
+      /^(?!\.|conn3x_(override|secrets)).*(?<!\.circuit)\.(tf|tofu)(\.json)?$/.test(name) &&
+      ![name, name.replace(/\.tf(?=(\.json)?$)/, ".tofu")].some((one) =>
+        hasCompiledFile(join(copy, `${one}.circuit`)),
+      ),
+  );
+
+const hasCompiledFile = (stem: string): boolean =>
+  [".tf", ".tf.json"].some((ending) => existsSync(stem + ending));
 
 /** Any version counts as pinned if there is no lock file, as in the output of `compile -out`. */
 function isPinned(root: string, checksum: string): boolean {

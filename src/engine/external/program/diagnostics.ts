@@ -1,5 +1,12 @@
 /** @module Converts an external engine's JSON diagnostics to Conn3x diagnostics. */
-import type { Configuration, Resource } from "../../../compiler/index.ts";
+import { join } from "node:path";
+import {
+  type Configuration,
+  collectConfigurations,
+  getOutputName,
+  type Resource,
+  withPrivateCopies,
+} from "../../../compiler/index.ts";
 import { isHostLevelDiagnostic } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { SourceFile, type SourceRange } from "../../../diagnostics/source.ts";
@@ -67,7 +74,9 @@ export function createDiagnosticReader(
     // specific to a step.
     const range = isHostLevelDiagnostic(diagnostic)
       ? undefined
-      : (toSourceRange(objectAt(json, "range"), files) ?? findSnippetRange(json, files) ?? configured);
+      : (toSourceRange(objectAt(json, "range"), files) ??
+        findSnippetRange(json, configuration) ??
+        configured);
     return {
       ...diagnostic,
       ...(subject && instanceLocation(subject)),
@@ -122,9 +131,11 @@ function toSourceRange(json: Json, files: Map<string, SourceFile>): SourceRange 
  * Maps a diagnostic in a generated `.tf` file back to the user's `.circuit.hcl` file by searching for its code snippet.
  * Returns undefined unless the snippet occurs there exactly once.
  */
-function findSnippetRange(json: Json, files: ReadonlyMap<string, SourceFile>): SourceRange | undefined {
+function findSnippetRange(json: Json, root: Configuration): SourceRange | undefined {
   const compiled = textAt(objectAt(json, "range"), "filename");
-  const file = files.get(compiled?.replace(/\.tf$/, ".hcl") ?? "");
+  const file = collectConfigurations(withPrivateCopies(root)).flatMap(({ directory, sources }) =>
+    sources.filter((source) => join(directory, getOutputName(source, "hcl")) === compiled),
+  )[0]?.file;
   const snippet = objectAt(json, "snippet");
   const code = textAt(snippet, "code");
   if (file === undefined || code === undefined || code.trim() === "") return undefined;

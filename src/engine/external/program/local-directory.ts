@@ -9,6 +9,7 @@ import {
   collectConfigurations,
   getCompiledLocalSource,
   listRequiredProviders,
+  withPrivateCopies,
 } from "../../../compiler/index.ts";
 import { tryParseJson } from "../../../values/json/json-text.ts";
 import { arrayAt, textAt } from "../../../values/json/json-tree.ts";
@@ -50,7 +51,7 @@ export async function hasRecordedAllModules(root: Configuration): Promise<boolea
       .filter((one) => existsSync(textAt(one, "Dir") ?? ""))
       .map((one) => [textAt(one, "Key"), textAt(one, "Source")]),
   );
-  return [...walkConfigurations(root)].every(({ configuration, path }) =>
+  return [...walkConfigurations(withPrivateCopies(root))].every(({ configuration, path }) =>
     [...configuration.modules.keys()].every((name) => {
       const source = getCompiledLocalSource(name, configuration);
       return source !== undefined && source === recorded.get([...path, name].join("."));

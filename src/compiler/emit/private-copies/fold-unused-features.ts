@@ -1,0 +1,134 @@
+/**
+ * @module Replaces the parts of the module interface that no caller uses with their constant values, and simplifies the
+ * expressions around them.
+ *
+ *     when = tobool(try(var.conn3x_when[each.key], null)) == false ? false : var.enabled
+ *     when = var.enabled
+ *
+ * The user's own constants stay, because folding `true ? 1 : "a"` would skip a type conversion.
+ */
+import type { Expression, FunctionCall, HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import {
+  callVariable,
+  hostNamesLocal,
+  notifyVariable,
+  whenVariable,
+} from "../../calls/module-interface-names.ts";
+import { inheritedHostsLocalName } from "../../generated-names.ts";
+import { rewriteBody, rewriteExpression } from "../../lower/rewrite-expression.ts";
+import { buildAt } from "../../lower/syntax-builder.ts";
+import type { Configuration, NamedExpression } from "../../model.ts";
+import { type CallerFeatures, isKeyword } from "./caller-features.ts";
+
+/** Returns a module whose generated expressions are valid only for calls in circuits that have the given features. */
+export function foldUnusedFeatures(module: Configuration, features: CallerFeatures): Configuration {
+  const constants = new Set<Expression>();
+  const fold = createFolder(features, constants);
+  const foldBody = (body: HclBody): HclBody => {
+    const isOmitted = (value: Expression) => constants.has(value) && isKeyword(value, null);
+    const { items } = rewriteBody(body, fold);
+    return { ...body, items: items.filter((item) => item.kind === "block" || !isOmitted(item.expression)) };
+  };
+  return {
+    ...module,
+    resources: module.resources.map((resource) => ({
+      ...resource,
+      forEach: resource.forEach && fold(resource.forEach),
+      body: foldBody(resource.body),
+      lifecycle: resource.lifecycle && foldBody(resource.lifecycle),
+    })),
+    modules: mapValues(module.modules, (call) => ({ ...call, inputs: mapValues(call.inputs, fold) })),
+    locals: mapValues(module.locals, withoutPlainHosts),
+    outputs: mapValues(module.outputs, (output) => {
+      if (!output.isGenerated) return output;
+      // `revisions` has an entry for each host in `var.hosts`, which a circuit never sets.
+      const isEmpty = output.name === "revisions";
+      return { ...output, expression: isEmpty ? buildAt(output.range).object({}) : fold(output.expression) };
+    }),
+  };
+}
+
+const mapValues = <Value>(map: ReadonlyMap<string, Value>, convert: (value: Value) => Value) =>
+  new Map([...map].map(([name, value]) => [name, convert(value)]));
+
+/** Removes the hosts of a call outside a circuit from the two local values that merge both kinds of hosts. */
+function withoutPlainHosts(local: NamedExpression): NamedExpression {
+  if (local.name !== inheritedHostsLocalName && local.name !== hostNamesLocal) return local;
+  const attribute = local.name === hostNamesLocal ? "names" : "hosts";
+  return { ...local, expression: buildAt(local.range).path("var", callVariable, attribute) };
+}
+
+/** @param constants receives the literals that have replaced a part of the interface, or were computed from one */
+function createFolder(features: CallerFeatures, constants: Set<Expression>) {
+  const toConstant = (node: Expression): Expression => {
+    if (node.kind === "keyword" || (node.kind === "tuple" && node.items.length === 0)) constants.add(node);
+    return node;
+  };
+
+  function foldNode(node: Expression): Expression {
+    const build = buildAt(node);
+    switch (node.kind) {
+      case "attributeAccess":
+        if (!features.isRestoredByCaller && startsWith(node, callVariable, "restored_by"))
+          return toConstant(build.nullValue());
+        if (!features.notifiesCaller && startsWith(node, callVariable, "notifies"))
+          return toConstant(build.keyword(false));
+        return node;
+      case "binary": {
+        const { left, operator, right } = node;
+        if (!constants.has(left) || right.kind !== "keyword" || !["==", "!="].includes(operator)) return node;
+        return toConstant(build.keyword(isKeyword(left, right.value) === (operator === "==")));
+      }
+      case "conditional":
+        if (!constants.has(node.condition) || isKeyword(node.condition, null)) return node;
+        return toConstant(isKeyword(node.condition, true) ? node.then : node.otherwise);
+      case "for":
+        if (node.condition === undefined || !constants.has(node.condition)) return node;
+        if (isKeyword(node.condition, true)) return { ...node, condition: undefined };
+        return node.key === undefined ? build.tuple([]) : build.object({});
+      case "call":
+        return foldCall(node) ?? node;
+      default:
+        return node;
+    }
+  }
+
+  function foldCall(call: FunctionCall): Expression | undefined {
+    const [first, second] = call.args;
+    if (first === undefined) return undefined;
+    if (call.name === "tobool" && constants.has(first)) return first;
+    if (call.name === "flatten" && first.kind === "tuple" && first.items.some((one) => constants.has(one))) {
+      const list = { ...first, items: first.items.filter((one) => !constants.has(one)) };
+      return list.items.every(({ kind }) => kind === "template") ? list : { ...call, args: [list] };
+    }
+    if (second === undefined) return undefined;
+    if (call.name === "coalesce") {
+      if (startsWith(first, callVariable, "path")) return first;
+      return constants.has(first) && isKeyword(first, null) ? toConstant(second) : undefined;
+    }
+    if (call.name !== "try") return undefined;
+    if (constants.has(first)) return first;
+    if (!features.hasCondition && startsWith(first, whenVariable)) return toConstant(second);
+    if (!features.isNotified && startsWith(first, notifyVariable)) return toConstant(second);
+    // The first argument of the guard from `buildForEachFallback` either fails or is true.
+    return constants.has(second) && isKeyword(second, true) ? second : undefined;
+  }
+
+  const fold = (node: Expression): Expression =>
+    node.kind === "meant"
+      ? fold(node.written)
+      : foldNode(rewriteExpression(node, (child) => (child === node ? undefined : fold(child))));
+  return fold;
+}
+
+/** Checks whether an expression refers to the given variable or attribute of a variable, or to a part of it. */
+function startsWith(node: Expression, ...path: readonly string[]): boolean {
+  const names = listNames(node);
+  return ["var", ...path].every((name, at) => names[at] === name);
+}
+
+function listNames(node: Expression): readonly (string | undefined)[] {
+  if (node.kind === "attributeAccess") return [...listNames(node.object), node.name];
+  if (node.kind === "index") return [...listNames(node.collection), undefined];
+  return [node.kind === "variable" ? node.name : undefined];
+}
