@@ -42,6 +42,12 @@ export const hostsLocalName = (circuit: string): string => `conn3x_${circuit}_ho
 /** Returns the name of the local value in compiled files that holds the login for each host of a circuit. */
 export const loginsLocalName = (circuit: string): string => `conn3x_${circuit}_ssh`;
 
+/** Returns the name of the local value in compiled files that holds the `for_each` value of a step's resource. */
+export const forEachLocalName = (resource: string): string => `conn3x_${resource}_for_each`;
+
+/** Returns the name of the local value in compiled files that holds all instances of a step's resource. */
+export const instancesLocalName = (resource: string): string => `conn3x_${resource}_instances`;
+
 /** Returns the name of the generated local value that holds the hosts and logins that a circuit passes to modules. */
 export const moduleHostsLocalName = (circuit: string): string => `conn3x_${circuit}__module_hosts`;
 

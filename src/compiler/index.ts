@@ -128,6 +128,7 @@ export { getShadowedName, isOverride, selectSourceNames } from "./source/configu
 export { createBeforeDestroyError } from "./check/maintenance-lifecycle.ts";
 export { mayDecryptFiles } from "./emit/decryption-calls.ts";
 export type { EphemeralResource } from "./ephemeral-model.ts";
+export { referToLoopLocals } from "./emit/hoist-loops.ts";
 export { convertLoginToArgument } from "./emit/share-logins.ts";
 export { findTerraformCycles } from "./emit/secrets-provider.ts";
 export type { FleetBlock } from "./fleet-model.ts";

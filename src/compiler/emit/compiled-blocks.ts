@@ -19,6 +19,7 @@ import { rewriteCircuitSteps } from "../per-host/circuit-steps-references.ts";
 import { barrierType, buildBarrierInput, getBarrierName } from "../removal-barrier.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
+import { hoistLoops } from "./hoist-loops.ts";
 import { relocateBlock } from "./relocate-block.ts";
 import {
   localsBlock,
@@ -74,13 +75,14 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   );
   const [firstLocal, ...otherLocals] = (circuit.locals ?? []).map((name) => configuration.locals.get(name)!);
   const isFirstCalled = circuit === configuration.circuits.find(({ isCalled }) => isCalled);
-  return [
+  const blocks = [
     ...(isFirstCalled ? buildInterfaceBlocks(configuration) : []),
     localsBlock(hosts, ...forCalls),
     ...(firstLocal === undefined ? [] : [localsBlock(firstLocal, ...otherLocals)]),
     ...shareLogins(buildMemberBlocks(circuit, configuration), circuit),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
-  ].map((compiled) => ({ block: prepareBlock(compiled, configuration), origin: formatOrigin(compiled) }));
+  ].map((compiled) => prepareBlock(compiled, configuration));
+  return hoistLoops(blocks, configuration).map((one) => ({ block: one, origin: formatOrigin(one) }));
 }
 
 /**

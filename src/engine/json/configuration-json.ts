@@ -10,6 +10,7 @@ import {
   type ModuleCall,
   maskSourceCredentials,
   type Resource,
+  referToLoopLocals,
   remoteStateSchema,
   remoteStateType,
   type VariableBlock,
@@ -71,9 +72,12 @@ function getAlias({ body }: Block): string | undefined {
 }
 
 function moduleJson({ circuits, outputs, resources, modules, variables }: Configuration): string {
+  const byAddress = new Map(resources.map((resource) => [resource.address, resource]));
   const compiled = resources.map((resource) => {
     const circuit = circuits.find(({ name }) => name === resource.origin?.circuit);
-    return circuit ? { ...resource, body: convertLoginToArgument(resource.body, circuit).body } : resource;
+    if (circuit === undefined) return resource;
+    const { body } = convertLoginToArgument(resource.body, circuit);
+    return referToLoopLocals({ ...resource, body }, byAddress);
   });
   return objectJson({
     outputs: mapJson(outputs, ({ description, sensitive, expression }) =>

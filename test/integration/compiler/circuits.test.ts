@@ -11,6 +11,7 @@ import { emitJson } from "../../../src/compiler/emit/json.ts";
 import { blockToJson } from "../../../src/compiler/emit/json-body.ts";
 import { expressionToJson } from "../../../src/compiler/emit/json-expression.ts";
 import { resourceBlock } from "../../../src/compiler/emit/resource-block.ts";
+import { rewriteBody, rewriteExpression } from "../../../src/compiler/lower/rewrite-expression.ts";
 import type { Configuration } from "../../../src/compiler/model.ts";
 import { getItemName } from "../../../src/compiler/overrides/merge-block.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
@@ -18,6 +19,7 @@ import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { formatText } from "../../../src/lang/hcl/format/format.ts";
+import type { Expression } from "../../../src/lang/hcl/syntax-tree.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
 const fixtures = join(import.meta.dirname, "../../fixtures/circuits");
@@ -49,13 +51,15 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
       resources: resources.map(({ address, dependsOn }) => ({ address, dependsOn })).sort(byAddress),
       locals: [...locals.keys()].sort(),
     });
-    expect(shape(withoutBarriers(withoutLogins(reread)))).toEqual(shape(configuration));
+    expect(shape(withoutBarriers(withoutLogins(inlineLoopLocals(reread))))).toEqual(shape(configuration));
   });
 
   it("compiles to JSON that the compiler reads as the same resources and values", () => {
     const reread = compile(emitJson(configuration).get("main.circuit.tf.json")!, "main.tf.json");
     expect(reread.diagnostics).toEqual([]);
-    expect(inJson(withoutBarriers(withoutLogins(reread)))).toEqual(inJson(withoutLogins(configuration)));
+    expect(inJson(withoutBarriers(withoutLogins(inlineLoopLocals(reread))))).toEqual(
+      inJson(withoutLogins(configuration)),
+    );
     expect(inJson(reread)).toEqual(inJson(compile(read("expected.tf"), "main.tf")));
   });
 
@@ -73,6 +77,27 @@ const withoutLogins = (configuration: Configuration): Configuration => ({
     body: { ...body, items: body.items.filter((item) => getItemName(item) !== "ssh") },
   })),
 });
+
+/** Replaces the local values of steps with `for_each` by their expressions, which the model has in their place. */
+function inlineLoopLocals(configuration: Configuration): Configuration {
+  const isHoisted = (name: string) => /^conn3x_.+__.+_(for_each|instances)$/.test(name);
+  const inline = (expression: Expression) =>
+    rewriteExpression(expression, (node) =>
+      node.kind === "attributeAccess" && isHoisted(node.name)
+        ? configuration.locals.get(node.name)!.expression
+        : undefined,
+    );
+  return {
+    ...configuration,
+    locals: new Map([...configuration.locals].filter(([name]) => !isHoisted(name))),
+    resources: configuration.resources.map((resource) => ({
+      ...resource,
+      forEach: resource.forEach && inline(resource.forEach),
+      body: rewriteBody(resource.body, inline),
+      lifecycle: resource.lifecycle && rewriteBody(resource.lifecycle, inline),
+    })),
+  };
+}
 
 /** Returns every resource, local value, output and variable default as a sorted list of JSON strings. */
 function inJson({ resources, locals, variables, outputs }: Configuration): readonly string[] {
