@@ -45,6 +45,9 @@ export const loginsLocalName = (circuit: string): string => `conn3x_${circuit}_s
 /** Returns the name of the local value in compiled files that holds the `for_each` value of a step's resource. */
 export const forEachLocalName = (resource: string): string => `conn3x_${resource}_for_each`;
 
+/** Returns the name of the local value in a compiled module that holds the host, key and value of each instance of a step. */
+export const itemsLocalName = (resource: string): string => `conn3x_${resource}_items`;
+
 /** Returns the name of the local value in compiled files that holds all instances of a step's resource. */
 export const instancesLocalName = (resource: string): string => `conn3x_${resource}_instances`;
 

@@ -28,9 +28,12 @@ const source = `circuit "web" {
 }
 `;
 
-function emit(): string {
-  const configuration = compileFiles([new SourceFile("main.circuit.hcl", source)], { directory: ".", kinds });
-  expect(configuration.diagnostics).toEqual([]);
+function emit(text = source, ...others: SourceFile[]): string {
+  const configuration = compileFiles([new SourceFile("main.circuit.hcl", text), ...others], {
+    directory: ".",
+    kinds,
+  });
+  expect(configuration.diagnostics.filter(({ severity }) => severity === "error")).toEqual([]);
   return emitHcl(configuration).get("main.circuit.tf")!.replace(/ +/g, " ");
 }
 
@@ -50,4 +53,11 @@ test("moves for_each to a local value, and keeps the step's comment above its re
   expect(emit()).toContain(
     '# The pages.\nresource "conn3x_file" "web__page" {\n for_each = local.conn3x_web__page_for_each\n',
   );
+});
+
+test("iterates over the keys alone in a module, unless an override file may use each.value", () => {
+  const module = source.replace('hosts = { a = "a" }', "");
+  const override = 'resource "conn3x_file" "web__page" { content = each.value.host.name }';
+  expect(emit(module)).toContain("ssh = local.conn3x_web__page_items[each.key].host.ssh");
+  expect(emit(module, new SourceFile("override.tf", override))).toContain("ssh = each.value.host.ssh");
 });

@@ -71,13 +71,13 @@ function getAlias({ body }: Block): string | undefined {
   return typeof value.data === "string" ? value.data : undefined;
 }
 
-function moduleJson({ circuits, outputs, resources, modules, variables }: Configuration): string {
-  const byAddress = new Map(resources.map((resource) => [resource.address, resource]));
+function moduleJson(configuration: Configuration): string {
+  const { circuits, outputs, resources, modules, variables } = configuration;
   const compiled = resources.map((resource) => {
     const circuit = circuits.find(({ name }) => name === resource.origin?.circuit);
     if (circuit === undefined) return resource;
     const { body } = convertLoginToArgument(resource.body, circuit);
-    return referToLoopLocals({ ...resource, body }, byAddress);
+    return referToLoopLocals({ ...resource, body }, configuration);
   });
   return objectJson({
     outputs: mapJson(outputs, ({ description, sensitive, expression }) =>
