@@ -1,5 +1,6 @@
 /** @module The benchmarks that have budgets. `npm run bench` runs all of them, in this order. */
 
+import { tofuBenchmark } from "./baseline/tofu-benchmark.ts";
 import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
@@ -15,4 +16,5 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   fleet: fleetBenchmark,
   zones: zonesBenchmark,
   stack: stackBenchmark,
+  tofu: tofuBenchmark,
 };

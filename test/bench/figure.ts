@@ -10,7 +10,7 @@ export interface BenchOptions {
   readonly previous?: string;
   /** Restricts the benchmark to the cases whose name matches. */
   readonly only?: RegExp;
-  /** Replaces the number of hosts in the `scale`, `fleet`, `zones` and `stack` benchmarks. Their budgets assume the default number. */
+  /** Replaces the number of hosts in the `scale`, `fleet`, `zones`, `stack` and `tofu` benchmarks. Their budgets assume the default number. */
   readonly hostCount?: number;
 }
 
