@@ -4,6 +4,7 @@
  * host, step or module does not trigger the handler.
  */
 
+import { printExpression } from "../../lang/hcl/print/print.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { skippedRevision } from "../../revision/handlers/markers.ts";
@@ -39,33 +40,27 @@ export function buildCircuitChanges(
     ...circuit.calls.map((call) => buildCallChanges(host, call, circuit, build)),
     ...buildHandlerRevisions(host, circuit, build).map((handlers) => ({ handlers })),
   ]);
-  const flat = (part: keyof ModuleTriggerExpressions) =>
-    build.call("flatten", build.tuple(all.flatMap((one) => one[part] ?? [])));
+  const list = (part: keyof ModuleTriggerExpressions) => all.flatMap((one) => one[part] ?? []);
+  const flat = (parts: readonly Expression[]) => build.call("flatten", build.tuple(mergeLoops(parts, build)));
+  // The order does not affect `anytrue`, so all of its loops can become one.
+  const applied = list("applied").sort((a, b) => Number(a.kind === "for") - Number(b.kind === "for"));
   return {
-    revisions: build.call("compact", flat("revisions")),
-    applied: build.call(
-      "anytrue",
-      build.call(
-        "flatten",
-        build.tuple(
-          mergeLoops(
-            all.flatMap((one) => one.applied ?? []),
-            build,
-          ),
-        ),
-      ),
-    ),
-    handlers: build.call("compact", flat("handlers")),
+    revisions: build.call("compact", flat(list("revisions"))),
+    applied: build.call("anytrue", flat(applied)),
+    handlers: build.call("compact", flat(list("handlers"))),
   };
 }
 
-/** Writes the loops over the instances of several steps as one loop. They must all compute the same value. */
+/** Writes adjacent loops that compute the same value from the instances of several steps as one loop. */
 function mergeLoops(parts: readonly Expression[], build: SyntaxNodeBuilder): readonly Expression[] {
-  const loops = parts.filter((part) => part.kind === "for");
-  if (loops.length < 2) return parts;
-  const collection = build.call("concat", ...loops.map((loop) => loop.collection));
-  const others = parts.filter((part) => part.kind !== "for");
-  return [...others, build.dualForm(build.tuple(loops), { ...loops[0]!, collection })];
+  const values = parts.map((part) => (part.kind === "for" ? printExpression(part.value) : undefined));
+  const starts = [...parts.keys()].filter((i) => values[i] === undefined || values[i] !== values[i - 1]);
+  return starts.map((start, i) => {
+    const loops = parts.slice(start, starts[i + 1]).filter((part) => part.kind === "for");
+    if (loops.length < 2) return parts[start]!;
+    const collection = build.call("concat", ...loops.map((loop) => loop.collection));
+    return build.dualForm(build.tuple(loops), { ...loops[0]!, collection });
+  });
 }
 
 /**
