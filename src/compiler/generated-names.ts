@@ -54,6 +54,9 @@ export const instancesLocalName = (resource: string): string => `conn3x_${resour
 /** Returns the name of the generated local value that holds the hosts and logins that a circuit passes to modules. */
 export const moduleHostsLocalName = (circuit: string): string => `conn3x_${circuit}__module_hosts`;
 
+/** Returns the name of the local value in compiled files that holds the condition of each instance of a resource. */
+export const conditionLocalName = (resource: string): string => `conn3x_${resource}_when`;
+
 /** Returns the name of the generated local value that holds the logins of all hosts that `run_on` can name. */
 export const delegationHostsLocalName = (circuit: string): string => `conn3x_${circuit}__run_on_hosts`;
 

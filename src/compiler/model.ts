@@ -53,8 +53,6 @@ export interface Configuration {
    * with per-host arguments hold rewritten syntax trees, in which the override files are already merged.
    */
   readonly original?: Configuration;
-  /** Set if the generated code suits only the calls of one configuration. See `withPrivateCopies`. */
-  readonly isPrivateCopy?: true;
   /** All `moved` blocks, including the ones that were compiled from inside `circuit` blocks. */
   readonly moved: readonly MovedBlock[];
   readonly removed: readonly RemovedBlock[];

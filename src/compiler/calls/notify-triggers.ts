@@ -41,7 +41,11 @@ export function buildCircuitChanges(
     ...buildHandlerRevisions(host, circuit, build).map((handlers) => ({ handlers })),
   ]);
   const list = (part: keyof ModuleTriggerExpressions) => all.flatMap((one) => one[part] ?? []);
-  const flat = (parts: readonly Expression[]) => build.call("flatten", build.tuple(mergeLoops(parts, build)));
+  const flat = (parts: readonly Expression[]) => {
+    const merged = mergeLoops(parts, build);
+    const isOneLoop = merged.length === 1 && parts[0]!.kind === "for";
+    return build.call("flatten", isOneLoop ? merged[0]! : build.tuple(merged));
+  };
   // The order does not affect `anytrue`, so all of its loops can become one.
   const applied = list("applied").sort((a, b) => Number(a.kind === "for") - Number(b.kind === "for"));
   return {

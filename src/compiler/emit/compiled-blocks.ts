@@ -75,9 +75,12 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
   );
   const [firstLocal, ...otherLocals] = (circuit.locals ?? []).map((name) => configuration.locals.get(name)!);
   const isFirstCalled = circuit === configuration.circuits.find(({ isCalled }) => isCalled);
+  const inherited = (
+    isFirstCalled ? [inheritedHostsLocalName, hostNamesLocal, sshSettingsLocal] : []
+  ).flatMap((name) => configuration.locals.get(name) ?? []);
   const blocks = [
     ...(isFirstCalled ? buildInterfaceBlocks(configuration) : []),
-    localsBlock(hosts, ...forCalls),
+    localsBlock(hosts, ...inherited, ...forCalls),
     ...(firstLocal === undefined ? [] : [localsBlock(firstLocal, ...otherLocals)]),
     ...shareLogins(buildMemberBlocks(circuit, configuration), circuit),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
@@ -107,14 +110,9 @@ export const prepareBlock = (block: Block, configuration: Configuration): Block 
     configuration,
   );
 
-/** Returns the generated `variable`, `output` and `locals` blocks that let a module run on its caller's hosts. */
-const buildInterfaceBlocks = ({ variables, outputs, locals }: Configuration): readonly Block[] => [
-  ...[...variables.values(), ...outputs.values()].filter(({ isGenerated }) => isGenerated).map(valueBlock),
-  localsBlock(
-    locals.get(inheritedHostsLocalName)!,
-    ...[hostNamesLocal, sshSettingsLocal].flatMap((name) => locals.get(name) ?? []),
-  ),
-];
+/** Returns the generated `variable` and `output` blocks that let a module run on its caller's hosts. */
+const buildInterfaceBlocks = ({ variables, outputs }: Configuration): readonly Block[] =>
+  [...variables.values(), ...outputs.values()].filter(({ isGenerated }) => isGenerated).map(valueBlock);
 
 function buildMemberBlocks(circuit: Circuit, configuration: Configuration): readonly Block[] {
   const { resources, calls } = configuration.beforeOverrides ?? {

@@ -28,6 +28,7 @@ import { forEachLocalName, instancesLocalName, itemsLocalName } from "../generat
 import { type ExpressionReplacer, rewriteExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Configuration, Resource } from "../model.ts";
+import { nameCondition } from "./name-condition.ts";
 
 /** The arguments that accept only direct references. */
 const staticArguments = ["depends_on", "replace_triggered_by", "ignore_changes"];
@@ -96,11 +97,9 @@ export function referToLoopLocals(
       return unchanged.includes(item.name) ? item : { ...item, expression: rewrite(item.expression) };
     }),
   });
-  return {
-    ...resource,
-    forEach: resource.forEach && rewrite(resource.forEach),
-    body: rewriteArguments(resource.body),
-  };
+  const forEach = resource.forEach && rewrite(resource.forEach);
+  const body = forEach ? nameCondition(resource, items ?? forEach, hoist) : resource.body;
+  return { ...resource, forEach, body: rewriteArguments(body) };
 }
 
 /** Builds a map from the key of each instance to the step's own key. */

@@ -120,7 +120,7 @@ const withHost = (expression: Expression, { object, name }: HostReference): Expr
   replaceIterator(expression, "each", { key: name, value: object });
 
 /** Replaces the references to an iterator, such as `each.value`, with the given expressions. */
-const replaceIterator = (expression: Expression, iterator: string, attributes: Settings): Expression =>
+export const replaceIterator = (expression: Expression, iterator: string, attributes: Settings): Expression =>
   rewriteExpression(expression, (node, bound) => {
     const isIterator = (one: Expression) =>
       one.kind === "variable" && one.name === iterator && !bound.has(iterator);

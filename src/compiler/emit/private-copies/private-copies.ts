@@ -41,9 +41,7 @@ function copyCalledModules(caller: Configuration): Configuration {
       ([name, { isGenerated }]) =>
         !isGenerated || calls.some((call) => isUsed(caller, "module", call.name, name)),
     );
-    const copy = withoutUnusedVariables(
-      copyCalledModules({ ...folded, outputs: new Map(outputs), isPrivateCopy: true }),
-    );
+    const copy = withoutUnusedVariables(copyCalledModules({ ...folded, outputs: new Map(outputs) }));
     for (const call of calls) modules.set(call.name, redirectCall(call, copy));
   }
   const { beforeOverrides } = caller;
