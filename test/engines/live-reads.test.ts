@@ -197,6 +197,33 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     },
   );
 
+  test.for(["driven", "plain"] as const)(
+    "%s: keeps a result with known_in_plan while the address of the same machine is unknown",
+    async (runner) => {
+      const { apply, read, write, expectEmptyPlan } = openProject(engine, runner);
+      const text = (address: string, file: string) =>
+        circuit(
+          step("found", "read_file", `path = ${at(file)}\nknown_in_plan = true`) +
+            step(
+              "copy",
+              "file",
+              `path = ${at("copy")}\ncontent = step.found.content`,
+              "notify = [handler.note]",
+            ) +
+            handler,
+          `resource "terraform_data" "machine" { input = "${address}" }`,
+        ).replace('a = "a"', 'a = { address = terraform_data.machine.output, host_id = "i-1" }');
+      write("first", "one");
+      write("second", "two");
+      await apply(text("a", "first"));
+      await apply(text("b", "first"));
+      expect(read("log")).toBe("handler\n");
+      await apply(text("c", "second"));
+      expect([read("copy"), read("log")]).toEqual(["two", "handler\nhandler\n"]);
+      await expectEmptyPlan();
+    },
+  );
+
   test("runs a command whenever a read finds its path missing", async () => {
     const { apply, read, path, expectEmptyPlan } = openProject(engine, "embedded");
     const text = circuit(

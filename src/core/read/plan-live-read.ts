@@ -2,6 +2,7 @@
 
 import { posix } from "node:path";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { compareHostIds, getSshBlock } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { HostChanges } from "../../model/changes.ts";
 import { pathKey } from "../../model/key.ts";
@@ -16,7 +17,9 @@ import {
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { decideDelete } from "../../revision/decide-instance-action.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isUpToDate, upToDate } from "../../revision/forecast.ts";
+import type { Decision } from "../../revision/plan-decision.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -84,17 +87,24 @@ async function obtainResults(
   request: PlanRequest,
   { planned, decision }: PlannedValuesAndAction,
 ): Promise<PlannedResults> {
-  const { config, priorPrivate, unsettled } = request;
-  if (!isWhollyKnown(config)) return { diagnostics: [] };
+  const { prior, config, priorPrivate, unsettled } = request;
+  const stored = decodePrivate(kind.schema, priorPrivate);
+  const isSettled = !unsettled && !stored.unsettled;
   const isPinned = getFields(config)!.get("known_in_plan")!.data === true;
+  // The plan during the apply takes this path too, so that it returns the same results once the address is known.
+  if (isPinned && isSettled && !stored.unread && changesOnlyLogin(request, decision)) {
+    const refreshed = kind.liveRead.results.map((name) => [name, getFields(prior)!.get(name)!] as const);
+    const object = objectValue(new Map([...getFields(planned)!, ...refreshed]));
+    return { object: withValues(object, ["outdated"], unknownValue), diagnostics: [] };
+  }
+  if (!isWhollyKnown(config)) return { diagnostics: [] };
   const { changes, isAssumed } = collectEarlierChanges(context, request);
-  const read = toApply({ type: kind.type, decision, before: request.prior, after: planned });
+  const read = toApply({ type: kind.type, decision, before: prior, after: planned });
   const mayChange = (object: Value) =>
     (
       kind.liveRead.listWatchedPaths(plainObject(object))?.map((path) => pathKey(posix.resolve(path))) ?? [[]]
     ).some((key) => changes.changesBefore(read, key) !== "no");
-  const isCurrent =
-    decision.action === "none" && !unsettled && !decodePrivate(kind.schema, priorPrivate).unsettled;
+  const isCurrent = decision.action === "none" && isSettled;
   // OpenTofu and Terraform plan again during the apply, and would reject a result that has changed in between.
   const isDeferred = !isCurrent && context.engine !== "embedded";
   if (!isPinned && (isDeferred || mayChange(withValues(planned, kind.liveRead.results, nullValue))))
@@ -109,6 +119,12 @@ async function obtainResults(
     ? { ...found, object: withValues(found.object, ["outdated"], unknownValue) }
     : found;
 }
+
+/** Checks whether an update only changes the login, and `host_id` confirms that the machine is the same (rule C3). */
+const changesOnlyLogin = ({ prior, config }: PlanRequest, { action, reasons }: Decision): boolean =>
+  action === "update" &&
+  compareHostIds(getSshBlock(prior), getSshBlock(config)) === "same" &&
+  reasons.every(({ paths }) => paths?.every((path) => getRootName(path) === "ssh"));
 
 /**
  * Returns the changes that precede a read. The handlers and commands that `-adopt` is expected to record are left out if
