@@ -55,10 +55,10 @@ circuit "node_exporter" {
 
   # The service fails if it starts before the address of a tunnel or a bridge exists. The + lifts the unit's sandbox.
   step "wait_at_boot" {
-    for_each = toset(length(local.addresses) > 0 ? ["addresses"] : [])
+    when = length(local.addresses) > 0
     systemd_unit {
       name    = "prometheus-node-exporter.service"
-      drop_in = each.key
+      drop_in = "addresses"
       content = <<-EOT
         [Service]
         ${join("\n", formatlist("ExecStartPre=-+timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}

@@ -223,39 +223,41 @@ circuit "postgresql" {
   }
 
   step "address_tools" {
-    for_each   = toset(length(local.addresses) > 0 ? ["iproute2"] : [])
+    when       = length(local.addresses) > 0
     depends_on = [handler.reload, handler.restart_if_needed]
     package {
-      name = each.key
+      name = "iproute2"
     }
   }
 
+  # The keys are positions, because an address may be known only after apply.
   step "socket" {
-    for_each = toset(local.addresses)
+    for_each = { for index, address in var.listen : index => address }
+    when     = contains(local.addresses, each.value)
     custom {
-      name = "${local.unit} on ${each.key}"
+      name = "${local.unit} on ${each.value}"
       cwd  = "/"
       want = "listening on port ${var.port}"
       # Without restart, a changed address or port is allowed to wait for the next manual restart.
       read   = <<-EOT
-        ss -Hltn src '[${each.key}]' 2>/dev/null | grep -q ':${var.port} ' ||
+        ss -Hltn src '[${each.value}]' 2>/dev/null | grep -q ':${var.port} ' ||
           %{if !var.restart}${local.query} "SELECT 1 FROM pg_settings WHERE pending_restart AND name IN ('listen_addresses', 'port')" 2>/dev/null | grep -q . || %{endif}{ echo not listening; exit; }
         echo listening on port ${var.port}
       EOT
       update = <<-EOT
-        ip -o address show to ${each.key} | grep -q . ||
-          { echo "The host has no address ${each.key}. Create its interface before this module, or remove it from listen." >&2; exit 1; }
-        ${var.restart ? "systemctl restart ${local.unit}" : "echo 'PostgreSQL does not listen on ${each.key}. Restart ${local.unit}.' >&2; exit 1"}
+        ip -o address show to ${each.value} | grep -q . ||
+          { echo "The host has no address ${each.value}. Create its interface before this module, or remove it from listen." >&2; exit 1; }
+        ${var.restart ? "systemctl restart ${local.unit}" : "echo 'PostgreSQL does not listen on ${each.value}. Restart ${local.unit}.' >&2; exit 1"}
       EOT
     }
   }
 
   # If an address does not appear within a minute, the server starts without it, and the next plan shows that.
   step "wait_at_boot" {
-    for_each = toset(length(local.addresses) > 0 ? ["addresses"] : [])
+    when = length(local.addresses) > 0
     systemd_unit {
       name    = "${local.unit}.service"
-      drop_in = each.key
+      drop_in = "addresses"
       content = <<-EOT
         [Service]
         ${join("\n", formatlist("ExecStartPre=-timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}
