@@ -4,14 +4,17 @@ locals {
   # Podman's DNS server runs on the host, so the queries of containers are incoming connections.
   dns = [for protocol in ["tcp", "udp"] : { ports = [53], protocol = protocol, from = var.container_subnets }]
 
+  sources = merge(var.sources, { anywhere = null })
+
   # Rules are keyed by port, protocol and source, so renaming an entry has no effect and entries can overlap.
+  # With lookup, one unknown address would make the source of every rule unknown.
   rules = merge(flatten([
     for rule in flatten([local.ssh, local.dns, values(var.allow)]) : [
       for port in rule.ports : {
         for from in rule.from : "${port}/${rule.protocol} from ${from}" => {
           port     = tostring(port)
           protocol = rule.protocol
-          source   = from == "anywhere" ? null : from
+          source   = contains(keys(local.sources), from) ? local.sources[from] : from
         }
       }
     ]
@@ -44,7 +47,7 @@ circuit "firewall" {
     for_each = var.block
     firewall_rule {
       backend = var.backend
-      source  = each.key
+      source  = contains(keys(var.sources), each.key) ? var.sources[each.key] : each.key
       action  = "deny"
     }
     on_remove = var.on_remove == "keep" ? "delete" : null

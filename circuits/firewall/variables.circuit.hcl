@@ -3,7 +3,7 @@ variable "allow" {
   type = map(object({
     ports    = set(string) # 443, or "8000-8100"
     protocol = optional(string, "tcp")
-    from     = set(string) # addresses, networks or "anywhere"
+    from     = set(string) # addresses, networks, names in sources or "anywhere"
   }))
   default  = {}
   nullable = false
@@ -16,6 +16,19 @@ variable "allow" {
   validation {
     condition     = alltrue([for rule in var.allow : contains(["tcp", "udp"], rule.protocol)])
     error_message = "The protocol must be \"tcp\" or \"udp\"."
+  }
+}
+
+variable "sources" {
+  description = "Addresses and networks keyed by a name, which you can use in their place in the other variables. An address that is known only after apply needs a name."
+  type        = map(string)
+  default     = {}
+  nullable    = false
+
+  # A rule without a source would match every address.
+  validation {
+    condition     = alltrue([for name, source in var.sources : name != "anywhere" && source != null && source != ""])
+    error_message = "Each source must have an address or a network, and must not be named \"anywhere\"."
   }
 }
 

@@ -39,6 +39,25 @@ run "merges_overlapping_entries" {
   }
 }
 
+run "resolves_named_sources" {
+  variables {
+    sources  = { app = "10.0.1.5", scanner = "203.0.113.0/24" }
+    ssh_from = ["app", "10.0.1.6"]
+    block    = ["scanner"]
+  }
+  assert {
+    condition     = step.allow["22/tcp from app"].source == "10.0.1.5" && step.allow["22/tcp from 10.0.1.6"].source == "10.0.1.6" && step.block["scanner"].source == "203.0.113.0/24"
+    error_message = "A rule must be keyed by the name of its source, and must match its address."
+  }
+}
+
+run "rejects_a_source_without_an_address" {
+  variables {
+    sources = { app = null }
+  }
+  expect_failures = [var.sources]
+}
+
 run "lets_containers_resolve_names" {
   variables {
     container_subnets = ["10.89.0.0/16"]
