@@ -32,7 +32,8 @@ circuit "wireguard" {
       ${peer.endpoint == null ? "# No endpoint" : "Endpoint = ${peer.endpoint}\nPersistentKeepalive = 25"}
     EOT
     ]
-    endpoint = coalesce(var.endpoint, host.address)
+    address  = lookup(var.addresses, host.name, var.address == null ? "" : var.address)
+    endpoint = coalesce(lookup(var.endpoints, host.name, var.endpoint), host.address)
   }
 
   step "supported" {
@@ -43,6 +44,10 @@ circuit "wireguard" {
       precondition {
         condition     = host.facts.os.family == "debian"
         error_message = "This module only supports Debian and Debian-based distributions."
+      }
+      precondition {
+        condition     = local.address != ""
+        error_message = "The host ${host.name} has no address in the mesh. Set address, or add the host to addresses."
       }
     }
   }
@@ -73,7 +78,7 @@ circuit "wireguard" {
     query {
       run = "wg pubkey <${step.key.creates}"
       environment = {
-        ADDRESS  = var.address
+        ADDRESS  = local.address
         ENDPOINT = "${strcontains(local.endpoint, ":") ? "[${local.endpoint}]" : local.endpoint}:${var.port}"
       }
     }
@@ -86,10 +91,11 @@ circuit "wireguard" {
     }
   }
 
+  # Terraform has no cidrcontains.
   step "addresses" {
     assert {
-      condition = length(setunion(values(local.addresses), [split("/", var.address)[0]])) > length(local.peers) && alltrue([for address in local.addresses : try(cidrcontains(var.address, address), false)])
-      message   = "Each host and peer needs its own address in the network of ${var.address}."
+      condition = length(setunion(values(local.addresses), [split("/", local.address)[0]])) > length(local.peers) && alltrue([for address in local.addresses : try(cidrhost("${address}/${split("/", local.address)[1]}", 0) == cidrhost(local.address, 0), false)])
+      message   = "Each host and peer needs its own address in the network of ${local.address}."
     }
   }
 
@@ -112,7 +118,7 @@ circuit "wireguard" {
       content = <<-EOT
         # Managed by Conn3x: changes by hand are reverted.
         [Interface]
-        Address = ${var.address}
+        Address = ${local.address}
         MTU = ${var.mtu}
         PostUp = ${local.sync}
       EOT

@@ -1,11 +1,23 @@
 variable "address" {
   description = "This host's address in the mesh with the network's prefix length, such as 10.8.0.1/24. It must differ between hosts."
   type        = string
+  default     = null
+
+  validation {
+    condition     = var.address == null || can(cidrhost(var.address, 0))
+    error_message = "The address must include a prefix length, such as 10.8.0.1/24."
+  }
+}
+
+variable "addresses" {
+  description = "The address of each host, keyed by host name. Use it instead of address in a .tf file, where all hosts share the arguments."
+  type        = map(string)
+  default     = {}
   nullable    = false
 
   validation {
-    condition     = can(cidrhost(var.address, 0))
-    error_message = "The address must include a prefix length, such as 10.8.0.1/24."
+    condition     = alltrue([for address in var.addresses : can(cidrhost(address, 0))])
+    error_message = "Each address must include a prefix length, such as 10.8.0.1/24."
   }
 }
 
@@ -17,6 +29,18 @@ variable "endpoint" {
   validation {
     condition     = var.endpoint == null || can(regex("^([\\w.-]+|[0-9a-fA-F]*(:[0-9a-fA-F]*){2,})$", var.endpoint))
     error_message = "The endpoint must be an IP address or a DNS name, without a port."
+  }
+}
+
+variable "endpoints" {
+  description = "The endpoint of each host, keyed by host name. An entry takes precedence over endpoint."
+  type        = map(string)
+  default     = {}
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for endpoint in var.endpoints : can(regex("^([\\w.-]+|[0-9a-fA-F]*(:[0-9a-fA-F]*){2,})$", endpoint))])
+    error_message = "Each endpoint must be an IP address or a DNS name, without a port."
   }
 }
 

@@ -58,6 +58,27 @@ run "brackets_an_ipv6_endpoint" {
   }
 }
 
+run "takes_addresses_and_endpoints_by_host_name" {
+  hosts = ["debian"]
+  variables {
+    addresses = { debian = "fd00::1/64" }
+    endpoints = { debian = "vpn.example.org" }
+    peers     = { laptop = { public_key = "CCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCA=", address = "fd00::9" } }
+  }
+  assert {
+    condition     = strcontains(step.interface.content, "Address = fd00::1/64\n") && step.member.environment.ENDPOINT == "vpn.example.org:51820"
+    error_message = "The host must use its own entries."
+  }
+}
+
+run "rejects_a_host_without_an_address" {
+  hosts = ["debian"]
+  variables {
+    address = null
+  }
+  expect_failures = [step.supported]
+}
+
 run "rejects_hosts_with_the_same_address" {
   hosts           = ["debian", "twin"]
   expect_failures = [step.addresses]

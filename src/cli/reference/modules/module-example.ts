@@ -34,7 +34,7 @@ const exampleArguments: Readonly<Record<string, string>> = {
   sshd: 'allow_users = ["deploy"]',
   unattended_upgrades: 'reboot_windows = [{ start = "Thu 04:00" }]',
   users_baseline: 'cron_users = ["deploy"]',
-  wireguard: 'address = "10.8.0.1/24"',
+  wireguard: 'addresses = { web1 = "10.8.0.1/24" }',
   worker: `archive = var.archive
     worker_archive = var.worker_archive
     zones = ["dmz"]
