@@ -5,15 +5,20 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { buildModulePackage } from "../../../src/cli/reference/modules/module-package.ts";
 import { readyMadeNames } from "../../../src/compiler/index.ts";
+import { SourceFile } from "../../../src/diagnostics/source.ts";
+import { parseFile } from "../../../src/lang/hcl/parse/parse.ts";
 import type { Program } from "../../support/program.ts";
 import { reusedProgram as program } from "../../support/program.ts";
+import { buildModuleCalls } from "../../support/registry/module-calls.ts";
 import { readModuleGuideFile } from "../../support/registry/module-guide.ts";
 import { findEngines, withTitles } from "../engine.ts";
 import { createMirror, openWorkspace } from "../workspace.ts";
 
 let root: string;
 let mirror: string;
+let published: Readonly<Record<string, string>>;
 beforeAll(async () => {
+  published = Object.fromEntries(await buildModulePackage("0.1.0"));
   const provider = await bundleProvider("provider/main.ts");
   root = provider.directory;
   mirror = createMirror(join(root, "mirror"), provider.program);
@@ -74,6 +79,14 @@ output "site" {
 const twoHosts = (first: string, second: string) =>
   `{ a = ${first}, b = { address = ${second}, retries = 2, transport = null, groups = ["web"], vars = { text = "own" } } }`;
 
+/** Lists the functions that are called in a syntax tree, without type constraints such as `map(string)`. */
+function listCalledFunctions(node: unknown): readonly string[] {
+  if (typeof node !== "object" || node === null || node instanceof SourceFile) return [];
+  if ("name" in node && node.name === "type") return [];
+  const own = "kind" in node && node.kind === "call" && "name" in node ? [String(node.name)] : [];
+  return [...own, ...Object.values(node).flatMap(listCalledFunctions)];
+}
+
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
   function open(files: Readonly<Record<string, string>>) {
     const workspace = openWorkspace({ engine, files, provider: { mirror } });
@@ -93,19 +106,44 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
 
   test("validates every published module through its example", async () => {
     const calls = (await readyMadeNames()).map((name) => [name, `./examples/${name}`] as const);
-    const files = Object.fromEntries(await buildModulePackage("0.1.0"));
     const listInputs = (name: string) =>
-      [...files[`examples/${name}/main.tf`]!.matchAll(/^variable "(\w+)"/gm)].map(([, one]) => [
+      [...published[`examples/${name}/main.tf`]!.matchAll(/^variable "(\w+)"/gm)].map(([, one]) => [
         one,
         "${var.any}",
       ]);
     const module = Object.fromEntries(
       calls.map(([name, source]) => [name, { source, ...Object.fromEntries(listInputs(name)) }]),
     );
-    const { run } = open({ ...files, "all.tf.json": JSON.stringify({ variable: { any: {} }, module }) });
+    const { run } = open({ ...published, "all.tf.json": JSON.stringify({ variable: { any: {} }, module }) });
     await run("fmt", "-check", "-diff", "-recursive");
     await run("init");
     expect(await run("validate")).toContain("The configuration is valid.");
+  });
+
+  // A plan cannot show this, because `try` and `can` hide a missing function.
+  test("has every function that the published modules call", async () => {
+    const { stdout } = await open({}).workspace.run(["metadata", "functions", "-json"]);
+    const available = JSON.parse(stdout).function_signatures;
+    const called = Object.entries(published)
+      .filter(([name]) => name.endsWith(".tf"))
+      .flatMap(([name, text]) => listCalledFunctions(parseFile(new SourceFile(name, text)).body));
+    expect(called).toContain("cidrhost");
+    expect(called.filter((name) => !(name in available || name.startsWith("provider::conn3x::")))).toEqual(
+      [],
+    );
+  });
+
+  test("plans every published module for two hosts with unknown addresses", async () => {
+    const { run } = open({
+      ...published,
+      ...(await buildModuleCalls("terraform_data.machine[0].id", "terraform_data.machine[1].id")),
+      "main.tf": 'resource "terraform_data" "machine" {\ncount = 2\n}\n',
+    });
+    await run("init");
+    const plan = await run("plan");
+    for (const name of await readyMadeNames())
+      expect(plan).toMatch(new RegExp(`# module\\.${name}\\..*"web2`));
+    expect(plan).toMatch(/source += "192\.0\.2\.0\/24"/);
   });
 
   test("tests the guide's module with a mock provider", async () => {
