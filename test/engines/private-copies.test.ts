@@ -111,6 +111,15 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     expect(await planEdit()).toEqual(expected);
   });
 
+  test("updates the compiled files that a module already has", async () => {
+    const workspace = open(engine, listFiles(calls.slice(0, 1)));
+    await compile(workspace, "general");
+    workspace.write("m0/main.circuit.hcl", `# Edited.\n${outer}`);
+    await compile(workspace, "private");
+    const own = readFileSync(join(workspace.directory, "m0/main.circuit.tf"), "utf8");
+    expect(own).toMatch(/# Edited\..*variable "hosts"/s);
+  });
+
   test("omits the unused interface, and stops the plan if the module gains a file", async () => {
     const workspace = open(engine, listFiles(calls.slice(0, 1)));
     await compile(workspace, "private");

@@ -2,11 +2,13 @@
  * @module Generates the files for a configuration and all of its local modules. Each directory receives its own
  * generated files.
  */
+import { existsSync } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import type { Configuration } from "../model.ts";
 import { findPackageChecksum } from "../packages/locate-module.ts";
 import { collectConfigurations } from "../source/collect-configurations.ts";
 import { findDeclaredProviderSource } from "../source/provider-requirement.ts";
+import { getOutputName } from "./compiled-blocks.ts";
 import type { EmitOptions } from "./emit-options.ts";
 import { withPrivateCopies } from "./private-copies/private-copies.ts";
 
@@ -35,7 +37,11 @@ export function emitTree(
   outputRoot = configuration.directory,
 ): readonly GeneratedFilesInDirectory[] {
   const providerSource = findDeclaredProviderSource(configuration);
-  return collectConfigurations(withPrivateCopies(configuration)).map((one) => {
+  const used = collectConfigurations(withPrivateCopies(configuration));
+  // Other configurations may call a module that has its own compiled files, so those must not become outdated.
+  const originals = used.flatMap(({ original }) => (original && isCompiledInPlace(original) ? original : []));
+  const inPlace = outputRoot === configuration.directory ? originals.flatMap(collectConfigurations) : [];
+  return [...new Set([...used, ...inPlace])].map((one) => {
     const directory = relative(configuration.directory, one.directory);
     // The sources of a ready-made module are part of the Conn3x installation, which OpenTofu cannot locate.
     const written = (one.original ?? one).directory;
@@ -45,3 +51,10 @@ export function emitTree(
     return { directory, outputs: emit(one, { providerSource, sourceDirectory, packageChecksum }) };
   });
 }
+
+const isCompiledInPlace = ({ sources, directory }: Configuration): boolean =>
+  sources.some(
+    (source) =>
+      relative(directory, dirname(source.file.name)) === "" &&
+      (["hcl", "json"] as const).some((format) => existsSync(join(directory, getOutputName(source, format)))),
+  );

@@ -88,7 +88,7 @@ function listChanges(root: string, module: string, source: string, checksum: str
   return isShipped ? [] : [`${show(name)} was deleted`, ...added];
 }
 
-/** Returns the hand-written OpenTofu files that are missing in the private copy of a module, which must have them all. */
+/** Returns the hand-written OpenTofu files that are missing from the private copy of a module, which must have them all. */
 const listUncopiedFiles = (names: readonly string[], copy: string): readonly string[] =>
   names.filter(
     (name) =>

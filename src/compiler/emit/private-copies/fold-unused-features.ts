@@ -69,9 +69,9 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     const build = buildAt(node);
     switch (node.kind) {
       case "attributeAccess":
-        if (!features.isRestoredByCaller && startsWith(node, callVariable, "restored_by"))
+        if (!features.isRestoredByCaller && refersToVariable(node, callVariable, "restored_by"))
           return toConstant(build.nullValue());
-        if (!features.notifiesCaller && startsWith(node, callVariable, "notifies"))
+        if (!features.notifiesCaller && refersToVariable(node, callVariable, "notifies"))
           return toConstant(build.keyword(false));
         return node;
       case "binary": {
@@ -103,15 +103,20 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     }
     if (second === undefined) return undefined;
     if (call.name === "coalesce") {
-      if (startsWith(first, callVariable, "path")) return first;
+      if (refersToVariable(first, callVariable, "path")) return first;
       return constants.has(first) && isKeyword(first, null) ? toConstant(second) : undefined;
     }
     if (call.name !== "try") return undefined;
     if (constants.has(first)) return first;
-    if (!features.hasCondition && startsWith(first, whenVariable)) return toConstant(second);
-    if (!features.isNotified && startsWith(first, notifyVariable)) return toConstant(second);
+    if (!features.hasCondition && refersToVariable(first, whenVariable)) return toConstant(second);
+    if (!features.isNotified && refersToVariable(first, notifyVariable)) return toConstant(second);
     // The first argument of the guard from `buildForEachFallback` either fails or is true.
-    return constants.has(second) && isKeyword(second, true) ? second : undefined;
+    return first.kind === "binary" &&
+      first.operator === ">=" &&
+      constants.has(second) &&
+      isKeyword(second, true)
+      ? second
+      : undefined;
   }
 
   const fold = (node: Expression): Expression =>
@@ -122,7 +127,7 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
 }
 
 /** Checks whether an expression refers to the given variable or attribute of a variable, or to a part of it. */
-function startsWith(node: Expression, ...path: readonly string[]): boolean {
+function refersToVariable(node: Expression, ...path: readonly string[]): boolean {
   const names = listNames(node);
   return ["var", ...path].every((name, at) => names[at] === name);
 }

@@ -82,7 +82,7 @@ function withoutUnusedVariables(module: Configuration): Configuration {
   const [variables, locals] = [new Map(module.variables), new Map(module.locals)];
   for (const { name, isGenerated } of module.variables.values())
     if (isGenerated && !isUsed(module, "var", name)) variables.delete(name);
-  // Only the validations of these two variables use the list.
+  // Only the validations of these two variables use the list of SSH settings.
   if (!variables.has("hosts") && !variables.has("ssh")) locals.delete(sshSettingsLocal);
   const call = variables.get(callVariable);
   if (call !== undefined) variables.set(callVariable, { ...call, default: undefined });
