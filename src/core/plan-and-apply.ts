@@ -28,9 +28,13 @@ export function planInstance(context: ProviderContext, request: PlanRequest): Pr
       ? checking.then((response) => planDisabling(context, request, response))
       : checking;
   if (context.engine === "embedded") return planning;
-  return planning.then((response) => {
+  return planning.then(async (response) => {
     if (!isNull(request.config)) context.walk.removals.recordPlanned(request.prior, response.planned);
-    return prependDiagnostics(warnAboutAddressChange(context, request), response);
+    // An external engine refreshes at the stored address, so only the plan shows that an address is still configured.
+    const session = findSession(context, getSshBlock(request.config));
+    const duplicate =
+      session && context.machines.isIdentified(session) && (await context.machines.register(session));
+    return prependDiagnostics(warnAboutAddressChange(context, request).concat(duplicate || []), response);
   });
 }
 

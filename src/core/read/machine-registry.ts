@@ -47,9 +47,12 @@ export interface MachineRegistry {
   /**
    * Combines {@link register} and {@link getId} for a refresh, and checks that the host is reachable. That check is
    * needed for steps that read nothing else, such as a command without `unless` or `only_if`.
+   * @param isConfigured false for an address from the state, which is not registered because the host may have left it
    * @throws HostError if the host is down
    */
-  identify(session: ReadOnlySession): Promise<IdentifiedMachine>;
+  identify(session: ReadOnlySession, isConfigured: boolean): Promise<IdentifiedMachine>;
+  /** Checks whether the machine has reported its identity in this session. */
+  isIdentified(session: ReadOnlySession): boolean;
   /** Reads the machine ID, and returns the error if the host is down. Returns undefined if the host is reachable. */
   findConnectionFailure(session: ReadOnlySession): Promise<HostError | undefined>;
   /** Records that a session has failed during planning, so that its host is not retried for every instance. */
@@ -137,9 +140,10 @@ export function createMachineRegistry(): MachineRegistry {
     getChangeRecords: (session) => latest.get(session)?.changeRecords ?? noChangeRecords,
     getRestoreMarkers: (session) => latest.get(session)?.restoreMarkers ?? [],
     forget: (session) => void identities.delete(session),
-    identify(session) {
+    isIdentified: (session) => latest.has(session),
+    identify(session, isConfigured) {
       const identified = failIfDown(getIdentity(session));
-      if (registered.has(session)) return identified;
+      if (!isConfigured || registered.has(session)) return identified;
       return Promise.all([identified, register(session)]).then(([{ machine }, warning]) => ({
         machine,
         warning,

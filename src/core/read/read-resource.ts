@@ -152,7 +152,7 @@ function startRead(context: ProviderContext, kind: StepKind, request: ReadReques
   const cached = findCachedRead(context.cache(kind).reads, kind, applied);
   const pending = Promise.all([
     readChecked(context, session, kind, cached.object, "refresh"),
-    context.machines.identify(session),
+    context.machines.identify(session, context.engine === "embedded" && request.login !== undefined),
   ]);
   return { context, kind, request, why, data, applied, session, cached, pending };
 }
