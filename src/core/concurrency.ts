@@ -31,22 +31,31 @@ export interface KeyedMutex {
   /**
    * Runs `work` while holding the locks for all given keys. The locks are acquired together, so two callers cannot
    * deadlock.
+   * @param shared further keys, which other callers may hold at the same time if they also share them
    */
-  withLock<T>(keys: string | readonly string[], work: () => Promise<T>): Promise<T>;
+  withLock<T>(
+    keys: string | readonly string[],
+    work: () => Promise<T>,
+    shared?: readonly string[],
+  ): Promise<T>;
 }
 
 export function createKeyedMutex(): KeyedMutex {
-  /** For each key, a promise that resolves when all work queued under that key has finished. */
-  const last = new Map<string, Promise<unknown>>();
+  /** For each key, the promises that resolve when all of its queued work, or only the exclusive work, has finished. */
+  const queues = new Map<string, { all: Promise<unknown>; exclusive: Promise<unknown> | undefined }>();
   return {
-    withLock(keyOrKeys, work) {
-      const keys = [keyOrKeys].flat();
-      const result = Promise.all(keys.map((key) => last.get(key))).then(work);
-      const released = result.catch(() => undefined);
-      for (const key of keys) last.set(key, released);
-      released.then(() => {
-        for (const key of keys) if (last.get(key) === released) last.delete(key);
-      });
+    withLock(keyOrKeys, work, shared = []) {
+      const keys = new Set([keyOrKeys].flat());
+      const held = [...new Set([...keys, ...shared])];
+      const earlier = held.map((key) => queues.get(key)?.[keys.has(key) ? "all" : "exclusive"]);
+      const result = Promise.all(earlier).then(work);
+      for (const key of held) {
+        const before = queues.get(key);
+        const all: Promise<unknown> = Promise.allSettled([before?.all, result]).then(
+          () => queues.get(key)?.all === all && queues.delete(key),
+        );
+        queues.set(key, { all, exclusive: keys.has(key) ? all : before?.exclusive });
+      }
       return result;
     },
   };

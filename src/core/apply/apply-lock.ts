@@ -4,9 +4,12 @@
  */
 
 import { getHostIdentity } from "../../host/login/index.ts";
+import type { Claim } from "../../model/claim.ts";
+import { getKeyPath } from "../../model/key.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
-import { removeExtraSlashes } from "../../values/host-path.ts";
+import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { selectPathClaims } from "../ownership/created-directories.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 
 /**
@@ -19,4 +22,22 @@ export function lockKey({ context, session, kind }: StepScope, object: PlainObje
   // Use the canonical path, because symbolic links can give one file several paths.
   const host = getHostIdentity(session);
   return `${host} ${removeExtraSlashes(context.names.resolve(host, key))}`;
+}
+
+/**
+ * Runs `work` with the locks of some steps on one host. A step that has a lock also locks the paths that it writes, and
+ * shares the locks of their parents, which it may create or remove. It therefore never overlaps with the step that
+ * manages such a parent, but still does with other steps in the same directory.
+ */
+export function withStepLocks<T>(
+  steps: readonly (readonly [scope: StepScope, object: PlainObject, claims: readonly Claim[]])[],
+  work: () => Promise<T>,
+): Promise<T> {
+  const [{ context, session }] = steps[0]!;
+  const paths = steps
+    .flatMap(([{ kind }, , claims]) => (kind.occupies.lock ? selectPathClaims(claims) : []))
+    .flatMap(({ key, role }) => (role === "needs" ? [] : getKeyPath(key)!));
+  const toKey = (path: string) => `${getHostIdentity(session)} ${path}`;
+  const keys = [...steps.flatMap(([scope, object]) => lockKey(scope, object) ?? []), ...paths.map(toKey)];
+  return context.locks.withLock(keys, work, paths.flatMap(withAncestors).map(toKey));
 }

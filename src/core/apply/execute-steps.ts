@@ -4,9 +4,10 @@
  */
 
 import { settle, unwrapSettled } from "../concurrency.ts";
+import { takeOverDirectory } from "../ownership/hand-over.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
 import { recordLeftVersions } from "../restore/save-old-versions.ts";
-import { lockKey } from "./apply-lock.ts";
+import { withStepLocks } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
@@ -38,8 +39,8 @@ export function executeSteps(
   listener: StepBatchListener,
 ): Promise<void> {
   const first = steps[0]!;
-  const keys = steps.flatMap((step) => lockKey(step, step.desired) ?? []);
-  return first.context.locks.withLock(keys, async () => {
+  const locked = steps.map((step) => [step, step.desired, step.listClaims()] as const);
+  return withStepLocks(locked, async () => {
     const prepared = await settle(prepare());
     if (prepared.status === "fulfilled") return prepared.value && applyStrategy(prepared.value, listener);
     if (await listener.begin(1)) listener.ended(0, await buildStepFailure(first, prepared.reason));
@@ -73,7 +74,9 @@ async function finishStep(
   outcome: PromiseSettledResult<ConvergeResult>,
 ): Promise<ApplyResponse> {
   try {
-    return await buildStepResponse(step, unwrapSettled(outcome));
+    const response = await buildStepResponse(step, unwrapSettled(outcome));
+    await takeOverDirectory(step);
+    return response;
   } catch (error) {
     await recordLeftVersions(step, error);
     return await buildStepFailure(step, error);

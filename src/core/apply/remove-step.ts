@@ -35,10 +35,10 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import { applyDiagnostic } from "../operations/partial-failure.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
-import { removeUnusedDirectories } from "../ownership/created-directories.ts";
+import { releaseDirectories, removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
-import { recordGone } from "../ownership/step-scope.ts";
+import { listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
 import { recordLeftVersions } from "../restore/save-old-versions.ts";
@@ -47,7 +47,7 @@ import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { lockKey } from "./apply-lock.ts";
+import { withStepLocks } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { repeatOnConflict } from "./repeat-on-conflict.ts";
@@ -156,7 +156,7 @@ async function removeObject(
       ...{ session, kind, prior, data, progress, action: "remove", changeRecord: undefined },
     };
     const left = await withHandOver(scope, request.prior, data.created, () =>
-      context.locks.withLock(lockKey(removal, prior) ?? [], () =>
+      withStepLocks([[removal, prior, listClaimsOnHost(scope, request.prior)]], () =>
         repeatOnConflict(context.stopping, () => removeLocked(removal)),
       ),
     );
@@ -209,6 +209,7 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
   const hasWaited = await waitForEarlierCommands(session, first, progress);
   const operations = hasWaited ? await decide() : first;
   recordGone(scope, request.prior, data, "deleted");
+  releaseDirectories(scope, request.prior, data);
   const cleanup = removeUnusedDirectories(scope, request.prior, data);
   // An automatic rollback restores files into their directories, which must therefore outlast a protected change.
   const combined =
@@ -283,5 +284,5 @@ const incompleteRemovalWarning = (kind: StepKind, prior: PlainObject): Diagnosti
   warningDiagnostic(
     "incomplete-removal",
     "Object was not completely removed",
-    `${formatId(kind, prior)} was kept on the host because it has content that Conn3x did not create. It is no longer managed. Delete it manually if you do not need it.`,
+    `${formatId(kind, prior)} was kept on the host because it has content that this step did not create. It is no longer managed. If it still exists after this run and you do not need it, delete it manually.`,
   );

@@ -101,9 +101,33 @@ export function planInheritedDirectories(
   });
 }
 
+/** Returns the instances of this apply that have created the directory of a step, but only as a parent of their own path. */
+export const findParentCreators = (step: DecodedStep): readonly { path: string; object: Value }[] =>
+  listDirectories(step.listClaims().map(({ key }) => key)).flatMap((path) =>
+    getHostRecord(step)
+      .instances.filter(
+        ({ stage, data }) => stage === "applied" && includesKey(data.created, directoryKey(path)),
+      )
+      .filter(
+        ({ kind, planned }) => !findFileType(listClaimsOnHost({ ...step, kind }, planned), pathKey(path)),
+      )
+      .map(({ planned }) => ({ path, object: planned })),
+  );
+
+/** Leaves the directories of a deleted object to the steps that have inherited them, which may be deleted later. */
+export function releaseDirectories(scope: StepScope, object: Value, { created }: PrivateData): void {
+  const keys = [...created, ...listClaimsOnHost(scope, object).map(({ key }) => key)];
+  for (const path of listOwnDirectories(keys)) getHostRecord(scope).releasedDirectories.add(path);
+}
+
 /** Only the embedded engine shows the provider every step that may still need an inherited directory. */
-const listRemovableDirectories = ({ context }: StepScope, created: readonly Key[]): readonly string[] =>
-  context.engine === "embedded" ? listDirectories(created) : listOwnDirectories(created);
+const listRemovableDirectories = (scope: StepScope, created: readonly Key[]): readonly string[] =>
+  listDirectories(created).filter(
+    (path) =>
+      scope.context.engine === "embedded" ||
+      includesKey(created, directoryKey(path)) ||
+      getHostRecord(scope).releasedDirectories.has(path),
+  );
 
 /** Returns the steps that need a directory for a path in it. A path that exists keeps its parents anyway. */
 const findUsersBelow = ({ model }: HostOwners, directory: Key): readonly Owner[] =>

@@ -9,14 +9,16 @@
 import { writeChangeRecord } from "../../host/shell/change-records.ts";
 import { lines } from "../../host/shell/script.ts";
 import { getConfiguredKey } from "../../model/claim.ts";
-import { ownObject } from "../../model/created-keys.ts";
-import { isSameKey, type Key, serializeKey, uniqueKeys } from "../../model/key.ts";
+import { directoryKey, inheritedDirectoryKey, listDirectories, ownObject } from "../../model/created-keys.ts";
+import { isSameKey, type Key, serializeKey, subtractKeys, uniqueKeys } from "../../model/key.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import type { Value } from "../../values/value.ts";
+import type { DecodedStep } from "../apply/decoded-step.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import { settle } from "../concurrency.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
+import { findParentCreators } from "./created-directories.ts";
 import { findTwins } from "./get-ownership.ts";
 import { getOwnerRevision } from "./host-owners.ts";
 import { getOwners, listClaimsOnHost, type StepScope } from "./step-scope.ts";
@@ -34,8 +36,7 @@ export async function withHandOver<T>(
   created: readonly Key[],
   remove: () => Promise<T>,
 ): Promise<T> {
-  const { context, session } = scope;
-  if (context.engine === "embedded") return remove();
+  if (scope.context.engine === "embedded") return remove();
   // An instance that is applied from now on inherits the created parts directly.
   getOwners(scope).created.add([], created);
   const result = await remove();
@@ -48,15 +49,31 @@ export async function withHandOver<T>(
   const names = created.flatMap((key) =>
     listClaimants(key)
       .filter(({ isChanging, revision }) => !isChanging && revision !== getOwnerRevision(prior))
-      .map(
-        ({ revision }) =>
-          `${getRecordKey(revision)}.${computeShortHash(serializeKey(key))}.${context.walk.id}`,
-      ),
+      .map(({ revision }) => getRecordName(scope, revision, key)),
   );
+  await writeRecords(scope, names);
+  return result;
+}
+
+/**
+ * Takes the directory of an applied step from the instance that has created it as a parent in the same apply. That
+ * instance then only inherits the directory, as if it had run second, so its removal leaves the directory in place.
+ */
+export async function takeOverDirectory(step: DecodedStep): Promise<void> {
+  if (step.context.engine === "embedded") return;
+  const names = findParentCreators(step).map(({ path, object }) =>
+    getRecordName(step, getOwnerRevision(object), inheritedDirectoryKey(path)),
+  );
+  await writeRecords(step, names);
+}
+
+const getRecordName = ({ context }: StepScope, revision: unknown, key: Key): string =>
+  `${getRecordKey(revision)}.${computeShortHash(serializeKey(key))}.${context.walk.id}`;
+
+async function writeRecords({ session }: StepScope, names: readonly string[]): Promise<void> {
   const records = [...new Set(names)].map((name) => writeChangeRecord(name, []));
   if (records.length > 0)
     await settle(getHousekeepingWriter(session).mutate(lines(records), { purpose: "write a change record" }));
-  return result;
 }
 
 /**
@@ -69,11 +86,15 @@ export function withInheritedKeys(scope: StepScope, stored: Value, bytes: Uint8A
   const names = records.size === 0 ? undefined : records.get(getRecordKey(getOwnerRevision(stored)));
   const { created, changeRecords: known } = decodePrivate(kind.schema, bytes);
   if (names === undefined || known === undefined) return bytes;
-  const inherited = [ownObject, ...listClaimsOnHost(scope, stored).map(getConfiguredKey)].filter((key) =>
-    names.some((name) => name.split(".")[1] === computeShortHash(serializeKey(key))),
-  );
+  const directories = listDirectories(created).map(inheritedDirectoryKey);
+  const inherited = [
+    ownObject,
+    ...directories,
+    ...listClaimsOnHost(scope, stored).map(getConfiguredKey),
+  ].filter((key) => names.some((name) => name.split(".")[1] === computeShortHash(serializeKey(key))));
+  const taken = listDirectories(inherited.filter((key) => directories.includes(key))).map(directoryKey);
   return updatePrivate(kind.schema, bytes, {
-    created: uniqueKeys([...created, ...inherited]),
+    created: uniqueKeys([...subtractKeys(created, taken), ...inherited]),
     // The records share their key, so one name is enough to delete all of them.
     changeRecords: { ...known, names: [...new Set([...known.names, names[0]!])] },
   });

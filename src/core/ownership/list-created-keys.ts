@@ -28,7 +28,7 @@ import { countsAsExisting } from "../read/step-facts.ts";
 import { listRemovalMarkers } from "../restore/restorable-step.ts";
 import { createdObject, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { inheritDirectories, selectPathClaims } from "./created-directories.ts";
+import { findParentCreators, inheritDirectories, selectPathClaims } from "./created-directories.ts";
 import { findTwins, getUpdateOwnership, leavesPriorObject } from "./get-ownership.ts";
 import { getOwnerRevision } from "./host-owners.ts";
 import { getHostRecord, getOwners, listClaimsOnHost } from "./step-scope.ts";
@@ -75,6 +75,8 @@ function inheritsObject(work: DecodedStep, claims: readonly Claim[]): boolean {
   if (listRemovalMarkers(work, work.request.planned).length > 0) return true;
   const { created } = getOwners(work);
   if (work.context.engine !== "standalone" && created.hasObject(claims)) return true;
+  // The creator of a parent gives it up. See `takeOverDirectory`.
+  if (work.context.engine === "standalone" && findParentCreators(work).length > 0) return true;
   // The file or directory of a delivering step may exist only because one of its later edits created it.
   const isCreatedRoot = (file: string) =>
     selectPathClaims(claims)

@@ -12,6 +12,8 @@ export class HostRecord {
   readonly instances: RecordedInstance[] = [];
   /** The paths of the directories that Conn3x created. Every apply needs them, and finding them takes no claims. */
   readonly createdDirectories = new Set<string>();
+  /** The paths of the directories whose own step this run has deleted. They remain if they were not empty yet. */
+  readonly releasedDirectories = new Set<string>();
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
   deliveries: HostDeliveries | undefined;

@@ -91,7 +91,7 @@ export interface OccupancyHooks<S, F> {
   readonly editedFile?: TextFile extends F ? (request: ObjectRequest<S>) => string : never;
   /**
    * Returns a lock key, such as the path of the edited file. Steps with the same key on the same host are never applied
-   * concurrently.
+   * concurrently. Neither are two steps with locks if one claims a path at or above a path of the other.
    */
   readonly lock?: (request: ObjectRequest<S>) => string;
   /**
