@@ -48,7 +48,8 @@ export function createKeyedMutex(): KeyedMutex {
       const keys = new Set([keyOrKeys].flat());
       const held = [...new Set([...keys, ...shared])];
       const earlier = held.map((key) => queues.get(key)?.[keys.has(key) ? "all" : "exclusive"]);
-      const result = Promise.all(earlier).then(work);
+      // A free lock causes no delay, so that the queries of the work keep their place among those of the caller.
+      const result = earlier.some(Boolean) ? Promise.all(earlier).then(work) : (async () => work())();
       for (const key of held) {
         const before = queues.get(key);
         const all: Promise<unknown> = Promise.allSettled([before?.all, result]).then(

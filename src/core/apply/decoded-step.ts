@@ -84,7 +84,11 @@ export const asCreate = <S extends DecodedStep>(step: S): S => ({
   ignored: noSettings,
 });
 
-function getDesiredSettings(kind: StepKind, { planned, config }: ApplyRequest): PlainObject {
+/** Returns the value of {@link DecodedStep.desired}. */
+export function getDesiredSettings(
+  kind: StepKind,
+  { planned, config }: Pick<ApplyRequest, "planned" | "config">,
+): PlainObject {
   const known = { ...plainObject(planned) };
   getFields(planned)!.forEach((value, name) => {
     if (!isWhollyKnown(value)) known[name] = null;

@@ -42,6 +42,8 @@ import {
   preserveIgnoredSettings,
   withHostValues,
 } from "../adoption/ignored-settings.ts";
+import { lockKey } from "../apply/apply-lock.ts";
+import { getDesiredSettings } from "../apply/decoded-step.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { listCovers } from "../covers/list-covers.ts";
 import {
@@ -133,11 +135,15 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
 /** Reads the host in one round trip. Steps that are planned concurrently have recorded their changes when it ends. */
 async function inspectStep(step: CheckedStep) {
   const { context, kind, session, object, isNew, planned, decision, config, prior, priorPrivate } = step;
-  const [found, machineWarning, ...needed] = await Promise.all([
-    context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
-    context.machines.register(session),
-    ...step.needs.map((need) => readNeed(context, session, need)),
-  ]);
+  const read = () =>
+    Promise.all([
+      context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
+      context.machines.register(session),
+      ...step.needs.map((need) => readNeed(context, session, need)),
+    ]);
+  // An apply plans each step again. The read must not see the half-done work of another step, such as unpacked packages.
+  const lock = isWhollyKnown(config) ? lockKey(step, getDesiredSettings(kind, step)) : undefined;
+  const [found, machineWarning, ...needed] = await (lock ? context.locks.withLock([], read, [lock]) : read());
   const host = getHostIdentity(session);
   await context.plannedChanges.on(host).changes.whenDecided();
   const created = isNew && privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
