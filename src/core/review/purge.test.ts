@@ -19,7 +19,7 @@ test("names the managed path that a purge would delete, and suggests a fix", () 
     {
       severity: "error",
       detail:
-        'On 10.0.0.1, conn3x_file.x requires /etc/d/sub/f, but the setting "purge" of conn3x_directory.x does not allow it there. The host cannot satisfy both steps. Add the path to "keep". A path is only skipped automatically if the settings of a step in the same configuration directory name it.',
+        'On 10.0.0.1, conn3x_file.x requires /etc/d/sub/f, but the setting "purge" of conn3x_directory.x does not allow it there. The host cannot satisfy both steps. Add the path to "keep". Paths are skipped automatically only between the steps of circuits in one directory, and never for a resource block.',
       attribute: at("purge"),
     },
   ]);

@@ -31,7 +31,7 @@ export const configuration: ExplanationTopic = {
       title: "Purging a directory would delete files",
       cause: [
         "A step with `purge = true` deletes all unmanaged entries in its directory. Files that other steps manage are kept automatically. However, the purge does delete files that are managed by modules, `resource` blocks or other configurations.",
-        "The plan shows a warning that lists the files to be deleted. With the embedded engine, the plan fails if a module or `resource` block manages one of those files, because every run would delete and recreate that file.",
+        "The plan shows a warning that lists the files to be deleted. The plan fails if a module or `resource` block manages one of those files, because every run would delete and recreate that file.",
       ],
       fix: ["To protect files from the purge, add them to the `keep` setting:"],
       example: hcl(`step "sites" {

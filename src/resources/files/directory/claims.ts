@@ -59,7 +59,7 @@ const isInManagedTree = ({ path, managed }: ScannedDirectory, entry: string, suf
   });
 
 const adviseOnException = (list: string): string =>
-  `Add the path to "${list}". A path is only skipped automatically if the settings of a step in the same configuration directory name it.`;
+  `Add the path to "${list}". Paths are skipped automatically only between the steps of circuits in one directory, and never for a resource block.`;
 
 /**
  * Returns the claim that a directory has no unmanaged entries.

@@ -71,7 +71,7 @@ export const treeSettings = {
     optional: true,
     default: false,
     description:
-      "Whether to remove all entries from the directory that are not in the source. Entries that match `exclude`, objects that other steps manage, and mount points are preserved. The plan lists the entries that will be removed. Defaults to `false`.",
+      "Whether to remove all entries from the directory that are not in the source. Entries that match `exclude`, objects that other steps manage, and mount points are preserved. With `resource` blocks in `.tf` files, list the paths of the other resources in `exclude`. The plan lists the entries that will be removed. Defaults to `false`.",
   }),
   follow,
   managed,
