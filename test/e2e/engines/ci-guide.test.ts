@@ -3,15 +3,34 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { writeProviderRelease } from "../../../scripts/release/provider.mjs";
 import { findEngines } from "../../engines/engine.ts";
-import { createMirror } from "../../engines/workspace.ts";
+import { createMirror, openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { run } from "../../support/lab/run.ts";
+import { readPackagedRuntime } from "../../support/packaged-node.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const page = readFileSync(join(root, "docs/guides/opentofu-in-ci.md"), "utf8");
 const listBlocks = (language: string): string[] =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, "gms"))].map(([, text]) => text!);
+
+const renderRunnerConfiguration = (address: string): string => `terraform {
+  required_providers {
+    conn3x = { source = "registry.opentofu.org/conn3x/conn3x" }
+  }
+  encryption {
+    key_provider "pbkdf2" "key" { passphrase = "only for this one test" }
+    method "aes_gcm" "plan" { keys = key_provider.pbkdf2.key }
+    plan { method = method.aes_gcm.plan }
+  }
+}
+resource "conn3x_file" "note" {
+  ssh    = { address = "${address}" }
+  path   = "/home/deploy/note"
+  source = "\${path.module}/note"
+}
+`;
 
 describeLab("docs/guides/opentofu-in-ci.md", () => {
   const lab = labHosts(2);
@@ -67,4 +86,50 @@ describeLab("docs/guides/opentofu-in-ci.md", () => {
     await host.must("rm /home/deploy/.ssh/authorized_keys");
     expect(await job(drift!)).toEqual(endsWith(1, "Host refused the login"));
   });
+
+  test.for(findEngines().filter((engine) => engine.name === "tofu"))(
+    "the provider's zip applies an encrypted plan on another runner without Node.js",
+    { timeout: 400_000 },
+    async (engine) => {
+      const [, host] = lab.hosts;
+      const home = mkdtempSync(join(tmpdir(), "conn3x-ci-guide-"));
+      onTestFinished(() => rmSync(home, { recursive: true, force: true }));
+      const mirror = join(home, "mirror");
+      writeProviderRelease({
+        directory: join(mirror, "registry.opentofu.org/conn3x/conn3x"),
+        version: "1.2.3",
+        program: join(root, "dist/provider/terraform-provider-conn3x"),
+        thirdPartyLicences: "",
+        sbom: "{}",
+        runtimes: [readPackagedRuntime()],
+      });
+      const program = (await run(["sh", "-c", 'command -v "$0"', engine.program])).stdout.trim();
+      const plan = join(home, "tfplan");
+      const runJob = async (...args: readonly string[]) => {
+        const empty = mkdtempSync(join(home, "runner-home-"));
+        const workspace = openWorkspace({
+          engine: { ...engine, program },
+          provider: { mirror },
+          files: {
+            "main.tf": listBlocks("hcl")[1] + renderRunnerConfiguration(host.address),
+            known_hosts: readFileSync(lab.lab.knownHostsFile, "utf8"),
+            note: "from a runner",
+          },
+          environment: {
+            HOME: empty,
+            PATH: empty,
+            SSH_AUTH_SOCK: undefined,
+            TF_VAR_ssh_key: readFileSync(lab.lab.keyFile, "utf8"),
+          },
+        });
+        const results = [await workspace.run(["init"]), await workspace.run(args)];
+        workspace.remove();
+        for (const { status, stderr } of results) expect(status, stderr).toBe(0);
+      };
+      await runJob("plan", `-out=${plan}`);
+      expect(JSON.parse(readFileSync(plan, "utf8"))).toHaveProperty("encrypted_data");
+      await runJob("apply", plan);
+      expect(await host.must("cat /home/deploy/note")).toBe("from a runner");
+    },
+  );
 });
