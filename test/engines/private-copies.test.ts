@@ -2,7 +2,7 @@
  * Checks that the private copies of modules are equivalent to the files that suit every caller. The oracle is the
  * engine's own plan of those files, for every combination of the features that a call can use.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
@@ -98,6 +98,8 @@ async function compile(workspace: Workspace, form: "general" | "private"): Promi
 describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine) => {
   test("plans no change for an existing state, and the same changes after an edit", async () => {
     const workspace = open(engine, listFiles(calls));
+    renameSync(join(workspace.directory, "m13"), join(workspace.directory, "linked"));
+    symlinkSync("linked", join(workspace.directory, "m13"));
     const planEdit = async () => {
       const { plan, stderr } = await workspace.plan("-var=text=two");
       expect(stderr).toBe("");

@@ -3,7 +3,8 @@
  * only the generated code that those calls use. The source of a module is not part of any address, so a call can switch
  * between the module and its copy without a change to the state.
  */
-import { join, relative, sep } from "node:path";
+import { existsSync, realpathSync } from "node:fs";
+import { join, relative, resolve, sep } from "node:path";
 import { type ExpressionReference, findReferences } from "../../../lang/eval/references.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import { groupBy } from "../../../values/group-by.ts";
@@ -63,7 +64,17 @@ function mayUseCopy({ name, source = "", configuration }: ModuleCall, caller: Co
   const { original, files } = configuration!;
   // The engines merge or skip some files by their names, and need the provider's schema to parse `.tf.json`.
   const isCopyable = files.every((file) => /\.(tf|hcl|hcl\.json)$/.test(file.name) && !isOverride(file.name));
-  return !isTopLevel && (original !== undefined || (isLocalSource(source) && isCopyable));
+  return (
+    !isTopLevel &&
+    (original !== undefined || (isLocalSource(source) && isCopyable && !isLinked(source, caller)))
+  );
+}
+
+/** The engines resolve the symbolic links in a source, so a copy would have another `path.module`. */
+function isLinked(source: string, caller: Configuration): boolean {
+  const { directory } = caller.original ?? caller;
+  const path = join(directory, source);
+  return existsSync(path) && realpathSync(path) !== resolve(realpathSync(directory), source);
 }
 
 /** Moves the module of a call below its caller's directory, such as `./modules/web` to `conn3x_circuits/local/modules/web`. */
