@@ -11,8 +11,8 @@ import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { callVariable, sshSettingsLocal } from "../../calls/module-interface-names.ts";
 import { collectBodyExpressions, collectResourceExpressions } from "../../lower/expressions.ts";
-import type { Configuration, ModuleCall } from "../../model.ts";
-import { isOverride } from "../../source/configuration-files.ts";
+import type { Configuration, ModuleCall, ParsedFile } from "../../model.ts";
+import { getSourceType, isOverride } from "../../source/configuration-files.ts";
 import {
   generatedModulesDirectory,
   isLocalSource,
@@ -61,14 +61,23 @@ function mayUseCopy({ name, source = "", configuration }: ModuleCall, caller: Co
       (item) => item.kind === "block" && item.type === "module" && item.labels[0]!.value === name,
     ),
   );
-  const { original, files } = configuration!;
-  // The engines merge or skip some files by their names, and need the provider's schema to parse `.tf.json`.
-  const isCopyable = files.every((file) => /\.(tf|hcl|hcl\.json)$/.test(file.name) && !isOverride(file.name));
+  if (isTopLevel) return false;
+  const { original, sources } = configuration!;
   return (
-    !isTopLevel &&
-    (original !== undefined || (isLocalSource(source) && isCopyable && !isLinked(source, caller)))
+    original !== undefined ||
+    (isLocalSource(source) && sources.every(isCopyable) && !isLinked(source, caller))
   );
 }
+
+/**
+ * The engines merge or skip some files by their names, and need the provider's schema to parse `.tf.json`. An edit of the
+ * version constraints in a `terraform` block must take effect without a compilation.
+ */
+const isCopyable = ({ file: { name }, body }: ParsedFile): boolean =>
+  getSourceType(name) === "circuit" ||
+  (name.endsWith(".tf") &&
+    !isOverride(name) &&
+    !body.items.some((item) => item.kind === "block" && item.type === "terraform"));
 
 /** The engines resolve the symbolic links in a source, so a copy would have another `path.module`. */
 function isLinked(source: string, caller: Configuration): boolean {
