@@ -21,7 +21,8 @@ import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isUpToDate, upToDate } from "../../revision/forecast.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
-import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, getPath, isWhollyKnown } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
@@ -120,10 +121,16 @@ async function obtainResults(
     : found;
 }
 
-/** Checks whether an update only changes the login, and `host_id` confirms that the machine is the same (rule C3). */
+/**
+ * Checks whether an update only changes the way to reach the host. `host_id` must confirm that the machine is the same
+ * (rule C3), and the effective user must stay, because another user can read another result.
+ */
 const changesOnlyLogin = ({ prior, config }: PlanRequest, { action, reasons }: Decision): boolean =>
   action === "update" &&
   compareHostIds(getSshBlock(prior), getSshBlock(config)) === "same" &&
+  ["user", "become", "become_user"].every(
+    (name) => getPath(prior, at("ssh", name))?.data === getPath(config, at("ssh", name))?.data,
+  ) &&
   reasons.every(({ paths }) => paths?.every((path) => getRootName(path) === "ssh"));
 
 /**
