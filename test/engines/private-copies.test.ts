@@ -122,6 +122,21 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     expect(own).toMatch(/# Edited\..*variable "hosts"/s);
   });
 
+  test.skipIf(engine.name !== "tofu")(
+    "compiles a module with a computed module source in place",
+    async () => {
+      const workspace = open(engine, {
+        ...listFiles(calls.slice(0, 1)),
+        "m0/library.tf": 'locals { library = "./library" }\nmodule "library" { source = local.library }\n',
+        "m0/library/main.tf": "",
+      });
+      const root = await loadConfiguration(workspace.directory, { kinds });
+      for (const one of emitTree(root, emitHcl))
+        await writeOutputs(join(root.directory, one.directory), one.outputs);
+      expect(await workspace.run(["get"])).toMatchObject({ status: 0 });
+    },
+  );
+
   test("omits the unused interface, and stops the plan if the module gains a file", async () => {
     const workspace = open(engine, listFiles(calls.slice(0, 1)));
     await compile(workspace, "private");

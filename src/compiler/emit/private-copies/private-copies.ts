@@ -6,10 +6,11 @@
 import { existsSync, realpathSync } from "node:fs";
 import { join, relative, resolve, sep } from "node:path";
 import { type ExpressionReference, findReferences } from "../../../lang/eval/references.ts";
-import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
+import { type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { callVariable, sshSettingsLocal } from "../../calls/module-interface-names.ts";
+import { literalString } from "../../hosts/literal-expressions.ts";
 import { collectBodyExpressions, collectResourceExpressions } from "../../lower/expressions.ts";
 import type { Configuration, ModuleCall, ParsedFile } from "../../model.ts";
 import { getSourceType, isOverride } from "../../source/configuration-files.ts";
@@ -71,13 +72,21 @@ function mayUseCopy({ name, source = "", configuration }: ModuleCall, caller: Co
 
 /**
  * The engines merge or skip some files by their names, and need the provider's schema to parse `.tf.json`. An edit of the
- * version constraints in a `terraform` block must take effect without a compilation.
+ * version constraints in a `terraform` block must take effect without a compilation, and a computed `source` cannot be
+ * relocated.
  */
 const isCopyable = ({ file: { name }, body }: ParsedFile): boolean =>
   getSourceType(name) === "circuit" ||
   (name.endsWith(".tf") &&
     !isOverride(name) &&
-    !body.items.some((item) => item.kind === "block" && item.type === "terraform"));
+    !body.items.some(
+      (item) => item.kind === "block" && (item.type === "terraform" || hasComputedSource(item)),
+    ));
+
+function hasComputedSource({ type, body }: Block): boolean {
+  const source = findAttribute(body, "source");
+  return type === "module" && source !== undefined && literalString(source.expression) === undefined;
+}
 
 /** The engines resolve the symbolic links in a source, so a copy would have another `path.module`. */
 function isLinked(source: string, caller: Configuration): boolean {
