@@ -4,7 +4,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import {
-  createRequestPipeline,
+  PipelineAbortedError,
   type ReadOnlySession,
   type RequestPipeline,
   type RunCommandRequest,
@@ -29,15 +29,9 @@ import {
 import { logOptions } from "../hosts/query-host.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { HostWriter } from "./host-writer.ts";
-import {
-  concurrentGroups,
-  groupIntoRequests,
-  isConcurrent,
-  isContained,
-  isPipelined,
-} from "./operation-groups.ts";
+import { concurrentGroups, groupIntoRequests, isConcurrent, isPipelined } from "./operation-groups.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
-import { inlineSmallFiles } from "./pipeline-operations.ts";
+import { inlineSmallFiles, openPipeline } from "./pipeline-operations.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
 import { createUploadTracker } from "./upload-progress.ts";
@@ -99,41 +93,15 @@ async function performInGroups(
   const responses: CommandResponse[] = [];
   for (const group of concurrentGroups(operations)) {
     const onGroupQueued = responses.length + group.length === operations.length ? onLastQueued : undefined;
-    if (isContained(group[0])) {
-      responses.push(...(await performContained(session, group, progress, onGroupQueued)));
-      continue;
-    }
-    const onQueued = group.length === 1 && onGroupQueued ? () => onGroupQueued(session.reader) : undefined;
-    const pipeline = isPipelined(group[0]) ? createRequestPipeline() : undefined;
+    const pipeline = isPipelined(group[0]) ? await openPipeline(session, group) : undefined;
     const ready = isConcurrent(group[0]) ? await inlineSmallFiles(group) : group;
-    const [sent] = queueOperations(session, [{ operations: ready, progress }], pipeline, onQueued);
-    responses.push(...(await sent!));
+    for (const part of pipeline || isConcurrent(group[0]) ? [ready] : group.map((one) => [one])) {
+      const [sent] = queueOperations(session, [{ operations: part, progress }], pipeline?.next);
+      if (pipeline) onGroupQueued?.(pipeline.reader);
+      responses.push(...(await sent!));
+    }
   }
   return responses;
-}
-
-/** Runs slow scripts as a pipeline in the persistent shell if it is idle, and otherwise on one channel each. */
-async function performContained(
-  session: HostWriter,
-  operations: readonly Operation[],
-  progress: OperationRunState,
-  onQueued: ((session: ReadOnlySession) => void) | undefined,
-): Promise<readonly CommandResponse[]> {
-  const pipeline = await session.reserveShell?.();
-  if (pipeline === undefined) {
-    const responses: CommandResponse[] = [];
-    for (const operation of operations)
-      responses.push(
-        ...(await queueOperations(session, [{ operations: [operation], progress }], undefined)[0]!),
-      );
-    return responses;
-  }
-  const [sent] = queueOperations(session, [{ operations, progress }], pipeline);
-  onQueued?.({
-    ...session.reader,
-    query: (script, written, maxBytes) => session.query(script, written, maxBytes, pipeline),
-  });
-  return sent!;
 }
 
 /** The operations of one step, together with their progress counters. */
@@ -150,7 +118,6 @@ export function queueOperations(
   session: HostWriter,
   jobs: readonly StepOperations[],
   pipeline: RequestPipeline | undefined,
-  onQueued?: () => void,
 ): readonly Promise<readonly CommandResponse[]>[] {
   const all = jobs.flatMap(({ operations, progress }) =>
     operations.map((operation) => ({ operation, progress })),
@@ -161,13 +128,7 @@ export function queueOperations(
     const link = pipeline?.();
     return "files" in request
       ? putNewFiles(session, request.files, link)
-      : [
-          performOne(session, request.operation, request.progress, {
-            onQueued,
-            link,
-            onUpload: trackUpload(),
-          }),
-        ];
+      : [performOne(session, request.operation, request.progress, { link, onUpload: trackUpload() })];
   });
   return jobs.map(({ operations, progress }) =>
     collectResponses(sent.splice(0, operations.length), progress),
@@ -200,16 +161,15 @@ async function performOne(
     case "put":
       await putFile(session, operation, hidesOutput, queueing);
       return undefined;
-    case "script":
-      if (operation.isCompound) progress.beganCompoundScript = true;
-      return reportScriptWarnings(
-        session,
-        operation,
-        progress,
-        await withOutputSampling(operation, progress, (onOutput) =>
-          runScript(session, operation, hidesOutput, queueing, onOutput),
-        ),
+    case "script": {
+      const running = withOutputSampling(operation, progress, (onOutput) =>
+        runScript(session, operation, hidesOutput, queueing, onOutput),
       );
+      const [outcome] = await Promise.allSettled([running]);
+      const wasSkipped = outcome.status === "rejected" && outcome.reason instanceof PipelineAbortedError;
+      if (operation.isCompound && !wasSkipped) progress.beganCompoundScript = true;
+      return reportScriptWarnings(session, operation, progress, unwrapSettled(outcome));
+    }
     case "command":
       progress.beganCommand = true;
       return withOutputSampling(operation, progress, (onOutput) =>
@@ -261,19 +221,16 @@ async function runScript(
   session: HostWriter,
   operation: ScriptOperation,
   hidesOutput: boolean,
-  { onQueued, link, onUpload }: OperationPipelineOptions,
+  { link, onUpload }: OperationPipelineOptions,
   onOutput?: RunCommandRequest["onOutput"],
 ): Promise<CommandResponse> {
   const { script, purpose, advice, endsConnection } = operation;
   const request = toRunRequest(operation);
   try {
     const written = logOptions(hidesOutput, purpose);
-    const work =
-      request === undefined
-        ? session.mutate(script, written, link)
-        : session.run({ ...request, written, link, onUpload, ...(onOutput && { onOutput }) });
-    if (request === undefined) onQueued?.();
-    const response = await work;
+    const response = await (request === undefined
+      ? session.mutate(script, written, link)
+      : session.run({ ...request, written, link, onUpload, ...(onOutput && { onOutput }) }));
     if (response.status !== 0) {
       throw operationFailure(
         session,

@@ -3,8 +3,14 @@
  * operation only if all earlier ones succeeded.
  */
 
-import { canSendInline } from "../../host/ssh/index.ts";
+import {
+  canSendInline,
+  createRequestPipeline,
+  type ReadOnlySession,
+  type RequestPipeline,
+} from "../../host/ssh/index.ts";
 import type { Operation, PutOperation } from "../../resources/framework/operation.ts";
+import type { HostWriter } from "./host-writer.ts";
 import { loadSmallLocalContent } from "./load-upload-files.ts";
 
 /**
@@ -16,9 +22,34 @@ export async function prepareForPipeline(
   operations: readonly Operation[],
 ): Promise<readonly Operation[] | undefined> {
   const all = await inlineSmallFiles(operations);
-  return all.every((one) => (one.do === "script" ? !one.dedicatedChannel : isInlinePut(one)))
-    ? all
-    : undefined;
+  return all.every(fitsPipeline) ? all : undefined;
+}
+
+/** Checks whether an operation can run in the host's persistent shell. */
+export const fitsPipeline = (one: Operation): boolean =>
+  one.do === "script" ? !one.dedicatedChannel || one.isContained === true : isInlinePut(one);
+
+/** A pipeline that accepts operations. */
+export interface OpenPipeline {
+  readonly next: RequestPipeline;
+  /** A session whose queries run after the operations that have been queued. */
+  readonly reader: ReadOnlySession;
+}
+
+/**
+ * Starts a pipeline for operations that pass {@link fitsPipeline}. Slow scripts need the shell to themselves.
+ * @returns undefined if there is a slow script, and other requests are using the shell
+ */
+export async function openPipeline(
+  writer: HostWriter,
+  operations: readonly Operation[],
+): Promise<OpenPipeline | undefined> {
+  if (!operations.some((one) => one.do === "script" && one.dedicatedChannel))
+    return { next: createRequestPipeline(), reader: writer.reader };
+  const next = await writer.reserveShell?.();
+  const query: ReadOnlySession["query"] = (script, written, limit) =>
+    writer.query(script, written, limit, next);
+  return next && { next, reader: { ...writer.reader, query } };
 }
 
 /**
@@ -37,6 +68,6 @@ export const inlineSmallFiles = (operations: readonly Operation[]): Promise<read
 /** Checks whether an operation is a file upload that can be sent inline through the host's persistent shell. */
 export const isInlinePut = (one: Operation): one is PutOperation & { readonly content: Buffer } =>
   one.do === "put" &&
-  one.validate === undefined &&
+  (one.validate === undefined || one.isValidationBuiltIn === true) &&
   Buffer.isBuffer(one.content) &&
   canSendInline(one.content);

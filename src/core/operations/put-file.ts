@@ -14,7 +14,6 @@ import { loadLocalContent } from "./load-upload-files.ts";
 
 /** Options for pipelining an operation with other requests in the host's persistent shell, and for tracking its upload. */
 export interface OperationPipelineOptions {
-  readonly onQueued?: (() => void) | undefined;
   readonly link?: RequestPipelinePosition | undefined;
   readonly onUpload?: UploadListener | undefined;
 }
@@ -27,12 +26,12 @@ export async function putFile(
   session: Session,
   { content, ...request }: PutOperation,
   hidesOutput: boolean,
-  { onQueued, link, onUpload }: OperationPipelineOptions,
+  { link, onUpload }: OperationPipelineOptions,
 ): Promise<void> {
   const written = hidesOutput ? { written: hiddenFromLog } : {};
   try {
     const bytes = Buffer.isBuffer(content) ? content : await loadLocalContent(content);
-    await session.put({ ...request, ...written, ...(link && { link }), content: bytes, onUpload }, onQueued);
+    await session.put({ ...request, ...written, ...(link && { link }), content: bytes, onUpload });
   } catch (error) {
     if (hidesOutput && error instanceof HostError && error.code === "invalid")
       throw hideValidationOutput(error, request.path);

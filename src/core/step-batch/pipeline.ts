@@ -3,9 +3,10 @@
  */
 
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { createRequestPipeline, HostError, PipelineAbortedError } from "../../host/ssh/index.ts";
+import { HostError, PipelineAbortedError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import { getFacts } from "../../resources/framework/fact-query.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
-import { resolveLockKey } from "../../resources/framework/step-batch.ts";
+import { adjacentGroups } from "../../values/group-by.ts";
 import { type ConvergeResult, readAfterApply, unchangedResult, verifiedResult } from "../apply/converge.ts";
 import type { OutcomeReporter } from "../apply/execute-steps.ts";
 import { isEditConflict } from "../apply/repeat-on-conflict.ts";
@@ -13,6 +14,8 @@ import { changeHost } from "../change/change-host.ts";
 import { settle } from "../concurrency.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { queueOperations } from "../operations/perform-operations.ts";
+import { type OpenPipeline, openPipeline } from "../operations/pipeline-operations.ts";
+import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import { type MergedFileWrite, planWrites } from "./merge-writes.ts";
 
@@ -24,9 +27,13 @@ export async function applyAsPipeline(
   const writes = await planWrites(members);
   const changing = writes.flatMap((write) => write.members.map(({ work }) => work));
   if (changing.length === 0) return reportResults(members, new Map(), report);
-  return changeHost(changing, async (writer) =>
-    reportResults(members, await sendWrites(writer, writes), report),
-  );
+  const operations = writes.flatMap((write) => write.operations);
+  const hasWaited = await waitForEarlierCommands(changing[0]!.session, operations, changing[0]!.progress);
+  return changeHost(changing, async (writer) => {
+    const pipeline = hasWaited ? undefined : await openPipeline(writer, operations);
+    if (pipeline) return reportResults(members, await sendWrites(writer, pipeline, writes), report);
+    for (const _ of members) await report(undefined);
+  });
 }
 
 type PendingResults = ReadonlyMap<BatchedStep, Promise<PromiseSettledResult<ConvergeResult>>>;
@@ -52,19 +59,22 @@ async function reportResults(
   }
 }
 
-async function sendWrites(writer: HostWriter, writes: readonly MergedFileWrite[]): Promise<PendingResults> {
-  const pipeline = createRequestPipeline();
+async function sendWrites(
+  writer: HostWriter,
+  { next, reader }: OpenPipeline,
+  writes: readonly MergedFileWrite[],
+): Promise<PendingResults> {
   const results = new Map<BatchedStep, Promise<PromiseSettledResult<ConvergeResult>>>();
   for (const group of groupForVerification(writes)) {
     const jobs = group.map(({ members: [first], operations }) => ({
       operations,
       progress: first.work.progress,
     }));
-    for (const [i, performed] of queueOperations(writer, jobs, pipeline).entries()) {
+    for (const [i, performed] of queueOperations(writer, jobs, next).entries()) {
       const [first, ...others] = group[i]!.members;
-      results.set(first, settle(verify(first, performed)));
+      results.set(first, settle(verify(first, reader, performed)));
       for (const other of others)
-        results.set(other, settle(verify(other, awaitSharedWrite(other, performed))));
+        results.set(other, settle(verify(other, reader, awaitSharedWrite(other, performed))));
     }
     // Yield to the event loop so that the batched verification reads are queued before the next group of writes.
     await nextTurn();
@@ -74,9 +84,10 @@ async function sendWrites(writer: HostWriter, writes: readonly MergedFileWrite[]
 
 async function verify(
   { work, desired }: BatchedStep,
+  session: ReadOnlySession,
   performed: Promise<readonly CommandResponse[]>,
 ): Promise<ConvergeResult> {
-  const after = readAfterApply(work, desired);
+  const after = readAfterApply({ ...work, session }, desired);
   await Promise.allSettled([performed, after]);
   return verifiedResult(work, desired, await performed, await after);
 }
@@ -96,15 +107,8 @@ async function awaitSharedWrite({ work }: BatchedStep, performed: Promise<readon
 }
 
 /**
- * Groups file writes so that each group can be verified with a single read. A second write to the same file starts a
- * new group, so that the first is verified before it is overwritten.
+ * Groups writes so that each group can be verified with a single read. A step whose facts were predicted changes the
+ * object of an earlier step. It starts a new group, so that the earlier step is verified first.
  */
-function groupForVerification(writes: readonly MergedFileWrite[]): readonly (readonly MergedFileWrite[])[] {
-  const groups: Map<string, MergedFileWrite>[] = [];
-  for (const write of writes) {
-    const key = resolveLockKey(write.members[0]);
-    if (groups.at(-1)?.has(key) ?? true) groups.push(new Map());
-    groups.at(-1)!.set(key, write);
-  }
-  return groups.map((group) => [...group.values()]);
-}
+const groupForVerification = (writes: readonly MergedFileWrite[]) =>
+  adjacentGroups(writes, (_, { members: [{ found, work }] }) => getFacts(found) === getFacts(work.found));

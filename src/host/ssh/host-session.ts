@@ -8,7 +8,13 @@ import { collectCreatedDirectories } from "../shell/walk/created-directory-repor
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { type Fence, HostFence } from "./fence/host-fence.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
-import { HostError, TerminalRequiredError, UnresponsiveHostError, withStarted } from "./host-error.ts";
+import {
+  HostError,
+  PipelineAbortedError,
+  TerminalRequiredError,
+  UnresponsiveHostError,
+  withStarted,
+} from "./host-error.ts";
 import { createReadBudget } from "./host-query-time-budget.ts";
 import type { SshLoginSettings } from "./login/login.ts";
 import {
@@ -132,7 +138,7 @@ export function createHostSession(
   const preludes: string[] = [];
   const takePrelude = (): string => preludes.splice(0).join("") + logLines.takeCommand();
   const sendChange: typeof queue.mutate = (script, pipelineSlot) =>
-    queue.mutate(takePrelude() + script, pipelineSlot);
+    (reservations.find(pipelineSlot) ?? queue).mutate(takePrelude() + script, pipelineSlot);
   const closedError = (): HostError =>
     new HostError("closed", login.host, `The session with ${login.host} was closed`);
   const assertOpen = (): void => {
@@ -266,6 +272,8 @@ export function createHostSession(
       const environment = request.isBuiltIn ? "facts" : "host";
       if (request.reads) return readWithinBudget(request, environment);
       const reservation = reservations.find(request.link);
+      // Another channel would not wait for the earlier requests of the pipeline.
+      if (request.link && !reservation) return Promise.reject(new PipelineAbortedError(login.host));
       const send = (script: string) =>
         reservation
           ? runReserved(reservation, { ...request, script })
@@ -276,20 +284,18 @@ export function createHostSession(
       assertOpen();
       return leftovers.findOwner(requests);
     },
-    async put(request, onQueued) {
+    async put(request) {
       assertOpen();
       const job = createPutJob(login, request);
       // A user's validation command needs its own channel, because the shared persistent shell runs only built-in
       // scripts.
       const ownChannel =
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
-      const work = collectReports(job.script, (script) =>
+      const result = await collectReports(job.script, (script) =>
         ownChannel
           ? runOnOwnChannel({ ...job, script, onUpload: request.onUpload }, "facts")
           : sendChange(script, request.link),
       );
-      if (!ownChannel) onQueued?.();
-      const result = await work;
       if (result.status !== 0) throw putError(login, request, result);
     },
     async putNew(files, pipelineSlot) {

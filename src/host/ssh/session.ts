@@ -189,7 +189,7 @@ export interface Session {
   run(request: RunCommandRequest): Promise<CommandResult>;
   /**
    * Reserves the idle persistent shell for slow built-in scripts, which then need no separate channel. The caller must
-   * pass all of the scripts to {@link run} at once. A script must not leave a process running that has inherited its
+   * queue all requests of the pipeline at once. A script must not leave a process running that has inherited its
    * output, because that process could write into later responses.
    * @returns undefined if the session is in use, in which case each script needs a separate channel
    */
@@ -204,12 +204,10 @@ export interface Session {
   /**
    * Writes a file atomically. The host creates a temporary file in the target's directory, verifies its SHA-256 hash,
    * sets the owner and mode, and renames it over the target.
-   * @param onQueued called synchronously if the write is queued for the host's persistent shell, which guarantees that
-   *   later requests run after it. It is not called if the file is uploaded over a separate SSH channel.
    * @throws HostError in the same cases as {@link query}, with code `write` if the write fails (full disk, read-only
    *   file system, missing permission), or with code `invalid` if validation fails
    */
-  put(request: FileUploadRequest, onQueued?: () => void): Promise<void>;
+  put(request: FileUploadRequest): Promise<void>;
   /**
    * Writes several new files in order and stops at the first failure. It needs one request and fewer processes than
    * repeated calls to {@link put}.

@@ -90,11 +90,6 @@ export interface ScriptOperation {
    * Whether the script runs on a dedicated SSH channel. Set it if the script may be slow or leave processes running.
    */
   readonly dedicatedChannel: boolean;
-  /**
-   * Whether the script can be sent without waiting for the previous script to finish, provided that both set this flag.
-   * The scripts still run in order. This flag cannot be combined with `dedicatedChannel`.
-   */
-  readonly pipelined?: boolean;
   /** See {@link TreeUploadPart}. */
   readonly treePart?: TreeUploadPart;
   /**

@@ -84,7 +84,7 @@ async function apply(steps: readonly string[], options: Options = {}) {
     if (!noting.has(own))
       noting.set(own, {
         ...own,
-        put: (request, onQueued) => note([request]) ?? own.put(request, onQueued),
+        put: (request) => note([request]) ?? own.put(request),
         putNew: (files, link) => note(files) ?? own.putNew(files, link),
       });
     return noting.get(own)!;

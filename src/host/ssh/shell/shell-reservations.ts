@@ -28,7 +28,7 @@ export interface ShellReservations {
 }
 
 /** A reserved shell. The reservation ends when all of its slow scripts have finished. */
-export type ShellReservation = Pick<RequestQueue, "queryOnce" | "runSlow">;
+export type ShellReservation = Pick<RequestQueue, "mutate" | "queryOnce" | "runSlow">;
 
 /**
  * Creates the reservations of one session.
@@ -66,20 +66,21 @@ function createReservation(
   onEnd: () => void,
 ): ShellReservation {
   const queue = createRequestQueue(async () => shell, onFlush);
-  const queries: Promise<CommandResult>[] = [];
+  const others: Promise<CommandResult>[] = [];
+  const track = (result: Promise<CommandResult>) => {
+    others.push(result);
+    return result;
+  };
   let scripts = 0;
   return {
-    queryOnce(...request) {
-      const result = queue.queryOnce(...request);
-      queries.push(result);
-      return result;
-    },
+    mutate: (...request) => track(queue.mutate(...request)),
+    queryOnce: (...request) => track(queue.queryOnce(...request)),
     runSlow(request) {
       scripts++;
       return queue.runSlow(request).finally(() => {
         if (--scripts > 0) return;
         onEnd();
-        if (!giveBack()) void Promise.allSettled(queries).then(() => shell.close());
+        if (!giveBack()) void Promise.allSettled(others).then(() => shell.close());
       });
     },
   };

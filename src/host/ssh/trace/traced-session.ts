@@ -114,14 +114,14 @@ export function tracedSession(session: HostSession, tracing: SessionTracing): Ho
       const kind = request.isBuiltIn ? "script" : "command";
       return traceRequest(kind, text, { ...written, text }, () => session.run(request), unchangedResult);
     },
-    put: (request, onQueued) =>
+    put: (request) =>
       traceRequest(
         "file",
         describePut(request),
         request.validate === undefined
           ? {}
           : hideValidation(request, effectiveLogOptions(request.written, true)),
-        () => session.put(request, onQueued),
+        () => session.put(request),
         () => ({}),
       ),
     putNew: (files, link) =>

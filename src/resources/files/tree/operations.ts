@@ -177,7 +177,7 @@ function writeEntries(
     if (operation === undefined) return;
     if (operation.do === "refuse") refusal ??= operation;
     else if (operation.do === "put") files.push(operation);
-    else (operation.treePart ? created : inPlace).push({ ...operation, pipelined: true });
+    else (operation.treePart ? created : inPlace).push(operation);
   });
   return refusal === undefined ? [...inPlace, ...created, ...files] : [refusal];
 }
