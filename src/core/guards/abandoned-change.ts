@@ -16,7 +16,12 @@ import { findDeclaredChange } from "./perform-guarded.ts";
 import { withRollbackLock } from "./protect-change.ts";
 import { querySections } from "./query-sections.ts";
 
-async function hasPendingRollback(session: ReadOnlySession): Promise<boolean> {
+/**
+ * Checks whether a host has an unconfirmed change.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function hasPendingRollback(session: ReadOnlySession): Promise<boolean> {
   const query = buildSectionsScript(buildUnconfirmedChangeScript());
   return hasUnconfirmedChange(await querySections(session, query, "check for an unconfirmed change"));
 }

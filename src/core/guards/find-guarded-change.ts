@@ -38,6 +38,24 @@ export interface GuardedChange {
   readonly login: RunLogin | undefined;
   /** Whether the change is rolled back if a new login fails. */
   readonly affectsLogin: boolean;
+  /** Whether a step requests a new login, which is then tested even if the guards find no difference. */
+  readonly renewsLogin?: boolean;
+}
+
+/** Combines the changes of several steps, so that they are saved, tested and rolled back together. */
+export function mergeGuardedChanges(changes: readonly GuardedChange[]): GuardedChange {
+  const union = <T>(select: (change: GuardedChange) => T | readonly T[]) => [
+    ...new Set(changes.flatMap(select)),
+  ];
+  return {
+    subject: union(({ subject }) => subject).join(" and "),
+    guards: allGuards.filter((guard) => changes.some(({ guards }) => guards.includes(guard))),
+    paths: union(({ paths }) => paths),
+    declared: union(({ declared }) => declared),
+    login: changes[0]!.login,
+    affectsLogin: changes.some(({ affectsLogin }) => affectsLogin),
+    renewsLogin: changes.some(({ renewsLogin }) => renewsLogin),
+  };
 }
 
 /**

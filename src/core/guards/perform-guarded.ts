@@ -48,6 +48,7 @@ export async function findChangeToProtect(
     declared: paths,
     login,
     affectsLogin: true,
+    renewsLogin: true,
   };
 }
 

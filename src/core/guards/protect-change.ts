@@ -143,7 +143,7 @@ async function modifyAndTest<T>(
 }
 
 /** Checks whether restoring the guarded paths undoes the whole step. */
-const isFullySaved = ({ declared, paths }: GuardedChange): boolean =>
+export const isFullySaved = ({ declared, paths }: GuardedChange): boolean =>
   declared.every((path) => paths.some((saved) => isWithin(path, saved)));
 
 /**
@@ -171,7 +171,7 @@ function needsNewLogin(change: GuardedChange, inspected: InspectedChange): boole
     (name) => name !== "key-lines",
   );
   return (
-    change.guards.length === 0 ||
+    change.renewsLogin ||
     listFindings(change, inspected).length > 0 ||
     changesLoginKeyLines(inspected) ||
     sections.some((name) => hasChanged(inspected, name))

@@ -5,12 +5,12 @@
 
 import type { DecodedStep } from "../apply/decoded-step.ts";
 import { executeSteps, type StepStrategy } from "../apply/execute-steps.ts";
-import { startStep } from "../apply/started-step.ts";
+import { fitsPipeline } from "../operations/pipeline-operations.ts";
 import type { ApplyRequest, StepBatchListener } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { decideMembers, selectCandidates } from "./batchable-steps.ts";
 import { applyAsPipeline } from "./pipeline.ts";
-import { applyAsTransaction } from "./transaction.ts";
+import { applyAsTransaction, mergeOperations } from "./transaction.ts";
 
 /**
  * Applies the leading requests of the list as one batch, up to the first request that cannot be batched. Each response
@@ -26,12 +26,15 @@ export async function applyStepBatch(
 }
 
 async function prepareBatch(steps: readonly DecodedStep[]): Promise<StepStrategy | undefined> {
-  const members = await decideMembers(await Promise.all(steps.map(startStep)));
-  const changing = members.filter(({ operations }) => operations.length > 0).length;
-  const merges = steps[0]!.kind.execution!.batch!.merge !== undefined && changing > 0;
-  if (members.length === 0 || (merges && changing === 1)) return undefined;
+  const members = await decideMembers(steps);
+  if (members.length === 0) return undefined;
+  const changing = members.filter(({ operations }) => operations.length > 0);
+  const merged = mergeOperations(changing);
+  if (merged ? changing.length === 1 : !changing.every(({ operations }) => operations.every(fitsPipeline)))
+    return undefined;
   return {
     steps: members.map(({ work, found }) => ({ ...work, found })),
-    apply: (report) => (merges ? applyAsTransaction : applyAsPipeline)(members, report),
+    apply: (report) =>
+      merged ? applyAsTransaction(members, merged, report) : applyAsPipeline(members, report),
   };
 }

@@ -7,9 +7,13 @@ import { getFields } from "../../values/nested-values.ts";
 import { decideOperations, isOnlyRecorded } from "../apply/converge.ts";
 import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";
 import { hasMoved } from "../apply/moved-instance.ts";
-import type { StartedStep } from "../apply/started-step.ts";
-import { mayBeUnconfirmed } from "../guards/abandoned-change.ts";
+import { type StartedStep, startStep } from "../apply/started-step.ts";
+import { hasPendingRollback, mayBeUnconfirmed } from "../guards/abandoned-change.ts";
+import type { GuardedChange } from "../guards/find-guarded-change.ts";
+import { hasOwnRollback } from "../guards/kind-safeguards.ts";
 import { findChangeToProtect, findDeclaredChange } from "../guards/perform-guarded.ts";
+import { isFullySaved } from "../guards/protect-change.ts";
+
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import { prepareForPipeline } from "../operations/pipeline-operations.ts";
@@ -23,6 +27,8 @@ import { predictInBatch } from "./predict-in-batch.ts";
 /** A step in a step batch, together with its operations. */
 export interface BatchedStep extends PreparedBatchStep {
   readonly work: StartedStep;
+  /** The guarded objects that the operations change. */
+  readonly guarded: GuardedChange | undefined;
 }
 
 /**
@@ -64,11 +70,23 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   }
 }
 
-/** Determines the operations that each step must run on the host, stopping at the first step that cannot be batched. */
-export async function decideMembers(steps: readonly StartedStep[]): Promise<readonly BatchedStep[]> {
+/**
+ * Reads the objects of the steps and determines their operations, up to the first step that cannot be batched.
+ * @throws HostError if the host cannot be queried
+ */
+export async function decideMembers(candidates: readonly DecodedStep[]): Promise<readonly BatchedStep[]> {
+  const hasGuarded = (await Promise.all(candidates.map(isGuardedStep))).includes(true);
+  // This query precedes the reads, so a rollback cannot end unnoticed after them.
+  const [mayRollBack, steps] = await Promise.all([
+    !hasGuarded || hasPendingRollback(candidates[0]!.session),
+    Promise.all(candidates.map(startStep)),
+  ]);
   const members: BatchedStep[] = [];
   const changing: BatchedStep[] = [];
   for (const work of steps) {
+    // Only a step that is applied alone recovers from the unconfirmed change of a killed run.
+    const { begun } = work.plannedData;
+    if ((await isGuardedStep(work)) ? mayRollBack || begun : begun && hasOwnRollback(work.kind)) break;
     // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, changing).catch(() => undefined);
     if (member === undefined) break;
@@ -78,25 +96,39 @@ export async function decideMembers(steps: readonly StartedStep[]): Promise<read
   return members;
 }
 
+const isGuardedStep = async (step: DecodedStep): Promise<boolean> =>
+  mayBeUnconfirmed(step, step.desired, await findDeclaredChange(step, step.desired));
+
 async function decideMember(
   work: StartedStep,
   earlier: readonly BatchedStep[],
 ): Promise<BatchedStep | undefined> {
   const { type, occupies } = work.kind;
   const key = occupies.lock?.(toObjectRequest(work.kind, work.desired)) ?? "";
-  const found = predictInBatch(work.kind, { type, key, desired: work.desired, found: work.found }, earlier);
+  const name = work.request.instance?.member;
+  const found = predictInBatch(
+    work.kind,
+    { type, name, key, desired: work.desired, found: work.found },
+    earlier,
+  );
   if (found === undefined) return undefined;
   const { paths } = work.pathCheck;
   // An earlier step of the batch may open up a path, and only guarded operations would notice that.
   if (findRefusal(paths) !== undefined || (earlier.length > 0 && !paths.every(isGuarded))) return undefined;
   const decided = await decideOperations(work, found, paths);
-  // A change to a guarded object must be tested before the next step starts.
-  if (mayBeUnconfirmed(work, decided.desired, await findDeclaredChange(work, decided.desired)))
-    return undefined;
-  if (await findChangeToProtect(work, decided.desired, decided.operations)) return undefined;
-  const operations = work.kind.execution!.batch!.merge
-    ? decided.operations
-    : await prepareForPipeline(decided.operations);
+  const guarded = await findChangeToProtect(work, decided.desired, decided.operations);
+  // The test of a guarded change includes a new login.
+  const needed = decided.operations.filter(
+    (one) => !(one.do === "renew_logins" && (guarded || affectsNoLogin(work, one.user))),
+  );
+  // A rollback must undo the whole batch, so guarded changes share a batch only with each other.
+  if (guarded && !(isFullySaved(guarded) && needed.every((one) => one.do === "put"))) return undefined;
+  if (needed.length > 0 && earlier.some((other) => !other.guarded !== !guarded)) return undefined;
+  const canMerge = work.kind.execution!.batch!.merge !== undefined;
+  const operations = (await prepareForPipeline(needed)) ?? (canMerge ? needed : undefined);
   if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
-  return { ...decided, work, type, key, operations };
+  return { ...decided, work, type, name, key, operations, guarded };
 }
+
+const affectsNoLogin = ({ session }: DecodedStep, user: string | undefined): boolean =>
+  user !== undefined && !session.access.all().some((access) => access.actsAs(user));

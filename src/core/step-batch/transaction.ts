@@ -1,9 +1,11 @@
 /**
- * @module Applies several steps as one transaction, such as a single package installation. If the transaction fails,
- * the remaining steps are retried one at a time to find the step that caused the failure.
+ * @module Applies several steps as one transaction, such as a single package installation or one unconfirmed change. If
+ * the transaction fails, the remaining steps are retried one at a time to find the step that caused the failure.
  */
 
+import { HostError } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
 import {
   type ConvergeResult,
   converge,
@@ -15,25 +17,51 @@ import {
 import type { OutcomeReporter } from "../apply/execute-steps.ts";
 import { changeHost } from "../change/change-host.ts";
 import { settle } from "../concurrency.ts";
+import { mergeGuardedChanges } from "../guards/find-guarded-change.ts";
+import { hasOwnRollback } from "../guards/kind-safeguards.ts";
+import { protectChange } from "../guards/protect-change.ts";
+import { deferStart } from "../handlers/deferred-start.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { BatchedStep } from "./batchable-steps.ts";
 import { withStepDefaults } from "./predict-in-batch.ts";
 
+/** Returns the operations of one transaction for the changing steps of a batch, or undefined if they need none. */
+export function mergeOperations(changing: readonly BatchedStep[]): readonly Operation[] | undefined {
+  if (changing.length === 0) return undefined;
+  if (changing[0]!.guarded) return changing.flatMap(({ operations }) => operations);
+  const { kind } = changing[0]!.work;
+  return kind.execution!.batch!.merge?.({ steps: changing.map((member) => withStepDefaults(kind, member)) });
+}
+
 /**
  * Applies several steps as one transaction, such as a single `apt-get install`, and reports each step's outcome in
  * order. At least two of the steps must have changes to make.
+ *
+ * @param merged the result of {@link mergeOperations}
  */
 export async function applyAsTransaction(
   members: readonly BatchedStep[],
+  merged: readonly Operation[],
   report: OutcomeReporter,
 ): Promise<void> {
   // If either of these requests throws, all steps fail. Reporting them as not started would lose their handlers.
-  const failure = await performMerged(members.filter(({ operations }) => operations.length > 0));
+  const failure = await performMerged(
+    members.filter(({ operations }) => operations.length > 0),
+    merged,
+  );
   const read = await Promise.all(members.map(({ work, desired }) => readAfterApply(work, desired)));
-  const done = await Promise.all(
-    members.map((member, i) => resultIfConverged(member, read[i]!).catch(() => undefined)),
+  const remaining = await Promise.all(
+    members.map(({ work }, i) =>
+      decideOperations(work, read[i]!).then(
+        ({ operations }) => operations.length,
+        () => Infinity,
+      ),
+    ),
+  );
+  const done = members.map((member, i) =>
+    remaining[i] === 0 ? resultIfVerified(member, read[i]!) : undefined,
   );
   // The package manager can fail even though every step reached its desired state, for example because of an unrelated
   // broken package. Report that error on the first step with changes, as if it had been applied alone.
@@ -42,47 +70,63 @@ export async function applyAsTransaction(
   for (const [i, { work, operations }] of members.entries()) {
     const value = done[i];
     let outcome: Parameters<OutcomeReporter>[0];
-    if (hasFailed) outcome = operations.length > 0 && value ? { status: "fulfilled", value } : undefined;
+    // A step that the transaction has partly applied cannot be reported as not started.
+    const mustFinish = !value && remaining[i]! < operations.length;
+    if (hasFailed && !mustFinish)
+      outcome = operations.length > 0 && value ? { status: "fulfilled", value } : undefined;
     else if (unexplained && operations.length > 0) outcome = { status: "rejected", reason: unexplained };
     else if (value) outcome = { status: "fulfilled", value };
-    else if (!work.context.stopping.aborted)
-      outcome = await settle(readBeforeApply(work).then((found) => converge(work, found)));
+    else if (mustFinish || !work.context.stopping.aborted)
+      outcome = await settle(
+        readBeforeApply(work)
+          .then((found) => converge(work, found))
+          .catch((error) => deferStart(work, error)),
+      );
     hasFailed ||= outcome?.status !== "fulfilled";
     await report(outcome);
   }
 }
 
 /** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
-async function performMerged(members: readonly BatchedStep[]): Promise<InstanceFailure | undefined> {
-  const { session, kind, progress } = members[0]!.work;
-  const operations = kind.execution!.batch!.merge!({
-    steps: members.map((member) => withStepDefaults(kind, member)),
-  });
-  await waitForEarlierCommands(session, operations, progress);
+async function performMerged(
+  members: readonly BatchedStep[],
+  operations: readonly Operation[],
+): Promise<Error | undefined> {
   const steps = members.map(({ work }) => work);
-  const shown = steps.some((step) => step.progress.hidesOutput)
-    ? { ...progress, onOutput: undefined }
-    : progress;
+  const first = steps[0]!;
+  await waitForEarlierCommands(first.session, operations, first.progress);
+  const progress = { ...first.progress, hidesOutput: steps.some((step) => step.progress.hidesOutput) };
+  const guarded = members.flatMap((member) => member.guarded ?? []);
+  let isRolledBack = false;
   try {
-    await changeHost(steps, (writer) => performOperations(writer, operations, shown));
+    await changeHost(steps, (writer) => {
+      const modify = () => performOperations(writer, operations, progress);
+      return guarded.length === 0
+        ? modify()
+        : protectChange({ ...first, progress }, mergeGuardedChanges(guarded), modify);
+    });
     return undefined;
   } catch (error) {
-    if (error instanceof InstanceFailure) return error;
-    throw error;
+    const isRefused = error instanceof HostError && ["write", "invalid"].includes(error.code);
+    if (!(error instanceof InstanceFailure || isRefused)) throw error;
+    isRolledBack = progress.done === 0 && (guarded.length > 0 || hasOwnRollback(first.kind));
+    return error;
   } finally {
-    for (const step of steps) step.progress.done++;
+    if (!isRolledBack) for (const step of steps) step.progress.done++;
   }
 }
 
-/** Returns the result of a step that has reached its desired state, or undefined if it still has changes to make. */
-async function resultIfConverged(
-  { work, desired, operations: merged }: BatchedStep,
+/** Returns the result of a step that needs no further operation, or undefined if it fails its verification. */
+function resultIfVerified(
+  { work, desired, operations }: BatchedStep,
   after: ReadResult<unknown>,
-): Promise<ConvergeResult | undefined> {
-  const { operations } = await decideOperations(work, after);
-  if (operations.length > 0) return undefined;
-  return {
-    ...verifiedResult(work, desired, [], after),
-    idle: merged.length === 0 ? "up_to_date" : undefined,
-  };
+): ConvergeResult | undefined {
+  try {
+    return {
+      ...verifiedResult(work, desired, [], after),
+      idle: operations.length === 0 ? "up_to_date" : undefined,
+    };
+  } catch {
+    return undefined;
+  }
 }

@@ -263,3 +263,5 @@ export { listClaimedNames, type PlannedClaims } from "./plan-context.ts";
 export { dependingOn } from "./setting-diagnostics.ts";
 
 export type { HandlerNeed } from "./action-definition.ts";
+export { getFacts } from "./fact-query.ts";
+export { independentBatch } from "./step-batch.ts";

@@ -567,10 +567,13 @@ export interface BatchHooks<S, F> {
   readonly group: (request: ValidateRequest<S>) => string | undefined;
   /** Predicts the read result after the earlier steps have run, or returns undefined if the host must be read again. */
   readonly predict: (request: BatchPredictRequest<S, F>) => ReadResult<F> | undefined;
-  /** Returns operations that do the work of all these steps at once. Default: the operations of each step, in order. */
+  /**
+   * Returns operations that do the work of all these steps at once. If the hook or its result is undefined, the operations
+   * of each step run in order.
+   */
   readonly merge?: (request: {
     readonly steps: readonly PreparedBatchStep<F, Stored<S>>[];
-  }) => readonly Operation[];
+  }) => readonly Operation[] | undefined;
 }
 
 /** The input of {@link ExecutionHooks.result}. */
