@@ -30,7 +30,7 @@ c3x_mkdir() (
 c3x_is_new_directory() {
   c3x_reason='was not created because a new directory in its path was replaced. Find out who renamed it'
   # shellcheck disable=SC2046 # Word splitting is intended: stat prints two numbers.
-  set -- "$1" $(c3x_stat "$c3x_f_uid_mode" .)
+  set -- "$1" $(c3x_exec_stat "$c3x_f_uid_mode" .)
   [ $# -eq 3 ] || return 1
   [ "$2 $((0x$3 & 0777))" != "$c3x_euid $((0777 & ~$1))" ] || return 0
   c3x_mkdir "$1" .conn3x-probe || return 1

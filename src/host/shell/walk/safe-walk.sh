@@ -128,7 +128,7 @@ c3x_cd_create() {
   if [ $c3x_r -ne 2 ]; then return $c3x_r; fi
   [ ! -e "$c3x_reached/${c3x_rest%%/*}" ] && c3x_cd_physical "$c3x_reached" || return 1
   c3x_new_owner=
-  if [ "$c3x_euid" = 0 ] && [ "$c3x_owner" != 0 ]; then c3x_new_owner=$(c3x_stat %u:%g .) || return 1; fi
+  if [ "$c3x_euid" = 0 ] && [ "$c3x_owner" != 0 ]; then c3x_new_owner=$(c3x_exec_stat %u:%g .) || return 1; fi
   while [ -n "$c3x_rest" ]; do
     c3x_part=${c3x_rest%%/*} c3x_rest=${c3x_rest#*/} c3x_reason='needs a directory that could not be created'
     [ -n "$c3x_part" ] || continue

@@ -105,11 +105,11 @@ c3x_with_open_file() (
 
 # c3x_stat_fd
 # Prints these fields of the file that is open as descriptor 5, with one process: the hexadecimal mode, the UID, the link count,
-# the GID, DEVICE:INODE, and then $c3x_f_details. The exit status is that of stat(1).
+# the GID, DEVICE:INODE, and then $c3x_f_details. It replaces the shell with stat(1), so call it as $(c3x_stat_fd).
 if [ -L /proc/self ]; then
-  c3x_stat_fd() { c3x_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" -L /proc/self/fd/5; }
+  c3x_stat_fd() { c3x_exec_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" -L /proc/self/fd/5; }
 else
-  c3x_stat_fd() { c3x_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" <&5; }
+  c3x_stat_fd() { c3x_exec_stat "$c3x_f_mode %u $c3x_f_links %g %d:%i $c3x_f_details" <&5; }
 fi
 
 # c3x_is_fd_safe_to OPERATION FIELD...

@@ -14,6 +14,19 @@ c3x_print_key_owner() (
   { grep "^[^:]*:[^:]*:$c3x_key_owner:" /etc/passwd || getent passwd "$c3x_key_owner" || echo "$c3x_key_owner"; } | cut -d: -f1
 )
 
+# c3x_read_key_patterns USER
+# Sets $c3x_patterns to the value of AuthorizedKeysFile for USER, and $c3x_lax to "y" if StrictModes is off. sshd runs again for
+# the next user only if its debug output lists a Match block for users or groups, or lacks the lines that would show one.
+c3x_read_key_patterns() {
+  [ -z "${c3x_same_for_all-}" ] || return 0
+  c3x_settings=$(sshd -T -ddd -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>&1 </dev/null |
+    sed -n -e 's/^authorizedkeysfile \(.*\)/<\1>/p' -e 's/^strictmodes no$/%lax/p' -e 's/^debug3: .* setting .*/%listed/p' \
+      -e 's/^debug3: checking syntax for .*[Uu][Ss][Ee][Rr].*/%match/p' -e 's/^debug3: checking syntax for .*[Gg][Rr][Oo][Uu][Pp].*/%match/p')
+  case $c3x_settings in *%match*) ;; '' | *%listed*) c3x_same_for_all=y ;; esac
+  case $c3x_settings in *%lax*) c3x_lax=y ;; *) c3x_lax= ;; esac
+  case $c3x_settings in *'<'*) c3x_patterns=${c3x_settings#*<} c3x_patterns=${c3x_patterns%>*} ;; *) c3x_patterns= ;; esac
+}
+
 # c3x_print_other_key_files USER
 # Prints the additional key files that sshd reads for USER, such as authorized_keys2. For each file, the output section
 # "other" contains SCOPE PATH, and "other N" contains the content if the file exists. Prints the section "ignored" if
@@ -22,16 +35,16 @@ c3x_print_key_owner() (
 c3x_print_other_key_files() {
   [ -n "$c3x_entry" ] || return 0
   c3x_key_user=$1 c3x_number=0 c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys
-  c3x_print_key_owner "$c3x_own" "${c3x_entry%%:*}"
-  c3x_patterns=$(sshd -T -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>/dev/null </dev/null |
-    sed -n -e 's/^authorizedkeysfile //p' -e 's/^strictmodes no$/%lax/p')
-  case $c3x_patterns in *%lax*) c3x_section lax; c3x_patterns=${c3x_patterns%%"%lax"*}${c3x_patterns#*"%lax"} ;; esac
+  c3x_read_key_patterns "$1"
+  [ -z "$c3x_lax" ] || c3x_section lax
   # sshd checks the directories of the resolved path, so those before a symbolic link do not count.
   set -- "$c3x_own"
   [ -L "$1" ] || set -- "$1" "${1%/*}"
   [ -L "$1" ] || [ -L "$2" ] || set -- "$@" "$c3x_home"
-  c3x_section modes
-  [ ! -f "$1" ] || stat -L -c '%u %g %a %n' -- "$@" 2>/dev/null
+  c3x_modes=$(exec stat -L -c '%u %g %a %n' -- "$@" 2>/dev/null)
+  [ ! -f "$1" ] || c3x_section modes "$c3x_modes"
+  # The file, or else the nearest directory, usually belongs to the user.
+  [ "${c3x_modes%% *}" = "${c3x_entry%%:*}" ] || c3x_print_key_owner "$c3x_own" "${c3x_entry%%:*}"
   set -f
   # shellcheck disable=SC2086 # The value is a list of patterns.
   set -- ${c3x_patterns:-.ssh/authorized_keys .ssh/authorized_keys2}

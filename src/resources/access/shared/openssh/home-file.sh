@@ -18,5 +18,7 @@ c3x_print_home_file() {
   c3x_home=${c3x_home##*:}
   [ -d "$c3x_home" ] || { c3x_section missing "$c3x_home"; return; }
   c3x_section located "${c3x_entry%:*:*:*}:${c3x_home%/}$2"
+  # Each file is read in a subshell, which would otherwise look up the trusted accounts again.
+  [ "${c3x_entry%%:*}" = "$c3x_euid" ] || c3x_resolve_accounts
   c3x_print_text_file "${c3x_home%/}$2" y
 }
