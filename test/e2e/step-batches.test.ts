@@ -16,6 +16,8 @@ import { countRoundTrips } from "./round-trips.ts";
 /** Renders one step for each settings object, named `KIND0`, `KIND1`, and so on. */
 const steps = (kind: string, ...all: readonly object[]) =>
   renderSteps({ [kind]: (n) => all[n]! }, [...all.keys()]).join("");
+const loop = (kind: string, keys: string, settings: string) =>
+  `step "${kind}" {\nfor_each = toset(${keys})\n${kind} {\n${settings}\n}\n}\n`;
 const packages = (...names: readonly string[]) => steps("package", ...names.map((name) => ({ name })));
 
 describeLab("step batches", () => {
@@ -111,6 +113,55 @@ describeLab("step batches", () => {
       await must("cd /proc/sys/net/ipv4; cat conf/all/accept_redirects tcp_retries2 /etc/sysctl.d/s.conf"),
     ).toBe("1\n15\nnet.ipv4.ip_forward = 1\nnet.ipv4.conf.all.accept_redirects = 1\n");
     expect(countRoundTrips(join(directory, "log"))).toBeLessThanOrEqual(6);
+  });
+
+  test("a unit that crashes fails only its own instance of a loop, and the others are recorded as created", async () => {
+    const units = (keys: string) =>
+      loop(
+        "systemd_unit",
+        keys,
+        `name = "loop-\${each.key}.service"
+running = true
+enabled = true
+content = "[Service]\\nExecStart=/bin/sleep \${each.key}\\nRestart=on-failure\\n[Install]\\nWantedBy=multi-user.target\\n"`,
+      );
+    const { done, failed, output } = await apply(units('["600", "6x", "700"]'));
+    expect([done.length, failed.length]).toEqual([2, 1]);
+    expect(output).toContain("loop-6x.service failed within a second");
+    await must("systemctl is-active loop-600 && systemctl is-active loop-700");
+    await apply(units("[]"));
+    await must("! ls /etc/systemd/system/loop-* && ! systemctl is-active loop-700");
+  });
+
+  test("guarded files share one login test, and a lockout fails only the step that causes it", async () => {
+    const rules = (...contents: readonly string[]) =>
+      steps("sudoers", ...contents.map((content, n) => ({ name: `zz${n}`, content: `${content}\n` })));
+    const harmless = "plain ALL=(ALL) /bin/true";
+    const all = rules(harmless, "deploy ALL=(ALL) !ALL", harmless);
+    expect(await apply(all)).toMatchObject({ done: ["sudoers0"], failed: ["sudoers1"] });
+    expect(await must("cd /etc/sudoers.d; ls zz*; runuser -u deploy -- sudo -n true")).toBe("zz0\n");
+    const countLogins = async () =>
+      Number(await must("journalctl --sync; journalctl -q -t sshd | grep -c 'Accepted publickey'"));
+    const before = await countLogins();
+    expect((await apply(rules(harmless, harmless, harmless, harmless))).done).toHaveLength(3);
+    expect((await countLogins()) - before).toBe(2);
+  });
+
+  test("rules that are added to ufw together are ordered by their precedence", async () => {
+    await must("dpkg --purge conn3x-broken; apt-get install -qy ufw");
+    const rules = [
+      { port: "8000" },
+      { port: "8001", source: "192.0.2.0/24", action: "deny" },
+      { port: "8002", source: "2001:db8::/32" },
+      { port: "8001", source: "192.0.2.1" },
+      { port: "8003" },
+    ].map((rule) => ({ backend: "ufw", ...rule }));
+    expect((await apply(steps("firewall_rule", ...rules))).done).toHaveLength(5);
+    const list = (file: string) => `awk '/^### tuple/ { printf "%s ", $6 $9 }' /etc/ufw/${file}.rules; echo`;
+    expect(await must(`${list("user")}; ${list("user6")}`)).toBe(
+      "8001192.0.2.1 8001192.0.2.0/24 80000.0.0.0/0 80030.0.0.0/0 \n80022001:db8::/32 8000::/0 8003::/0 \n",
+    );
+    await must("apt-get purge -qy ufw");
   });
 
   test("restarted services are watched together, and other handlers wait for the result", async () => {

@@ -67,7 +67,13 @@ import {
   parseKeyEntries,
   revokeKeys,
 } from "./edit.ts";
-import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
+import {
+  getKeyFileId,
+  keyFileFacts,
+  locateKeyFile,
+  predictKeyFiles,
+  type UserAuthorizedKeysFiles,
+} from "./facts.ts";
 import { selectRemovableKeys, withCreatedKeys, withoutKeptKeys } from "./key-tracking.ts";
 import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
 import { describeReplacedLines } from "./replaced-lines.ts";
@@ -142,6 +148,7 @@ export const authorizedKeyKind = defineStep({
       return { user, key: key.join("/") };
     },
   },
+  execution: { batch: { group: () => "authorized keys", predict: predictKeyFiles } },
   display: { title: ({ settings }) => `for ${settings.user}${settings.path ? ` in ${settings.path}` : ""}` },
 });
 

@@ -17,6 +17,7 @@ import {
   ruleFromSettings,
   type Stored,
   script,
+  slowScript,
 } from "../../framework/index.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
@@ -62,7 +63,7 @@ export function planRuleEdit(
     ...(hasMoved ? findMatchingRules(firewall, prior) : []),
   ];
   return {
-    add: desiredRule === undefined || isInSync(firewall, desiredRule) ? undefined : desiredRule,
+    add: desiredRule === undefined || isInSync(firewall, desiredRule) ? [] : [desiredRule],
     remove: found.filter((rule) => desiredRule === undefined || formatRule(rule) !== formatRule(desiredRule)),
   };
 }
@@ -76,21 +77,17 @@ export function buildEditOperations(
   edit: FirewallRuleEdit,
 ): readonly Operation[] {
   const { add, remove } = edit;
-  if (add === undefined && remove.length === 0) return [];
+  if (add.length + remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);
   if (apply === undefined) return store;
-  const purpose = add
-    ? `set the firewall rule "${formatRule(add)}"`
-    : `remove the firewall rule "${formatRule(remove[0]!)}"`;
+  const [verb, [first, ...more]] = add.length > 0 ? ["set", add] : ["remove", remove.slice(0, 1)];
+  const purpose = `${verb} the firewall rule "${formatRule(first!)}"${more.length > 0 ? ` and ${more.length} more` : ""}`;
   // Applying the change may also activate firewall rules that were saved but not loaded.
   const running = new Set(firewall.running.map(formatRule));
-  const rulesToLoad = [
-    ...(add ? [add] : []),
-    ...firewall.stored.filter((rule) => !running.has(formatRule(rule))),
-  ];
+  const rulesToLoad = [...add, ...firewall.stored.filter((rule) => !running.has(formatRule(rule)))];
   const blocksMoreTraffic = rulesToLoad.some(({ action }) => action !== "allow") || !remove.every(isBlocking);
   const change: Operation = blocksMoreTraffic
     ? { do: "trial", change: lines([script`set -e`, save, apply]), undo, purpose }
-    : { do: "script", script: lines([script`set -e`, apply]), purpose, dedicatedChannel: true };
+    : slowScript(purpose, lines([script`set -e`, apply]), { isContained: true });
   return [change, ...store];
 }

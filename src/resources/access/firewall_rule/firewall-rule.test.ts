@@ -70,7 +70,7 @@ test("ufw: inserts a rule before broader IPv4 and IPv6 rules, and counts a profi
   );
   if (typeof firewall !== "object") throw new Error("ufw was not found");
   expect(new Set(firewall.stored.map(formatRule))).toEqual(new Set(["deny 10-90/tcp"]));
-  expect(firewall.edit({ add: rule("80"), remove: [] }).apply!.text).toBe(
+  expect(firewall.edit({ add: [rule("80")], remove: [] }).apply!.text).toBe(
     "ufw insert 6 allow from ::/0 to any port 80 proto tcp\nufw insert 3 allow from 0.0.0.0/0 to any port 80 proto tcp",
   );
 });

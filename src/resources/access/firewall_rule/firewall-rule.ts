@@ -40,6 +40,7 @@ import {
   type Stored,
   unconfirmedChangeLock,
 } from "../../framework/index.ts";
+import { ruleBatch } from "./batch.ts";
 import {
   checkActions,
   checkRule,
@@ -124,6 +125,7 @@ step "close_the_rest" {
     asSettings: () => ({ state: "absent" as const }),
     weakens: ({ prior }) => describeLostRule(ruleFromSettings(prior)),
   },
+  execution: { batch: ruleBatch },
   import: { format: "PORT/PROTOCOL[ from SOURCE][ in ZONE][ with BACKEND]", parse: parseImportId },
   display: {
     title: ({ settings }) =>

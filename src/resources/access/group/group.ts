@@ -49,6 +49,7 @@ import { accountsLock, buildAccountOperations } from "../shared/accounts/account
 import { claimAccount } from "../shared/accounts/claims.ts";
 import {
   planHostAssignedValues,
+  predictAccountFacts,
   refuseUnreadableAccount,
   selectAccountTools,
 } from "../shared/accounts/hooks.ts";
@@ -110,6 +111,12 @@ export const groupKind = defineStep({
   delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
   removal: { asSettings: () => ({ state: "absent" as const }) },
   import: nameImport,
+  execution: {
+    batch: {
+      group: ({ config }) => (isDesiredAbsent(config) ? undefined : "groups"),
+      predict: predictAccountFacts,
+    },
+  },
 });
 
 function readValues({

@@ -73,12 +73,19 @@ export function applyUser(
   );
   const sharedGroups = ownership && leaving.length > 0 ? listPartNames(ownership.kept, "group") : [];
   const password = diffPassword(desired, user && shadow, history);
+  const shadowCommands = buildShadowCommands(
+    tools,
+    desired,
+    (user && shadow) ?? initialShadowEntry,
+    password,
+  );
+  // Groups come last, so that an account gains no privileges if another change fails.
+  const initialGroups = user === undefined && shadowCommands.length === 0 ? joining : [];
   const operations = [
-    ...buildPasswdOperations(tools, desired, facts),
+    ...buildPasswdOperations(tools, desired, facts, initialGroups),
     ...buildAccountOperations(tools, `change the user ${name}`, [
-      ...buildShadowCommands(tools, desired, (user && shadow) ?? initialShadowEntry, password),
-      // Groups come last, so that an account gains no privileges if another change fails.
-      ...joining.map((group) => tools.setMember(group, name, true)),
+      ...shadowCommands,
+      ...subtractStrings(joining, initialGroups).map((group) => tools.setMember(group, name, true)),
       ...subtractStrings(leaving, sharedGroups).map((group) => tools.setMember(group, name, false)),
     ]),
   ];
@@ -107,10 +114,12 @@ export function deleteFormerGroup({ database, user }: UserFacts): readonly Opera
   return buildAccountOperations(tools, `delete the group ${group.name}`, [tools.deleteGroup(group.name)]);
 }
 
+/** @param groups the supplementary groups with which a new user is created */
 function buildPasswdOperations(
   tools: AccountScriptBuilder,
   desired: Desired<UserSettings>,
   facts: UserFacts,
+  groups: readonly string[],
 ): readonly Operation[] {
   const { name } = desired;
   const fields = diffUserFields(desired, facts);
@@ -121,7 +130,7 @@ function buildPasswdOperations(
       ...(fields.home === undefined
         ? [script`${requirePrivate("owned", script`${tools.homeBase}/${name}`)} || exit`]
         : []),
-      tools.addUser({ ...fields, name, isSystem, createsHome }, facts.database),
+      tools.addUser({ ...fields, name, isSystem, createsHome, groups }, facts.database),
     ]);
   }
   if (!hasAnyField(fields)) return [];

@@ -19,7 +19,6 @@ import { createHash } from "node:crypto";
 import type { Claim, Ownership, Planned } from "../../framework/index.ts";
 import {
   asAbsent,
-  type BatchPredictRequest,
   claimIfMissing,
   claimParts,
   type Desired,
@@ -37,14 +36,17 @@ import {
   pathKey,
   propertyKey,
   type ReadRequest,
-  type ReadResult,
   reachAccount,
   requireAccounts,
   subtractStrings,
 } from "../../framework/index.ts";
 import { accountsLock } from "../shared/accounts/account-script-builder.ts";
 import { claimAccount } from "../shared/accounts/claims.ts";
-import { planHostAssignedValues, refuseUnreadableAccount } from "../shared/accounts/hooks.ts";
+import {
+  planHostAssignedValues,
+  predictAccountFacts,
+  refuseUnreadableAccount,
+} from "../shared/accounts/hooks.ts";
 import { applyUser, deleteFormerGroup } from "./apply.ts";
 import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { diffUserGroups } from "./differences.ts";
@@ -150,7 +152,10 @@ export const userKind = defineStep({
   },
   import: nameImport,
   execution: {
-    batch: { group: ({ config }) => (isDesiredAbsent(config) ? undefined : "users"), predict: predictFacts },
+    batch: {
+      group: ({ config }) => (isDesiredAbsent(config) ? undefined : "users"),
+      predict: predictAccountFacts,
+    },
   },
 });
 
@@ -174,21 +179,6 @@ const keepSharedHome = (desired: Desired<UserSettings>, ownership: Ownership): D
   desired.remove_home && listPathsWithin(ownership.kept, "/").length > 0
     ? { ...desired, remove_home: false }
     : desired;
-
-/**
- * Returns the cached account data if it is still valid after the earlier users in the same batch have been applied.
- * Returns undefined if the host must be queried again. On hosts without useradd(8), Conn3x allocates UIDs itself and
- * therefore needs fresh data for each user.
- */
-function predictFacts({
-  step: { desired, found },
-  earlierOfKind,
-}: BatchPredictRequest<UserSettings, UserFacts>): ReadResult<UserFacts> | undefined {
-  const hostChoosesIds = found.state === "present" && found.facts.database.hasShadowUtils;
-  return earlierOfKind.every((other) => hostChoosesIds && other.desired.name !== desired.name)
-    ? found
-    : undefined;
-}
 
 function readValues({ settings, facts }: ReadRequest<UserSettings, UserFacts>): PartialValues<UserSettings> {
   const { database, user, shadow } = facts;

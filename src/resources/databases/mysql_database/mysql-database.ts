@@ -15,6 +15,7 @@ import {
   type Diagnostic,
   defineStep,
   findUnmetSettings,
+  independentBatch,
   knownSettings,
   knownStrings,
   nameImport,
@@ -171,6 +172,9 @@ export const mysqlDatabaseKind = defineStep({
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropDatabase(prior, facts)),
   removal: { dataLoss: databaseDataLoss },
   import: nameImport,
+  execution: {
+    batch: independentBatch("MySQL databases", ({ name }: Stored<DatabaseSettings>) => name.toLowerCase()),
+  },
 });
 
 const checkDrop = (

@@ -17,6 +17,7 @@ import {
   definiteValue,
   errorAt,
   excerpt,
+  independentBatch,
   isSameSet,
   knownStrings,
   type Operation,
@@ -24,6 +25,7 @@ import {
   type Planned,
   reportReadFailure,
   reportUnknownNames,
+  type Stored,
   warningAt,
 } from "../../framework/index.ts";
 import { claimExisting, claimOnServer } from "../shared/claims.ts";
@@ -123,6 +125,12 @@ export const mysqlGrantKind = defineStep({
     return refuseOnProblems(checkOwnAccount(revoked, facts), changePrivileges(revoked, facts));
   },
   removal: { forecast: true },
+  execution: {
+    batch: independentBatch(
+      "MySQL grants",
+      ({ user, database }: Stored<GrantSettings>) => `${user} ${database.toLowerCase()}`,
+    ),
+  },
   import: {
     format: "USER@HOST/DATABASE/TABLE, with * for all databases or tables",
     parse({ id }) {

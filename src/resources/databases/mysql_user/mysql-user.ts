@@ -17,12 +17,14 @@ import {
   defineStep,
   errorAt,
   findUnmetSettings,
+  independentBatch,
   knownStrings,
   type Operation,
   observedValues,
   type Planned,
   persistentErrorAt,
   reportUnknownNames,
+  type Stored,
   warningAt,
 } from "../../framework/index.ts";
 import { claimDropped, claimOnServer } from "../shared/claims.ts";
@@ -114,6 +116,7 @@ export const mysqlUserKind = defineStep({
           ],
   },
   import: { format: "NAME or NAME@HOST", parse: ({ id }) => parseAccount(id.slice(1)) },
+  execution: { batch: independentBatch("MySQL users", ({ name }: Stored<AccountSettings>) => name) },
 });
 
 const checkDrop = ({ user, ownLogin }: UserFacts): readonly Diagnostic[] =>

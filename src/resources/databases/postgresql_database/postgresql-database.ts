@@ -16,6 +16,7 @@ import {
   type Diagnostic,
   defineStep,
   findUnmetSettings,
+  independentBatch,
   knownSettings,
   knownStrings,
   nameImport,
@@ -122,6 +123,9 @@ export const postgresqlDatabaseKind = defineStep({
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropDatabase(prior, facts)),
   removal: { dataLoss: databaseDataLoss },
   import: nameImport,
+  execution: {
+    batch: independentBatch("PostgreSQL databases", ({ name }: Stored<DatabaseSettings>) => name),
+  },
 });
 
 const checkDrop = (

@@ -20,6 +20,7 @@ import {
   definiteValue,
   errorAt,
   ignored,
+  independentBatch,
   isSameSet,
   knownSettings,
   knownStrings,
@@ -145,6 +146,12 @@ export const postgresqlGrantKind = defineStep({
       ["table", "sequence"].flatMap((type) => listPartNames(ownership.kept, type)),
     ),
   removal: { forecast: true },
+  execution: {
+    batch: independentBatch(
+      "PostgreSQL grants",
+      ({ role, database }: Stored<GrantSettings>) => `${role} ${database}`,
+    ),
+  },
   import: {
     format: "ROLE/DATABASE/ON[/SCHEMA[/OBJECT]], such as shop/orders/all_tables/public",
     parse({ id }) {

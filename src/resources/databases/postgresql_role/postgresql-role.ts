@@ -15,6 +15,7 @@ import {
   type Diagnostic,
   defineStep,
   findUnmetSettings,
+  independentBatch,
   knownEntries,
   knownSettings,
   knownStrings,
@@ -117,6 +118,7 @@ export const postgresqlRoleKind = defineStep({
   delete: ({ prior, facts }) =>
     isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropRole(prior, facts)),
   import: nameImport,
+  execution: { batch: independentBatch("PostgreSQL roles", ({ name }: Stored<RoleSettings>) => name) },
 });
 
 const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFacts): readonly Diagnostic[] =>

@@ -117,6 +117,7 @@ export const executeSql = (
         {
           do: "script",
           dedicatedChannel: true,
+          isContained: true,
           purpose,
           script: client(login, statements.join("\n"), "write"),
         },

@@ -63,8 +63,8 @@ export interface OrderedRuleList {
 }
 
 export interface FirewallRuleEdit {
-  /** The firewall rule to activate and save. It may already be active or saved, but not both. */
-  readonly add: FirewallRule | undefined;
+  /** The firewall rules to activate and save. Each may already be active or saved, but not both. */
+  readonly add: readonly FirewallRule[];
   /** The firewall rules to remove from the active and saved rulesets. */
   readonly remove: readonly FirewallRule[];
 }

@@ -145,7 +145,7 @@ interface OptionChanges {
 }
 
 const diffRule = ({ add, remove }: FirewallRuleEdit, items: readonly FirewalldZoneRule[]): OptionChanges => ({
-  add: add === undefined || hasRule(items, add) ? [] : [toRichRuleOption(add)],
+  add: add.filter((rule) => !hasRule(items, rule)).map(toRichRuleOption),
   remove: items.filter((item) => hasRule(remove, item)).map(({ option }) => option),
 });
 
@@ -176,6 +176,7 @@ ${commands(stored.add, stored.remove, "--permanent")}`;
         script: permanent,
         purpose: "make the firewall rule permanent",
         dedicatedChannel: true,
+        isContained: true,
       },
     ],
   };

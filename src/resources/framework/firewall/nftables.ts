@@ -109,7 +109,7 @@ fi`,
         : `The host does not use systemd, so Conn3x cannot load the rules at boot. Make sure that ${rulesFile} is loaded at boot, for example by enabling the nftables service on Alpine.`,
       edit({ add, remove }) {
         const remainingRules = current.flatMap(parseRule).filter((rule) => !hasRule(remove, rule));
-        const added = add === undefined || hasRule(remainingRules, add) ? [] : [add];
+        const added = add.filter((rule) => !hasRule(remainingRules, rule));
         return load([...parseList(current), ...remainingRules, ...added]);
       },
       list: {
@@ -225,6 +225,7 @@ function storeTable(text: string, original: string, needsUnit: boolean): readonl
     script: script`systemctl enable --quiet ${unit} && systemctl start ${unit}`,
     purpose: "enable loading the firewall rules at boot",
     dedicatedChannel: true,
+    isContained: true,
   };
   return [{ ...put(rulesFile, text), original }, ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
 }

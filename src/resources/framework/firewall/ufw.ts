@@ -44,6 +44,8 @@ interface UfwRulesForIpVersion {
   readonly running: readonly FirewallRule[];
 }
 
+type EditableRules = UfwRulesForIpVersion & { readonly entries: UfwStatusLine[] };
+
 export const ufw: FirewallBackend = {
   name: "ufw",
   buildQuery: () => raw(ufwQuery),
@@ -179,10 +181,10 @@ const listPlainRules = ({ entries }: UfwRulesForIpVersion): readonly FirewallRul
 const findEntry = ({ entries }: UfwRulesForIpVersion, rule: FirewallRule): UfwStatusLine | undefined =>
   entries.find(({ rules, isPlain }) => isPlain && formatMatch(rules[0]!) === formatMatch(rule));
 
-const selectFamilies = (
-  families: readonly UfwRulesForIpVersion[],
+const selectFamilies = <Family extends UfwRulesForIpVersion>(
+  families: readonly Family[],
   rule: FirewallRule,
-): readonly UfwRulesForIpVersion[] =>
+): readonly Family[] =>
   families.filter(({ anywhere }) => rule.source === undefined || isIPv6(rule) === (anywhere === "::/0"));
 
 /**
@@ -256,8 +258,10 @@ const toUfwArguments = (
 /**
  * Returns the commands that add a rule. ufw uses the first matching rule, so the new rule is inserted before any less
  * specific rule.
+ *
+ * @param families receives the new entries, which change the numbers of the later ones
  */
-function addRule(rule: FirewallRule, families: readonly UfwRulesForIpVersion[]): readonly Script[] {
+function addRule(rule: FirewallRule, families: readonly EditableRules[]): readonly Script[] {
   if (isCatchAll(rule)) return [script`ufw default ${rule.action} incoming`];
   const insertions = selectFamilies(families, rule).map((family) => {
     const index = family.entries.findIndex(({ rules }) =>
@@ -267,8 +271,14 @@ function addRule(rule: FirewallRule, families: readonly UfwRulesForIpVersion[]):
     // ufw updates an existing entry in place, so the entry only moves if a less specific one precedes it.
     const isInserted = index >= 0 && (old === undefined || index < family.entries.indexOf(old));
     const number = index + 1 + (family === families[0] ? 0 : families[0]!.entries.length);
-    return { anywhere: family.anywhere, old, insert: isInserted ? ["insert", String(number)] : [] };
+    return { ...family, old, index, insert: isInserted ? ["insert", String(number)] : [] };
   });
+  for (const { entries, old, index, insert } of insertions) {
+    const entry = { rules: [rule], isPlain: true, isListed: false, log: old?.log };
+    if (old && insert.length > 0) entries.splice(entries.indexOf(old), 1);
+    if (insert.length > 0) entries.splice(index, 0, entry);
+    else if (!old) entries.push(entry);
+  }
   if (insertions.every(({ insert, old }) => insert.length === 0 && old?.log === undefined))
     return [script`ufw ${toUfwArguments(rule)}`];
   // The IPv6 entry is inserted first, because inserting an IPv4 entry renumbers the IPv6 entries.
@@ -293,13 +303,14 @@ function buildChange(
   families: readonly UfwRulesForIpVersion[],
   { isActive, isStale }: Record<"isActive" | "isStale", boolean>,
 ): FirewallChange {
+  const edited = families.map((family) => ({ ...family, entries: [...family.entries] }));
   const commands = [
     ...(isStale ? [script`ufw reload`] : []),
-    ...(add === undefined ? [] : addRule(add, families)),
+    ...add.flatMap((rule) => addRule(rule, edited)),
     ...remove
-      .filter((rule) => add === undefined || formatMatch(rule) !== formatMatch(add))
+      .filter((rule) => add.every((added) => formatMatch(added) !== formatMatch(rule)))
       .flatMap((rule) => removeRule(rule, families)),
-    ...(add !== undefined && isCatchAll(add) && !isActive ? [enableScript] : []),
+    ...(add.some(isCatchAll) && !isActive ? [enableScript] : []),
   ];
   return withRollback(commands, isActive);
 }

@@ -12,6 +12,7 @@
 import type { Claim, Key } from "../../framework/index.ts";
 import {
   type ApplyRequest,
+  type BatchPredictRequest,
   beginIndirectEdit,
   claimIfMissing,
   claimSharedFile,
@@ -34,6 +35,7 @@ import {
   type Problems,
   pathKey,
   putContent,
+  type ReadResult,
   raw,
   removeText,
   reportReadFailure,
@@ -138,6 +140,14 @@ export const cronKind = defineStep({
   },
   apply: writeJob,
   delete: removeJob,
+  execution: {
+    batch: {
+      group: selectBatch,
+      predict: predictTable,
+      // Each edit of a crontab includes the earlier ones.
+      merge: ({ steps }) => (steps[0]!.desired.crontab === null ? undefined : steps.at(-1)!.operations),
+    },
+  },
   import: {
     format: "NAME or NAME:CRONTAB",
     parse({ id }) {
@@ -242,6 +252,26 @@ function writeJob({
   ];
 }
 
+/** The job that needs {@link refuseBusyBox} is applied alone, because a batch runs only the script of its last job. */
+function selectBatch({ config: { crontab, command } }: ValidateRequest<CronSettings>): string | undefined {
+  if (crontab === null) return "cron files";
+  return literalHash.test(String(command)) ? undefined : "crontabs";
+}
+
+function predictTable({
+  step: { key, desired, found },
+  earlier,
+}: BatchPredictRequest<CronSettings, CronFacts>): ReadResult<CronFacts> | undefined {
+  const last = earlier.at(-1);
+  if (found.state !== "present") return undefined;
+  if (desired.crontab === null || last === undefined)
+    return earlier.some((other) => other.key === key) ? undefined : found;
+  const [install] = last.operations;
+  if (last.key !== key || install?.do !== "command") return undefined;
+  const table = { content: install.stdin!.subarray(0, -endOfCrontab.length) };
+  return { ...found, facts: { ...found.facts, table } };
+}
+
 function removeJob({
   prior,
   facts,
@@ -279,6 +309,8 @@ const refuseBusyBox = script`case $(crontab --help 2>&1 </dev/null) in *BusyBox*
   exit 1
 esac`;
 
+const endOfCrontab = "(end of the crontab)";
+
 /**
  * Returns the operation that replaces a user's crontab.
  *
@@ -289,20 +321,19 @@ esac`;
  */
 function installCrontab(user: string, facts: CronFacts, content: Buffer, mayBeTruncated: boolean): Operation {
   const newline = content.length === 0 || content.at(-1) === 0x0a ? "" : "\n";
-  const end = "(end of the crontab)";
   const { text } = script`LC_ALL=C
 table=$(cat)
 ${beginCrontabEdit(user, facts)}
 ${mayBeTruncated ? refuseBusyBox : raw("")}
 case $table in
-  *${end}) table=\${table%${end}}; printf %s "$table" | c3x_crontab ${user} - ;;
+  *${endOfCrontab}) table=\${table%${endOfCrontab}}; printf %s "$table" | c3x_crontab ${user} - ;;
   *) echo 'the crontab was truncated during the transfer' >&2; exit 1 ;;
 esac`;
   return {
     do: "command",
     script: text,
     written: text,
-    stdin: Buffer.concat([content, Buffer.from(newline + end)]),
+    stdin: Buffer.concat([content, Buffer.from(newline + endOfCrontab)]),
     purpose: `install the crontab of ${user}`,
     work: `crontab ${user}`,
     accept: [0],

@@ -42,6 +42,7 @@ import { changeService, checkService, detectServiceStart } from "../service/oper
 import { describeCrash, explainStoppedService, isDown } from "../service/start-failure-reason.ts";
 import { needScopeUser, qualifyName, runInScope, splitQualifiedName } from "../service/user-scope.ts";
 import { readValues } from "../timer/parse-units.ts";
+import { unitBatch } from "./batch.ts";
 import {
   claimUnitFile,
   getUnitDirectory,
@@ -175,6 +176,7 @@ handler "restart" {
     },
   },
   execution: {
+    batch: unitBatch,
     started: ({ settings, before, after, prior }) =>
       before.unit && after.unit && detectServiceStart(serviceState(settings), before.unit, after.unit, prior),
     explainMismatch: ({ settings, after, show }) =>

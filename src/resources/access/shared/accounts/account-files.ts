@@ -91,8 +91,8 @@ function findFreeId({ users, groups }: AccountDatabase, isSystem: boolean): numb
 }
 
 /**
- * Returns a script that creates a user. The passwd entry is written last, so that the user only exists once everything
- * else is in place.
+ * Returns a script that creates a user. The passwd entry follows the home directory and the other entries, so that the
+ * user only exists once they are in place.
  */
 function addUser(user: NewUser, database: AccountDatabase): Script {
   const {
@@ -110,6 +110,7 @@ function addUser(user: NewUser, database: AccountDatabase): Script {
     addEntry("shadow", name, "*::0:99999:7:::"),
     setMustChange(name, false),
     addEntry("passwd", name, `x:${uid}:${gid}:${comment}:${home}:${shell}`),
+    ...user.groups.map((group) => setMember(group, name, true)),
   ]);
 }
 

@@ -30,6 +30,8 @@ export interface NewUser extends PasswdFields {
   readonly name: string;
   readonly isSystem: boolean;
   readonly createsHome: boolean;
+  /** The names of the supplementary groups. */
+  readonly groups: readonly string[];
 }
 
 /** Builds the shell scripts that change users and groups. All scripts are run under `set -e`. */

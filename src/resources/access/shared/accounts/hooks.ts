@@ -5,6 +5,7 @@ import {
   isDesiredAbsent,
   type Plain,
   type ReadFailureRequest,
+  type ReadResult,
   type Refusal,
   readFailureRefusal,
 } from "../../../framework/index.ts";
@@ -65,3 +66,20 @@ export const refuseUnreadableAccount =
  */
 export const selectAccountTools = ({ hasShadowUtils }: AccountDatabase): AccountScriptBuilder =>
   hasShadowUtils ? shadowUtils : accountFileTools;
+
+/**
+ * Implements `execution.batch.predict` for users or groups. On hosts without useradd(8), Conn3x allocates the IDs itself,
+ * and therefore reads the accounts again after each change.
+ */
+export function predictAccountFacts<F extends { readonly database: AccountDatabase }>({
+  step: { desired, found },
+  earlierOfKind,
+}: {
+  readonly step: { readonly desired: { readonly name: string }; readonly found: ReadResult<F> };
+  readonly earlierOfKind: readonly { readonly desired: { readonly name: string } }[];
+}): ReadResult<F> | undefined {
+  const hostChoosesIds = found.state === "present" && found.facts.database.hasShadowUtils;
+  return earlierOfKind.every((other) => hostChoosesIds && other.desired.name !== desired.name)
+    ? found
+    : undefined;
+}

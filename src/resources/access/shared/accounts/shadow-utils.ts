@@ -62,10 +62,11 @@ const ageingOptions = { min: "-m", max: "-M", warn: "-W", inactive: "-I" };
 export const shadowUtils: AccountScriptBuilder = {
   prologue: script``,
   homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
-  addUser({ name, isSystem, createsHome, ...fields }) {
+  addUser({ name, isSystem, createsHome, groups, ...fields }) {
     const flags = [
       ...flag("-r", isSystem),
       ...flag("-U", fields.gid === undefined),
+      ...option("-G", groups.join(",") || undefined),
       ...toUserOptions(fields),
     ];
     const add = (homeFlag: string) => script`useradd ${homeFlag} ${flags} -p '*' -- ${name}`;

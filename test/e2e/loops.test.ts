@@ -1,0 +1,76 @@
+/** Checks that a loop of 30 instances needs no more round trips than a loop of 3. The host's programs judge the result. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeAll, expect, onTestFinished, test } from "vitest";
+import { describeLab, labHosts } from "../support/lab/for-tests.ts";
+import { conn3x } from "./conn3x.ts";
+import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
+import { countRoundTrips } from "./round-trips.ts";
+
+/** An Ed25519 key whose last bytes depend on `each.key`. */
+const key = `"ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIKe0s17v7W+RKtv3dBqOPq7xuxZyyolfTelsiPrxw\${each.key}"`;
+const job = 'name = "job${each.key}"\nschedule = "1 1 * * *"\ncommand = "true ${each.key}"';
+
+/** The settings of each step by its kind, and a command that prints one line for each finished instance. */
+const loops: Record<string, readonly [steps: Record<string, string>, list: string]> = {
+  accounts: [
+    {
+      group: 'name = "team${each.key}"',
+      user: 'name = "person${each.key}"\ngroups = ["team${each.key}"]',
+      sudoers: 'name = "person${each.key}"\nusers = ["%team${each.key}"]\ncommands = ["/bin/true"]',
+      authorized_key: `user = "person\${each.key}"\nkey = ${key}`,
+    },
+    "for name in $(ls /home | grep person); do sudo -l -U $name /bin/true >/dev/null && ssh-keygen -lf /home/$name/.ssh/authorized_keys; done",
+  ],
+  "keys of one user": [
+    { authorized_key: `user = "root"\nkey = ${key}\npath = "/root/keys"` },
+    "ssh-keygen -lf /root/keys",
+  ],
+  databases: [
+    {
+      postgresql_role: 'name = "app${each.key}"',
+      postgresql_database: 'name = "app${each.key}"\nowner = "app${each.key}"',
+    },
+    "runuser -u postgres -- psql -Atl | grep '^app.*|app'",
+  ],
+  "firewall rules": [
+    { firewall_rule: 'source = "192.0.2.${each.key}"\naction = "deny"' },
+    "nft list ruleset | grep 'saddr 192.0.2.* drop'",
+  ],
+  "cron files": [{ cron: job }, "grep -h true /etc/cron.d/job*"],
+  crontabs: [{ cron: `${job}\ncrontab = "plain"` }, "crontab -l -u plain | grep true"],
+  units: [
+    {
+      systemd_unit: `name = "worker\${each.key}.service"\nrunning = true\ncontent = "[Service]\\nExecStart=/bin/sleep 600\\n"`,
+    },
+    "systemctl list-units --no-legend --state=running 'worker*'",
+  ],
+};
+
+describeLab("loops", () => {
+  const lab = labHosts(1);
+  beforeAll(() => lab.hosts[0].must("apt-get install -qy nftables postgresql"), 300_000);
+
+  // A retry would find the objects of the first attempt.
+  test.for(Object.keys(loops))("%s", { retry: 0, timeout: 300_000 }, async (name) => {
+    const [steps, list] = loops[name]!;
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-loops-"));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    async function growTo(count: number): Promise<number> {
+      const blocks = Object.entries(steps).map(
+        ([kind, settings]) =>
+          `step "${kind}" {\nfor_each = toset(formatlist("%d", range(100, ${100 + count})))\n${kind} {\n${settings}\n}\n}\n`,
+      );
+      const hosts = renderHostBlocks(lab.lab, lab.hosts);
+      writeFileSync(join(directory, "main.circuit.hcl"), `circuit "c" {\n${hosts}${blocks.join("")}}\n`);
+      const { status, output } = await conn3x(directory, "apply", "-auto-approve", `-log=log${count}`);
+      expect(status, output).toBe(0);
+      expect(Number(await lab.hosts[0].must(`${list} | wc -l`))).toBe(count);
+      return countRoundTrips(join(directory, `log${count}`));
+    }
+    const few = await growTo(3);
+    // A slow plan adds a preflight check, and a long transaction needs a second pipeline.
+    expect(await growTo(33)).toBeLessThanOrEqual(few + 3);
+  });
+});
