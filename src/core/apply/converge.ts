@@ -3,7 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Claim } from "../../model/claim.ts";
 import { listDirectories, ownObject } from "../../model/created-keys.ts";
-import { getProperty, includesKey } from "../../model/key.ts";
+import { getProperty, includesKey, type Key } from "../../model/key.ts";
 import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
@@ -26,7 +26,7 @@ import { performGuarded } from "../guards/perform-guarded.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { mayStillBeRunning } from "../operations/partial-failure.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
-import { getUpdateOwnership, leavesPriorObject } from "../ownership/get-ownership.ts";
+import { getUpdateOwnership, isWrittenByAnother, leavesPriorObject } from "../ownership/get-ownership.ts";
 import { getHostRecord } from "../ownership/step-scope.ts";
 import { type CheckedPath, checkPaths } from "../path-rule/check-paths.ts";
 import { enforcePathRule } from "../path-rule/enforce-path-rule.ts";
@@ -177,7 +177,7 @@ export async function decideOperations(
     object: desired,
     found,
     prior: stored,
-    leavesPrior: leavesPriorObject(kind, request),
+    leavesPrior: leavesPriorObject(kind, { ...request, kept: listKeptObjects(work) }),
     changing,
     removals,
     prefetched: kind.execution?.prefetch && (await findPrefetched(work)),
@@ -198,6 +198,12 @@ export async function decideOperations(
     assertAdoptable(kind, desired, found);
   return { found, desired, operations, changing };
 }
+
+/** Plain OpenTofu has no review of the plan, but another step may have applied the previous object in this run. */
+const listKeptObjects = (work: DecodedStep): readonly Key[] =>
+  work.stored && work.context.engine === "standalone" && isWrittenByAnother(work, work.request.prior)
+    ? [ownObject]
+    : (work.request.kept ?? []);
 
 /**
  * Checks whether the step manages an entry, such as an authorized key, in a file that another change has already
