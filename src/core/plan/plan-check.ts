@@ -90,13 +90,14 @@ export async function checkPlan(
       : checkPrivilegeEscalation(context, session);
     return withPaths(checking, true).catch((error) => handleHostError(context, session, error));
   }
+  if (!(object.id instanceof Unknown && object.when instanceof Unknown))
+    changes.addClaims(() => listClaims(kind, planned));
   if (object.id instanceof Unknown) {
     // An unknown `when` hides the ID, but not the claims or the directories that a new object may cover.
     const isNewMount = mayCover(kind.type) && !isEnabledObject(prior) && listClaims(kind, planned).length > 0;
     const result = await checkPrivilegeEscalation(context, session);
     return isNewMount ? { ...result, covers: listCovers(kind.type, planned) } : result;
   }
-  changes.addClaims(() => listClaims(kind, planned));
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
   const needs = listRequirements(kind, object, local);
   try {

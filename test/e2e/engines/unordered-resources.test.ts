@@ -106,6 +106,29 @@ ${resources.join("")}`,
     },
   );
 
+  test.each(listRunners("plain"))(
+    "keep both firewall rules when they swap their sources, and expect no lockout from an unknown source ($title)",
+    async (runner) => {
+      const [host] = lab.hosts;
+      await host.must("apt-get install -qy nftables");
+      const project = open(runner);
+      const rule = (name: string, settings: string) => resource("firewall_rule", name, settings);
+      const write = (a: string, b: string) =>
+        project.write(
+          'resource "terraform_data" "network" { input = "10.0.0.0/8" }\n',
+          rule("ssh", "port = 22\nsource = terraform_data.network.output"),
+          rule("rest", 'action = "deny"\ndepends_on = [conn3x_firewall_rule.ssh]'),
+          rule("a", `port = 5432\nsource = "${a}"`),
+          rule("b", `port = 5432\nsource = "${b}"`),
+        );
+      write("192.0.2.1", "192.0.2.2");
+      expect((await project.converge()).output).not.toContain("Change removes access");
+      write("192.0.2.2", "192.0.2.1");
+      await project.converge();
+      expect(await host.must("nft list ruleset | grep -c 'dport 5432'")).toBe("2\n");
+    },
+  );
+
   test.each(listRunners("embedded", "plain"))(
     "count as two hosts on one machine only if both addresses are configured ($title)",
     async (runner) => {

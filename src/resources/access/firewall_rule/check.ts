@@ -224,7 +224,9 @@ function warnAboutLoginPort(
   const isRefused = (rules: readonly FirewallRule[]) =>
     isBlocking(findEffectiveRule(rules, serverPort, clientAddress));
   const plannedMatch = formatMatch(ruleFromSettings(planned));
-  const earlier = [...listClaimedNames(plannedClaims, "firewall rule")]
+  // An allow rule whose source or port is not known yet may admit the login.
+  const earlier = ["firewall rule", "possible firewall rule"]
+    .flatMap((type) => [...listClaimedNames(plannedClaims, type)])
     .map(parseRule)
     .filter((rule) => formatMatch(rule) !== plannedMatch);
   const remainingRules = (facts?.firewall.stored ?? []).filter(

@@ -202,8 +202,11 @@ const applyRule = (
 
 /** Only the plan checks of other rules use this claim. The ID, which includes the zone, detects conflicts. */
 function claimRule(settings: Planned<FirewallRuleSettings>): readonly Claim[] {
-  if (!isRuleKnown(settings)) return [];
   const rule = ruleFromSettings(settings);
+  if (!isRuleKnown(settings))
+    return settings.action === "allow" && !isDesiredAbsent(settings)
+      ? [{ key: [`possible firewall rule:${formatRule(rule)}`], role: "sets", setting: "action" }]
+      : [];
   return isDesiredAbsent(settings)
     ? [{ key: [`firewall match:${formatMatch(rule)}`], role: "forbids", setting: "state" }]
     : [{ key: [`firewall rule:${formatRule(rule)}`], role: "sets", setting: "action" }];
