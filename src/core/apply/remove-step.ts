@@ -284,5 +284,5 @@ const incompleteRemovalWarning = (kind: StepKind, prior: PlainObject): Diagnosti
   warningDiagnostic(
     "incomplete-removal",
     "Object was not completely removed",
-    `${formatId(kind, prior)} was kept on the host because it has content that this step did not create. It is no longer managed. If it still exists after this run and you do not need it, delete it manually.`,
+    `${formatId(kind, prior)} still had other content when this step was removed, and is no longer managed. If the rest of the run does not delete it and you do not need it, delete it manually.`,
   );
