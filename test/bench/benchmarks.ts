@@ -5,11 +5,13 @@ import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
 import { zonesBenchmark } from "./fleet/zones-benchmark.ts";
+import { accountsBenchmark } from "./peers/accounts-benchmark.ts";
 import { budgetBenchmark } from "./peers/budget.ts";
 import { scaleBenchmark } from "./scale.ts";
 import { stackBenchmark } from "./stack/stack-benchmark.ts";
 
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
+  accounts: accountsBenchmark,
   bulk: bulkBenchmark,
   budget: budgetBenchmark,
   scale: scaleBenchmark,

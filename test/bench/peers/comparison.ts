@@ -73,7 +73,11 @@ export async function* runComparison(
   }
 }
 
-function createFleet(lab: Lab, hosts: readonly (Fleet["hosts"][number] & Pick<LabHost, "hostKey">)[]): Fleet {
+/** Returns the hosts as a tool reaches them, and writes their keys to a known_hosts file. */
+export function createFleet(
+  lab: Lab,
+  hosts: readonly (Fleet["hosts"][number] & Pick<LabHost, "hostKey">)[],
+): Fleet {
   const knownHostsFile = join(lab.directory, "bench_known_hosts");
   const lines = hosts.map(
     ({ address, port, hostKey }) => `${port === 22 ? address : `[${address}]:${port}`} ${hostKey}\n`,

@@ -14,7 +14,7 @@ const block = (type: string, settings: object): string =>
     .map(([name, value]) => `${name} = ${JSON.stringify(value)}\n`)
     .join("")}}\n`;
 
-function circuit({ hosts, keyFile, knownHostsFile }: Fleet, release: number): string {
+function circuit(fleet: Fleet, release: number): string {
   const steps = [
     block("package", { name: workload.package }),
     ...workload.directories.map((path) => block("directory", { path, mode: "0755" })),
@@ -29,6 +29,16 @@ function circuit({ hosts, keyFile, knownHostsFile }: Fleet, release: number): st
     block("link", workload.link),
     block("service", { name: workload.service, running: true, enabled: true }),
   ];
+  return renderCircuit(
+    fleet,
+    `${steps.map((step, n) => `step "s${n}" {\n${step}}\n`).join("")}
+handler "restart" {\n${block("service", { name: workload.service, action: "restart" })}}
+`,
+  );
+}
+
+/** Returns a circuit for a fleet. `members` is the source of its steps and handlers. */
+export function renderCircuit({ hosts, keyFile, knownHostsFile }: Fleet, members: string): string {
   const login = {
     user: "deploy",
     become: true,
@@ -39,8 +49,6 @@ function circuit({ hosts, keyFile, knownHostsFile }: Fleet, release: number): st
   return `circuit "bench" {
 hosts = ${JSON.stringify(Object.fromEntries(hosts.map(({ name, ...location }) => [name, location])))}
 ${block("ssh", login)}
-${steps.map((step, n) => `step "s${n}" {\n${step}}\n`).join("")}
-handler "restart" {\n${block("service", { name: workload.service, action: "restart" })}}
-}
+${members}}
 `;
 }
