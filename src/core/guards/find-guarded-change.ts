@@ -40,6 +40,8 @@ export interface GuardedChange {
   readonly affectsLogin: boolean;
   /** Whether a step requests a new login, which is then tested even if the guards find no difference. */
   readonly renewsLogin?: boolean;
+  /** Whether the change combines several steps. It must then pass the test of a new login, even if one replaces a host key. */
+  readonly isMerged?: boolean;
 }
 
 /** Combines the changes of several steps, so that they are saved, tested and rolled back together. */
@@ -55,6 +57,7 @@ export function mergeGuardedChanges(changes: readonly GuardedChange[]): GuardedC
     login: changes[0]!.login,
     affectsLogin: changes.some(({ affectsLogin }) => affectsLogin),
     renewsLogin: changes.some(({ renewsLogin }) => renewsLogin),
+    isMerged: true,
   };
 }
 

@@ -124,7 +124,8 @@ async function modifyAndTest<T>(
     const refusal = await confirmOverNewLogin(session, pending, otherPorts, progress.note);
     if (refusal === undefined) return result;
     const host = getHostIdentity(session);
-    if (onlyReplacesHostKey(change, inspected)) context.machines.hostsWithNewKeys.add(host);
+    if (!change.isMerged && onlyReplacesHostKey(change, inspected))
+      context.machines.hostsWithNewKeys.add(host);
     const isExpected =
       refusal instanceof HostError &&
       refusal.code === "host_key_changed" &&

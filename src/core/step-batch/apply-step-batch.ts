@@ -1,6 +1,6 @@
 /**
- * @module Applies consecutive steps on one host as a batch. One SSH round trip reads their current state, and a second
- * makes and verifies the changes. Each step has the same result as if it were applied alone.
+ * @module Applies consecutive steps on one host as a batch. One SSH round trip reads their current state. A pipeline
+ * or a transaction then makes and verifies the changes. Each step has its own result.
  */
 
 import type { DecodedStep } from "../apply/decoded-step.ts";

@@ -59,8 +59,11 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (kind.read.query.ownChannel !== undefined) return undefined;
   // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
   // values.
-  if (hasUndeclaredSecrets(kind.schema, request) && kind.execution!.batch!.merge !== undefined)
-    return undefined;
+  const isMerged = kind.execution!.batch!.merge !== undefined;
+  if (isMerged && hasUndeclaredSecrets(kind.schema, request)) return undefined;
+  // A step that moves to another object must roll back the new one if it cannot remove the old one.
+  const [oldId, newId] = [request.prior, request.planned].map((one) => getFields(one)?.get("id")?.data);
+  if (isMerged && oldId && oldId !== newId) return undefined;
   try {
     const step = decodeStep(context, kind, request);
     return hasMoved(step) || isOnlyRecorded(step) ? undefined : step;
@@ -75,18 +78,18 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
  * @throws HostError if the host cannot be queried
  */
 export async function decideMembers(candidates: readonly DecodedStep[]): Promise<readonly BatchedStep[]> {
-  const hasGuarded = (await Promise.all(candidates.map(isGuardedStep))).includes(true);
+  const isGuardedAt = await Promise.all(candidates.map(isGuardedStep));
   // This query precedes the reads, so a rollback cannot end unnoticed after them.
   const [mayRollBack, steps] = await Promise.all([
-    !hasGuarded || hasPendingRollback(candidates[0]!.session),
+    !isGuardedAt.includes(true) || hasPendingRollback(candidates[0]!.session),
     Promise.all(candidates.map(startStep)),
   ]);
   const members: BatchedStep[] = [];
   const changing: BatchedStep[] = [];
-  for (const work of steps) {
+  for (const [i, work] of steps.entries()) {
     // Only a step that is applied alone recovers from the unconfirmed change of a killed run.
     const { begun } = work.plannedData;
-    if ((await isGuardedStep(work)) ? mayRollBack || begun : begun && hasOwnRollback(work.kind)) break;
+    if (isGuardedAt[i] ? mayRollBack || begun : begun && hasOwnRollback(work.kind)) break;
     // If determining the operations fails, the step is applied alone later and reports the error then.
     const member = await decideMember(work, changing).catch(() => undefined);
     if (member === undefined) break;
@@ -124,6 +127,8 @@ async function decideMember(
   // A rollback must undo the whole batch, so guarded changes share a batch only with each other.
   if (guarded && !(isFullySaved(guarded) && needed.every((one) => one.do === "put"))) return undefined;
   if (needed.length > 0 && earlier.some((other) => !other.guarded !== !guarded)) return undefined;
+  // A transaction would apply the later steps before it reports the refusal.
+  if (needed.some((one) => one.do === "refuse")) return undefined;
   const canMerge = work.kind.execution!.batch!.merge !== undefined;
   const operations = (await prepareForPipeline(needed)) ?? (canMerge ? needed : undefined);
   if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;

@@ -67,14 +67,16 @@ export async function applyAsTransaction(
   // broken package. Report that error on the first step with changes, as if it had been applied alone.
   const unexplained = done.includes(undefined) ? undefined : failure;
   let hasFailed = false;
-  for (const [i, { work, operations }] of members.entries()) {
+  for (const [i, { work, operations, guarded }] of members.entries()) {
     const value = done[i];
     let outcome: Parameters<OutcomeReporter>[0];
     // A step that the transaction has partly applied cannot be reported as not started.
-    const mustFinish = !value && remaining[i]! < operations.length;
-    if (hasFailed && !mustFinish)
+    const mustFinish = !value && operations.length > 0 && (!failure || remaining[i]! < operations.length);
+    // After a failed rollback, the host's timer may still revert every guarded step.
+    if (unexplained && operations.length > 0 && (guarded || !hasFailed))
+      outcome = { status: "rejected", reason: unexplained };
+    else if (hasFailed && !mustFinish)
       outcome = operations.length > 0 && value ? { status: "fulfilled", value } : undefined;
-    else if (unexplained && operations.length > 0) outcome = { status: "rejected", reason: unexplained };
     else if (value) outcome = { status: "fulfilled", value };
     else if (mustFinish || !work.context.stopping.aborted)
       outcome = await settle(

@@ -1,4 +1,4 @@
-/** @module Applies adjacent firewall rules as one change, which needs at most one test of a new login. */
+/** @module Applies adjacent firewall rules as one change, with one test of a new login. */
 
 import {
   type BatchHooks,
@@ -21,7 +21,6 @@ export const ruleBatch: BatchHooks<FirewallRuleSettings, FirewallFacts> = {
     );
     return found.state === "present" && isSeparate ? found : undefined;
   },
-  // The old rule of a step whose port or source has changed remains, so that step removes it after the transaction.
   merge({ steps }) {
     const { firewall } = getFacts(steps[0]!.found)!;
     const edits = steps.map(({ desired }) => planRuleEdit(firewall, desired));

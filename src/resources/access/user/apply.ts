@@ -79,7 +79,7 @@ export function applyUser(
     (user && shadow) ?? initialShadowEntry,
     password,
   );
-  // Groups come last, so that an account gains no privileges if another change fails.
+  // Groups follow the password and its expiry, so that an account gains no privileges if those changes fail.
   const initialGroups = user === undefined && shadowCommands.length === 0 ? joining : [];
   const operations = [
     ...buildPasswdOperations(tools, desired, facts, initialGroups),

@@ -239,15 +239,16 @@ ${verifyStaysUp(unit, raw("true"), 0)}`;
 }
 
 /**
- * Returns a script that starts units for the first time. It then stops those that have crashed within a second,
- * so that a later read does not mistake an automatic restart for success.
+ * Returns a script that starts units for the first time. It then stops those that have crashed or restarted within
+ * a second, so that their steps start and watch them individually.
  */
 export const startNewUnits = (units: readonly string[]): Script => script`status=0
 for unit in ${units}; do systemctl start -- "$unit" || status=1; done
 sleep 1
 ${lines(
   units.map(
-    (unit) => script`(${verifyStaysUp(unit, raw("false"), 0)}) || { status=1; systemctl stop -- ${unit}; }`,
+    (unit) => script`(${verifyStaysUp(unit, raw("false"), 0)}
+[ "$again" = 0 ]) || { status=1; systemctl stop -- ${unit}; }`,
   ),
 )}
 exit $status`;

@@ -3,10 +3,17 @@
  * watched during the same second.
  */
 
-import { type BatchHooks, getFacts, type Script, script, slowScript } from "../../framework/index.ts";
+import {
+  type BatchHooks,
+  getFacts,
+  getFileText,
+  type Script,
+  script,
+  slowScript,
+} from "../../framework/index.ts";
 import { startNewUnits } from "../service/systemd.ts";
 import type { UnitFacts } from "./facts.ts";
-import { reloadUnits } from "./operations.ts";
+import { extractInstallSettings, reloadUnits } from "./operations.ts";
 import type { UnitSettings } from "./schema.ts";
 
 export const unitBatch: BatchHooks<UnitSettings, UnitFacts> = {
@@ -18,6 +25,11 @@ export const unitBatch: BatchHooks<UnitSettings, UnitFacts> = {
     if (unit === undefined || unit.isOffline) return undefined;
     // A later step must not be changed before the units of the earlier one have started.
     if (earlierOfKind.some((other) => other.name !== name || other.desired.name === desired.name))
+      return undefined;
+    // No read would show that a transaction has failed to create these links.
+    const links = extractInstallSettings(String(desired.content));
+    const oldLinks = extractInstallSettings(getFileText(getFacts(found)!.files[0]!));
+    if (unit.exists ? links !== oldLinks : /^\s*(?:Alias|Also)\s*=/m.test(String(desired.content)))
       return undefined;
     const keepsState = (["running", "enabled"] as const).every(
       (name) => (desired[name] ?? unit[name]) === unit[name],

@@ -144,3 +144,7 @@ export const removeUnits = (units: readonly string[]): Operation =>
 done
 systemctl daemon-reload`,
   );
+
+/** Returns the lines of the `[Install]` section that determine which links `systemctl enable` creates. */
+export const extractInstallSettings = (content: string): string =>
+  (content.match(/^[ \t]*(?:WantedBy|RequiredBy|UpheldBy|Alias)[ \t]*=.*/gm) ?? []).join("\n");

@@ -53,6 +53,7 @@ import {
 } from "./facts.ts";
 import {
   checkUnitFiles,
+  extractInstallSettings,
   reenableUnit,
   reloadIfStale,
   reloadUnits,
@@ -185,10 +186,6 @@ handler "restart" {
         : undefined,
   },
 });
-
-/** Returns the lines of the `[Install]` section that determine which links `systemctl enable` creates. */
-const extractInstallSettings = (content: string): string =>
-  (content.match(/^[ \t]*(?:WantedBy|RequiredBy|UpheldBy|Alias)[ \t]*=.*/gm) ?? []).join("\n");
 
 function validateUnit({
   config: { name, drop_in, content, enabled, running, user_scope },
