@@ -10,11 +10,12 @@ import {
 } from "../engine/index.ts";
 import type { FleetRunOptions } from "../fleet/shard-engine/index.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
-import { type ParsedOptions, parseDuration } from "./command-line/option.ts";
+import { type BooleanOptionSpec, type ParsedOptions, parseDuration } from "./command-line/option.ts";
 import type {
   confirmCanary,
   FleetOption,
   LockOption,
+  PlanModeOption,
   StateOption,
   TargetingOption,
 } from "./command-line/shared-options.ts";
@@ -95,6 +96,21 @@ export function checkCanaryOption(
     "conflicting-options",
     "Conflicting options",
     "The -confirm-canary option needs workers, so it requires a temporal block in the fleet block and cannot be used with -local. Instead, apply to the canary hosts first with -limit.",
+  );
+}
+
+/** Returns an error if `-drift-only` is set for a run that cannot distinguish repairs from other changes. */
+export function checkDriftOnlyOption(
+  { options, engine }: Pick<CommandContext<BooleanOptionSpec<"refresh">>, "options" | "engine">,
+  { configuration }: Project,
+): Diagnostic | undefined {
+  if (!options.declaring<PlanModeOption>("drift-only")?.flag("drift-only")) return undefined;
+  const conflict = (detail: string) =>
+    errorDiagnostic("conflicting-options", "Conflicting options", `The -drift-only option ${detail}`);
+  if (!options.flag("refresh")) return conflict("must read the hosts. Remove -refresh=false.");
+  if (engine.capabilities.selectsRepairs && configuration.fleet === undefined) return undefined;
+  return conflict(
+    'requires the embedded engine, and a configuration without a fleet block. Instead, run "conn3x drift", and apply to the drifted hosts with -limit.',
   );
 }
 

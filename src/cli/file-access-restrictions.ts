@@ -110,19 +110,23 @@ function checkUntrustedCommand(name: string, options: ParsedOptions<OptionSpec>)
       "Command not allowed with -untrusted",
       `conn3x ${name} does not support -untrusted. The supported commands are: ${untrustedCommands.join(", ")}. Review the checkout, then run the command without the flag.`,
     );
-  if (options.declaring<OptionSpec>("unmanaged")?.flag("unmanaged"))
-    return errorDiagnostic(
-      "untrusted-option",
-      "Option not allowed with -untrusted",
-      "The -unmanaged option is not allowed, because it would show the accounts, keys and files of a whole host. Review the checkout, then run the command without -untrusted.",
-    );
-  if (options.declaring<OptionSpec>("ask-become-pass")?.flag("ask-become-pass") !== true) return undefined;
-  return errorDiagnostic(
-    "untrusted-option",
-    "Option not allowed with -untrusted",
-    "The -ask-become-pass option is not allowed, because the untrusted configuration defines the hosts and could send your password to any server. Run the plan with a login that does not need a password.",
+  const refused = Object.entries(untrustedOptions).find(([option]) =>
+    options.declaring<OptionSpec>(option)?.flag(option),
   );
+  if (refused === undefined) return undefined;
+  const detail = `The -${refused[0]} option is not allowed, because ${refused[1]}`;
+  return errorDiagnostic("untrusted-option", "Option not allowed with -untrusted", detail);
 }
+
+const reviewAdvice = "Review the checkout, then run the command without -untrusted.";
+
+/** The options that `-untrusted` refuses, each with the reason and the next step. */
+const untrustedOptions = {
+  unmanaged: `it would show the accounts, keys and files of a whole host. ${reviewAdvice}`,
+  "show-private": `the untrusted configuration could name any file, such as /etc/shadow. ${reviewAdvice}`,
+  "ask-become-pass":
+    "the untrusted configuration defines the hosts and could send your password to any server. Run the plan with a login that does not need a password.",
+};
 
 /**
  * Returns the paths given on the command line or in the environment, and whether each is read or written. The arguments

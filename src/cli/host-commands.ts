@@ -20,6 +20,7 @@ import {
   runOptions,
   selectionOptions,
   sessionOptions,
+  showPrivate,
   state,
   variableOptions,
 } from "./command-line/shared-options.ts";
@@ -36,6 +37,7 @@ export const hostCommands: readonly CommandDefinition[] = [
     options: [
       ...runOptions.filter((option) => option !== htmlOutOption),
       ...planModes,
+      showPrivate,
       ...analyzerOptions,
       {
         kind: "value",
@@ -101,6 +103,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       engine("Engine to use for detecting drift"),
       ...fleetOptions,
       ...driftDisplayOptions,
+      showPrivate,
       askBecomePass,
       ...hostLogOptions,
       json,

@@ -16,6 +16,7 @@ import {
   type Project,
   planHasChanges,
   type RunAwaitingApply,
+  revealPrivateFiles,
   type StreamedResourceChanges,
 } from "../engine/index.ts";
 import { createUrnResolver } from "../values/urn.ts";
@@ -27,6 +28,7 @@ import { readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import {
   checkCanaryOption,
+  checkDriftOnlyOption,
   getFleetOptions,
   getLockTimeout,
   getSelectionNames,
@@ -34,6 +36,7 @@ import {
 } from "./engine-requests.ts";
 import { describeRun, locateHistory } from "./history/describe-run.ts";
 import { openMaintenanceStore } from "./history/open-maintenance-store.ts";
+import { withDescriptions } from "./render/step-descriptions.ts";
 import { createWarningHandler, preparePoolOptions, withSessions } from "./ssh-sessions.ts";
 import { concealVariables } from "./terminal/host-log.ts";
 import type { InterruptController } from "./terminal/interrupts.ts";
@@ -47,6 +50,8 @@ export interface PlannedRun {
   readonly configuration: Configuration;
   readonly view: RunOutputView;
   readonly interrupts: InterruptController;
+  /** Returns a copy of the plan with the content of private files, which must only be displayed. */
+  revealPrivateFiles(plan: Plan): ReturnType<typeof revealPrivateFiles>;
   /** Applies the plan, and records the run in the history if the plan has changes. */
   applyAndRecord(details: Pick<ApplyDescription, "operation" | "approval">): Promise<ApplyOutcome>;
 }
@@ -150,7 +155,7 @@ async function planWithSessions(
   const { options, engine } = context;
   const { configuration, variables, root } = project;
   const { terminal, report, events } = view;
-  const problem = checkCanaryOption(options, project);
+  const problem = checkCanaryOption(options, project) ?? checkDriftOnlyOption(context, project);
   const opened = problem
     ? { problem }
     : await preparePoolOptions({ options, engine, terminal }, project, report);
@@ -178,6 +183,7 @@ async function planWithSessions(
       refresh: options.flag("refresh"),
       replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
       adopts: options.declaring<PlanModeOption>("adopt")?.flag("adopt"),
+      repairsOnly: options.declaring<PlanModeOption>("drift-only")?.flag("drift-only"),
       keepsGoing,
       lockTimeout: getLockTimeout(options),
       parallelism: parallelism === undefined ? undefined : Number(parallelism),
@@ -204,7 +210,13 @@ async function planWithSessions(
     return withRunCleanup(run, view, () =>
       handlePlanResult(
         keepsGoing === false ? withKeepGoingAdvice(run) : run,
-        { configuration, view, interrupts, applyAndRecord },
+        {
+          configuration,
+          view,
+          interrupts,
+          applyAndRecord,
+          revealPrivateFiles: (plan) => revealPrivateFiles(plan, project, connections.provider),
+        },
         callback,
       ),
     );
@@ -223,8 +235,9 @@ async function handlePlanResult(
   }
   context.view.report([...run.diagnostics, ...(plan?.diagnostics ?? [])]);
   if (plan === undefined) return 1;
-  const code = await callback({ run, plan, ...context });
-  return hasErrors(plan.diagnostics) ? 1 : code;
+  const code = await callback({ run, plan: withDescriptions(plan, context.configuration), ...context });
+  if (hasErrors(plan.diagnostics)) return 1;
+  return code !== 1 && plan.needsReview !== undefined ? 4 : code;
 }
 
 /** Names `-keep-going` in the last error if hosts have prevented the plan. */

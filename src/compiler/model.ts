@@ -230,6 +230,8 @@ export interface ResourceOrigin extends AnalyzerAnnotations {
   readonly member: string;
   readonly role: "step" | "handler";
   readonly kind: string;
+  /** The `description` argument. Only plans show it, so it is not a setting of the resource. */
+  readonly description?: string;
   /**
    * Set for a facts resource that other hosts read through `circuit.NAME.hosts`. It is applied on all hosts at once,
    * regardless of `rollout` and `order`.

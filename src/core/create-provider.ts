@@ -28,7 +28,7 @@ import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
-import { createSecretMasker } from "./hosts/secret-masker.ts";
+import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
 import { recordPeer } from "./objects/object-peers.ts";
@@ -41,6 +41,7 @@ import { findSession, type ProviderContext, withoutConnecting } from "./provider
 import { checkProviderEnvironment, readProviderSettings } from "./provider-settings.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
+import { findHiddenText } from "./read/find-hidden-text.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
@@ -193,6 +194,10 @@ export function createProvider({
     schema: kinds === registeredKinds ? providerSchema : createProviderSchema(kinds),
     problems,
     maskInMessages: secrets.registerStrings,
+    privateFiles: {
+      findHiddenText: (request) => findHiddenText(context, request),
+      maskText: (text) => secrets.createOutputMask([], text)?.(text, false) ?? mask,
+    },
     validateProviderConfig: (config) =>
       secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
     configure(config, onMissingSecret) {

@@ -67,6 +67,7 @@ export { mayDeleteContents } from "./review/retain-shared.ts";
 export { withDeliveredFiles } from "./review/delivered-files.ts";
 export { findMentionedObject } from "./claims/find-mentioned-object.ts";
 export { listStoredClaims } from "./claims/list-claims.ts";
+export { managesObject } from "./claims/manages-object.ts";
 export { meetsHandlerNeed } from "./handlers/meets-handler-need.ts";
 export { listRestoringHandlers } from "./restore/restorable-step.ts";
 export { getRestoreName } from "./restore/restoring-handlers.ts";

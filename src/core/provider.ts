@@ -370,6 +370,17 @@ export interface ImportedInstance {
  */
 export type ObjectExistsResponse = Pick<Decision, "found" | "removing">;
 
+/** A request for the content of a private file. */
+export interface HiddenTextRequest {
+  readonly type: string;
+  /** The instance whose login reads the file. */
+  readonly object: Value;
+  /** The paths that the file may have. */
+  readonly paths: readonly string[];
+  /** The placeholder that the plan shows for the file, such as `(other content, 6 bytes, 3 lines)`. */
+  readonly placeholder: string;
+}
+
 /**
  * A provider instance. Calls may run concurrently, and requests to the same host in the same event loop tick are sent
  * together.
@@ -479,6 +490,13 @@ export interface Provider {
     login?: Value,
     configured?: readonly string[],
   ): Promise<{ readonly imported: readonly ImportedInstance[]; readonly diagnostics: readonly Diagnostic[] }>;
+  /** Methods for `-show-private`, whose results must only be displayed. */
+  readonly privateFiles?: {
+    /** Returns the unmasked content of a file, or undefined if it cannot be read or no longer matches the placeholder. */
+    findHiddenText(request: HiddenTextRequest): Promise<string | undefined>;
+    /** Masks all known secrets, and their single lines. */
+    maskText(text: string): string;
+  };
   /** Signals running calls to stop at the next safe point, and prevents new changes from starting. */
   stop(): void;
   /** Closes all connections. */

@@ -125,6 +125,8 @@ export interface EngineCapabilities {
    * must omit the user's commands.
    */
   readonly reportsSensitiveValues: boolean;
+  /** Whether the engine supports `-drift-only`. Defaults to false. */
+  readonly selectsRepairs?: boolean;
 }
 
 /** A `-var` or `-var-file` option. */
@@ -271,6 +273,8 @@ export interface RunRequest extends DriftRequest {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether to select only the hosts that need nothing but drift repairs (`-drift-only`). Only the embedded engine can. */
+  readonly repairsOnly?: boolean | undefined;
   /** Whether the plan is applied without a prompt (`-auto-approve`). Defaults to false. */
   readonly isApproved?: boolean | undefined;
   /** The time to wait for the state lock, in milliseconds. */

@@ -39,6 +39,8 @@ export {
   planHasChanges,
 } from "./plan.ts";
 
+export { revealPrivateFiles } from "./inspect/reveal-private-files.ts";
+
 // Filtering of hosts and steps with options such as `-limit` and `-step`.
 export { splitPatterns, type RunFilterOptions, validateLimit } from "./select/selection-options.ts";
 export { parseStepPath } from "./select/step-pattern.ts";

@@ -1,6 +1,6 @@
 /** @module The data types of a plan, which can be displayed, saved and applied. */
 
-import { type DriftDescriptionsByAttribute, isLiveReadType } from "../core/index.ts";
+import { type DriftDescriptionsByAttribute, declaresAbsence, isLiveReadType } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { Decision } from "../revision/plan-decision.ts";
 import type { HostFindings } from "../survey/report/host-findings.ts";
@@ -39,6 +39,8 @@ export interface Plan {
     readonly circuit: string;
     readonly batches: readonly (readonly string[])[];
   }[];
+  /** The hosts, and the addresses of other instances, that `-drift-only` has excluded. Absent if there are none. */
+  readonly needsReview?: readonly string[];
   /** The addresses of data sources that cannot be read until the apply. */
   readonly deferredReads?: readonly string[];
   readonly outputs: readonly OutputChange[];
@@ -109,6 +111,8 @@ export interface PlannedChange {
   readonly sharesStepName?: true;
   /** Set for a handler that all hosts of its circuit share. Its `host` is the target of its `run_on`. */
   readonly isShared?: true;
+  /** The step's `description`, and whether a plan shows it instead of the step's script. The CLI adds it for display. */
+  readonly description?: { readonly text: string; readonly replacesScript: boolean } | undefined;
   /** The deposed key, if this change deletes an old object that a create-before-destroy replacement left behind. */
   readonly deposed?: string;
   readonly decision: Decision;
@@ -177,15 +181,20 @@ export const planHasChanges = (plan: Plan): boolean =>
   (plan.mode === "refresh-only" && plan.stateChanged) ||
   plan.changes.some(
     (change) =>
-      (change.decision.action !== "none" && !storesKnownResult(change)) ||
+      (change.decision.action !== "none" && !isStateUpkeep(change)) ||
       change.movedFrom !== undefined ||
       change.importing !== undefined,
   ) ||
   plan.outputs.some((output) => output.before !== output.after);
 
-/** Checks whether a change only stores what a read has found, for example after another read has enabled it (rule L1). */
-const storesKnownResult = (change: PlannedChange): boolean =>
-  change.decision.action === "update" && isLiveReadType(change.type) && isWhollyKnown(change.after);
+/**
+ * Checks whether a change only stores what a read has found, for example after another read has enabled it (rule L1). So
+ * does the removal of a key that has nothing left to remove, as after a `find` whose results a later step has deleted.
+ */
+export const isStateUpkeep = ({ decision, type, before, after }: PlannedChange): boolean =>
+  decision.action === "delete"
+    ? decision.reasons.some(({ keyRemoved }) => keyRemoved) && declaresAbsence(type, before)
+    : decision.action === "update" && isLiveReadType(type) && isWhollyKnown(after);
 
 /**
  * Returns all instances in the state that a plan excludes, in no particular order. This is slow for a large state.

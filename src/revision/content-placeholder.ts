@@ -18,5 +18,9 @@ export const toContentPlaceholder = (content: Buffer): string =>
 export const parsePlaceholderSize = (text: string): string | undefined =>
   /^\(other content, (\d+ bytes(?:, \d+ lines?)?)\)$/.exec(text)?.[1];
 
+/** Checks whether a placeholder stands for a file that is not world-readable. Only such a file has its lines counted. */
+export const isPrivatePlaceholder = (text: string): boolean =>
+  /lines?$/.test(parsePlaceholderSize(text) ?? "");
+
 export const isContentPlaceholder = (value: Value | undefined): boolean =>
   typeof value?.data === "string" && parsePlaceholderSize(value.data) !== undefined;

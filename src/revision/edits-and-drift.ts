@@ -108,6 +108,10 @@ export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput)
     ...released,
     ...(released.size === 0 ? [] : listRecomputedAttributes(schema, objects)),
   ]);
+  // The hash of content whose drift is tolerated differs from the last apply, although nothing is written.
+  const held = attributeEntries(schema).flatMap(([name, { follows }]) =>
+    follows?.some((setting) => externallyManaged.has(setting)) ? [name] : [],
+  );
   const editedInside = findIndirectEdits(schema, objects, edits);
   const changedSinceRead = !areFieldsEqual(planned, prior);
   return {
@@ -122,7 +126,11 @@ export function compareObjects(schema: BlockSchema, objects: EditsAndDriftInput)
       hasDerivedAttributeChanged(
         schema,
         applied,
-        withPriorValues(withPriorValues(planned, prior, equivalentEdits), applied, released),
+        withPriorValues(
+          withPriorValues(planned, prior, equivalentEdits),
+          applied,
+          new Set([...released, ...held]),
+        ),
       ) ||
       edits.some(({ path }) => !equivalentEdits.has(getRootName(path)) && editTouchesHost(schema, path)),
   };

@@ -30,12 +30,26 @@ export interface FileDiff {
   readonly isRemoval?: true;
 }
 
+/** The lines of private diffs, by their empty `hunks`. They are kept apart, so that nothing that stores a diff stores them. */
+const privateHunks = new WeakMap<FileDiff["hunks"], FileDiff["hunks"]>();
+
 /** Returns a diff without the text of its lines. */
-export const hideFileDiff = (diff: FileDiff, hidden: HiddenDiffReason): FileDiff => ({
-  ...diff,
-  hunks: [],
-  hidden,
-});
+export function hideFileDiff(diff: FileDiff, hidden: HiddenDiffReason): FileDiff {
+  const hunks: FileDiff["hunks"] = [];
+  if (hidden === "private" && diff.hidden === undefined) privateHunks.set(hunks, diff.hunks);
+  return hidden === diff.hidden ? diff : { ...diff, hunks, hidden };
+}
+
+/** Returns a diff with its lines if this process has hidden them only because the file is private. */
+export function revealFileDiff(diff: FileDiff, mask: (line: string) => string): FileDiff {
+  const { hidden: _, ...shown } = diff;
+  const hunks = privateHunks.get(diff.hunks)?.map(({ line, removed, added }) => ({
+    line,
+    removed: removed.map(mask),
+    added: added.map(mask),
+  }));
+  return hunks === undefined ? diff : { ...shown, hunks };
+}
 
 /** Checks whether the value of an attribute can end up in a file. The others only control how and when a step runs. */
 export const isContentAttribute = (name: string): boolean =>

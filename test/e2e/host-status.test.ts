@@ -101,7 +101,7 @@ describeLab("reported host status", () => {
       await Promise.all(troubles.map((command, i) => lab.hosts[i + 1]!.must(command)));
     });
 
-    test.each(engines)("are named in the last line (%s)", async (engine) => {
+    test.each(engines)("are named in the summary (%s)", async (engine) => {
       write(5, note("a"));
       for (const [status, ...args] of [
         [3, "plan", "-detailed-exitcode"],
@@ -109,7 +109,7 @@ describeLab("reported host status", () => {
         [1, "apply", "-auto-approve"],
       ] as const)
         expect(await runExpectingStatus(status, ...args, `-engine=${engine}`)).toMatch(
-          /4 of 5 hosts were not read: h2, h3, h4 and h5\..*\n$/,
+          args[0] === "plan" ? /^(?:Plan: )?h2, h3, h4 and h5 were not read\./m : /4 of 5 hosts were not read: h2, h3, h4 and h5\..*\n$/,
         );
     });
 

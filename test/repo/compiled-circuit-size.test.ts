@@ -31,9 +31,14 @@ describe.each(names)("the compiled circuit %s", (name) => {
     return { source, compiled: [...emitHcl(configuration).values()].join("") };
   }
 
-  it("has at most three times the lines of its source, plus 60", async () => {
+  it("has at most three times the lines of its source, plus 60 and its drift blocks", async () => {
     const { source, compiled } = await compile();
-    expect(countLines(compiled)).toBeLessThanOrEqual(3 * countLines(source) + 60);
+    // Each step passes on the drift mode of its caller in a block of a fixed size. Private copies omit it if it is unused.
+    const rest = compiled.replace(
+      /^( *)(?:dynamic "drift"|variable "conn3x_drift") \{\n[\s\S]*?^\1\}\n\n?/gm,
+      "",
+    );
+    expect(countLines(rest)).toBeLessThanOrEqual(3 * countLines(source) + 60);
   });
 
   it("keeps every comment", async () => {

@@ -16,7 +16,14 @@ const planningLists = [
   "limit",
   "replace",
 ] as const;
-const planningFlags = ["destroy", "refresh-only", "adopt", "with-earlier", "keep-going"] as const;
+const planningFlags = [
+  "destroy",
+  "refresh-only",
+  "adopt",
+  "drift-only",
+  "with-earlier",
+  "keep-going",
+] as const;
 
 /**
  * Rejects planning options, such as `-target`, when a saved plan is applied. Variables are checked separately, by

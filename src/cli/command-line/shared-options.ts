@@ -304,7 +304,16 @@ export const planModes = [
     "adopt",
     "On hosts that are already configured, record handlers and commands as done without running them",
   ),
+  flag(
+    "drift-only",
+    "Select only the hosts whose plan consists of drift repairs and their handlers. Exit with code 4 if other hosts need a review",
+  ),
 ] as const satisfies readonly OptionSpec[];
+
+export const showPrivate = flag(
+  "show-private",
+  "Also show the diffs of files that are not world-readable, with known secrets masked",
+);
 
 export const confirmCanary = flag(
   "confirm-canary",

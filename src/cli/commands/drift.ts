@@ -2,7 +2,7 @@
 
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type DiagnosticJson, diagnosticJson } from "../../diagnostics/json.ts";
-import type { Plan, PlannedChange } from "../../engine/index.ts";
+import { type Plan, type PlannedChange, revealPrivateFiles } from "../../engine/index.ts";
 import { getPendingWork } from "../../revision/plan-decision.ts";
 import { listUnaccepted } from "../../survey/report/host-findings.ts";
 import { formatPath } from "../../values/path.ts";
@@ -16,6 +16,7 @@ import type {
   json,
   keepGoing,
   StateOption,
+  showPrivate,
   TargetingOption,
 } from "../command-line/shared-options.ts";
 import type { UnmanagedOption } from "../command-line/unmanaged-options.ts";
@@ -48,6 +49,7 @@ type DriftOption =
   | UnmanagedOption
   | typeof json
   | typeof keepGoing
+  | typeof showPrivate
   | (typeof driftDisplayOptions)[number];
 
 /**
@@ -100,14 +102,19 @@ async function showDrift(
     const accepted =
       survey && options.flag("accept") ? await acceptSurveys(plan, survey, project) : undefined;
     if (accepted !== undefined && "problem" in accepted) return refuse(accepted.problem);
-    const drifted = findDriftedInstances(plan.changes);
+    const { plan: shown, diagnostics: hidden } = options.flag("show-private")
+      ? await revealPrivateFiles(plan, project, connections.provider)
+      : { plan, diagnostics: [] };
+    report(hidden);
+    all.push(...hidden);
+    const drifted = findDriftedInstances(shown.changes);
     if (json)
       terminal.json(`${formatDriftJson(plan, drifted, all, createUrnResolver(engine.workspace()))}\n`);
     else
       terminal.out(
-        renderDrift(plan, { ...terminal, expand: options.flag("expand") }) + (accepted?.message ?? ""),
+        renderDrift(shown, { ...terminal, expand: options.flag("expand") }) + (accepted?.message ?? ""),
       );
-    publish(() => planReport(plan));
+    publish(() => planReport(shown));
     const remaining = accepted?.plan ?? plan;
     await recordDrift(context, project, { id: connections.runId, started, plan: remaining });
     if (hasErrors(plan.diagnostics)) return 1;

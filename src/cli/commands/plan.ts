@@ -9,14 +9,14 @@ import { replaceFile } from "../../platform/files/replace-file.ts";
 import { createUrnResolver } from "../../values/urn.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type { BooleanOptionSpec, ParsedOptions, SingleValueOptionSpec } from "../command-line/option.ts";
-import type { PlanModeOption, RunOption } from "../command-line/shared-options.ts";
+import { type PlanModeOption, planModes, type RunOption } from "../command-line/shared-options.ts";
 import { wereAllHostsReached } from "../render/unrefreshed-hosts.ts";
 import { withPlan } from "../run-session.ts";
 
 type PlanOption =
   | RunOption
   | PlanModeOption
-  | BooleanOptionSpec<"detailed-exitcode">
+  | BooleanOptionSpec<"detailed-exitcode" | "show-private">
   | SingleValueOptionSpec<"out" | "plan-json" | "diff">;
 
 export async function runPlan(context: CommandContext<PlanOption>): Promise<ExitCode> {
@@ -37,9 +37,14 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
   // contains secrets.
   const out = options.value("format") === "html" ? undefined : options.value("out");
   const planning = { mode, operation: "OperationTypePlan", saves: out !== undefined } as const;
-  return withPlan(context, planning, async ({ run, plan, configuration, view, interrupts }) => {
+  return withPlan(context, planning, async (planned) => {
+    const { run, plan, configuration, view, interrupts } = planned;
     if (interrupts.signal.aborted) return 1;
-    view.planned(plan);
+    const shown = options.flag("show-private")
+      ? await planned.revealPrivateFiles(plan)
+      : { plan, diagnostics: [] };
+    view.report(shown.diagnostics);
+    view.planned(shown.plan);
     diff?.(plan, view.terminal);
     if (out !== undefined) {
       const problems = (await run.save?.(out)) ?? [];
@@ -74,15 +79,15 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
   });
 }
 
-/** Returns the plan mode that the options select, or undefined if both `-destroy` and `-refresh-only` are set. */
+/** Returns the plan mode that the options select, or undefined if they select several. */
 export function getPlanMode(options: ParsedOptions<PlanModeOption>): Plan["mode"] | undefined {
   const [destroys, refreshesOnly] = [options.flag("destroy"), options.flag("refresh-only")];
-  if ([destroys, refreshesOnly, options.flag("adopt")].filter(Boolean).length > 1) return undefined;
+  if (planModes.filter(({ name }) => options.flag(name)).length > 1) return undefined;
   return destroys ? "destroy" : refreshesOnly ? "refresh-only" : "normal";
 }
 
 export const conflictingModesError = errorDiagnostic(
   "conflicting-options",
   "Conflicting options",
-  "The -destroy, -refresh-only and -adopt options are mutually exclusive. Use only one of them.",
+  "The -destroy, -refresh-only, -adopt and -drift-only options are mutually exclusive. Use only one of them.",
 );

@@ -2,22 +2,27 @@
 import { readFileSync } from "node:fs";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import {
   createNameResolver,
+  decodeStoredInstance,
   findStoredSecrets,
   formatState,
   listStoredInstances,
   type StateFile,
   type StoredInstance,
   splitPatterns,
+  subjectFromAddress,
 } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { displayName } from "../../values/step-name.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import type { BooleanOptionSpec } from "../command-line/option.ts";
+import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import type { LockOption, limit, StateOption } from "../command-line/shared-options.ts";
 import { readConfiguration } from "../configuration/configuration.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
+import { managesObject } from "../../core/index.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { showInstances } from "./show.ts";
 
@@ -29,7 +34,7 @@ type StateEditCommandOption = StateQueryOption | LockOption | BooleanOptionSpec<
  * all instances.
  */
 export async function runStateList(
-  context: CommandContext<StateQueryOption | BooleanOptionSpec<"secrets">>,
+  context: CommandContext<StateQueryOption | BooleanOptionSpec<"secrets"> | SingleValueOptionSpec<"id">>,
 ): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const { file, problem } = await engine.readState(createStateRequest(context));
@@ -39,10 +44,25 @@ export async function runStateList(
   }
   const selected = await selectByArguments(context, listStoredInstances(file));
   if (selected === undefined) return 1;
+  const id = options.value("id");
+  if (id !== undefined) return listOwners(terminal, selected, id);
   const listsAll = args.length + options.list("limit").length === 0;
   if (options.flag("secrets")) return listSecrets(terminal, selected, listsAll ? file : undefined);
   for (const address of new Set(selected.map(({ address }) => address))) terminal.out(`${address}\n`);
   if (listsAll) for (const { address } of file.foreign) terminal.out(`${address}\n`);
+  return 0;
+}
+
+/** Prints the name, a tab and the address of each instance that manages an object. */
+function listOwners(terminal: Terminal, instances: readonly StoredInstance[], id: string): ExitCode {
+  const isOwner = (instance: StoredInstance): boolean => {
+    const object = decodeStoredInstance(instance);
+    return !("severity" in object) && managesObject(instance.type, object, id);
+  };
+  const owners = new Set(instances.filter(isOwner).map(({ address }) => address));
+  for (const address of owners)
+    terminal.out(`${sanitizeText(displayName(subjectFromAddress(address)))}\t${address}\n`);
+  if (owners.size === 0) terminal.err(`No step in the state manages ${sanitizeText(id)}.\n`);
   return 0;
 }
 

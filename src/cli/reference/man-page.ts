@@ -31,6 +31,7 @@ export function manPage(version: string): string {
       "3",
       "No changes were found but a host could not be read (`plan -detailed-exitcode`, `drift`), or a file needs formatting (`fmt -check`)",
     ),
+    item("4", "Some hosts need a review (`plan -drift-only`, `apply -drift-only`)"),
     ".SH SEE ALSO",
     toRoff("`ssh`(1), `ssh_config`(5)"),
     "",

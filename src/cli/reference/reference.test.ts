@@ -56,6 +56,7 @@ const handwrittenPages = [
   "tests.md",
   "language-server.md",
   "survey.md",
+  "drift-only.md",
   "unmanaged.md",
   "kind-api.md",
   "untrusted.md",

@@ -2,11 +2,12 @@
 import type { PlannedChange } from "../../engine/index.ts";
 import type { FileDiff, HiddenDiffReason } from "../../revision/file-diff.ts";
 import { listFileDiffs } from "../../revision/plan-decision.ts";
+import { privateReason } from "./circuits/hidden-content-summary.ts";
 import { line, type PlanOutputLine } from "./plan-line.ts";
 import { revealTrailingWhitespace } from "./text-diff.ts";
 
 const hiddenReasons: Readonly<Record<HiddenDiffReason, string>> = {
-  private: "the file is not world-readable",
+  private: privateReason,
   sensitive: "the file may contain a sensitive value",
   too_large: "the change is too large",
 };

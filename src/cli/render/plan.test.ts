@@ -460,21 +460,21 @@ Checked 2 instances on 2 hosts and found nothing to do.
     };
     const unreadChange: ChangeOptions = { ...same, host: "web2", unread: true };
     expect(renderPlan(plan([change(same), change(unreadChange)]), options)).toBe(`
-No changes. The hosts that were read match the configuration.
+web2 was not read. The objects that were read match the configuration.
 
-Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read: web2.
+Checked 1 instance on 1 host and found nothing to do.
 `);
     expect(renderPlan(plan([change(unreadChange)]), options)).toBe(
-      "\nNo changes. The state matches the configuration. No host was read, so drift was not checked.\n",
+      "\nweb2 was not read. The state matches the configuration, but drift was not checked.\n",
     );
     expect(renderPlan(plan([{ ...change(unreadChange), unreached: true }]), options)).toBe(
-      "\nNo changes. The state matches the configuration. No object could be read, so drift was not checked.\n",
+      "\nweb2 was not read. The state matches the configuration, but drift was not checked.\n",
     );
     expect(renderPlan(plan([]), options)).toBe(
       "\nNo changes. The configuration does not manage any objects.\n",
     );
     expect(renderEntries([unreadChange, driftedFile("web1", "a")])).toContain(
-      "1 unchanged. 1 of 2 hosts will change. 1 of 2 hosts was not read: web2.\n",
+      "Plan: web2 was not read. 0 to create, 1 to update,",
     );
   });
 
@@ -489,7 +489,7 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
       "\nNo changes. The hosts match the configuration.\n\nChecked 1 instance and found nothing to do.\n",
     );
     expect(renderPlan(plan([alone, { ...alone, unread: true }]), options)).toBe(
-      "\nNo changes. The hosts that were read match the configuration.\n\nChecked 1 instance and found nothing to do.\n",
+      "\nNo changes. The objects that were read match the configuration.\n\nChecked 1 instance and found nothing to do.\n",
     );
   });
 
@@ -508,7 +508,7 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
       change({ ...handler, host: "web2" }),
     ];
     expect(renderPlan(plan(changes), options)).toContain(
-      "Checked 2 instances on 1 host and found nothing to do. 1 of 2 hosts was not read: web2.\n",
+      "Checked 2 instances on 1 host and found nothing to do.\n",
     );
   });
 
@@ -520,12 +520,12 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 2 hosts was not read:
     };
     const other: ChangeOptions = { ...same, member: "other", unread: true };
     expect(renderPlan(plan([change(same), change(other)]), options)).toBe(`
-No changes. The objects that were read match the configuration.
+web1 was only partly read. The objects that were read match the configuration.
 
-Checked 1 instance on 1 host and found nothing to do. 1 of 1 host was only partly read: web1.
+Checked 1 instance on 1 host and found nothing to do.
 `);
     expect(renderEntries([other, driftedFile("web1", "a"), { ...other, host: "web2" }])).toContain(
-      " 1 of 2 hosts was not read: web2. 1 of 2 hosts was only partly read: web1.\n",
+      "web2 was not read. web1 was only partly read. ",
     );
     // Handlers and completed commands read nothing from the host. Planning a new object does, because it checks whether
     // the object exists.
@@ -533,10 +533,10 @@ Checked 1 instance on 1 host and found nothing to do. 1 of 1 host was only partl
     const made: ChangeOptions = { after: { path: "/b" }, member: "made", decision: { action: "create" } };
     const ran: ChangeOptions = { ...same, kind: "command" };
     expect(renderEntries([other, handler, ran, driftedFile("web2", "a")])).toContain(
-      " 1 of 2 hosts was not read: web1.\n",
+      "web1 was not read. ",
     );
-    expect(renderEntries([other, made])).toContain(" 1 of 1 host was only partly read: web1.\n");
-    expect(renderEntries([other, { ...made, unread: true }])).toContain(" 1 of 1 host was not read: web1.\n");
+    expect(renderEntries([other, made])).toContain("web1 was only partly read. ");
+    expect(renderEntries([other, { ...made, unread: true }])).toContain("web1 was not read. ");
   });
 
   it("counts kept objects separately from deleted objects", () => {

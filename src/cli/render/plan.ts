@@ -1,6 +1,7 @@
 /** @module Renders a complete plan as text for the terminal. */
 
 import type { Colors } from "picocolors/types";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeText, wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { OutputChange, Plan, PlannedChange } from "../../engine/index.ts";
 import { changesHost, classifyEffect } from "../../engine/json/index.ts";
@@ -20,10 +21,9 @@ import { type ChangeSymbol, formatLine, markColor } from "./plan-line.ts";
 import { getActionMark } from "./resource-block.ts";
 import {
   collectHosts,
-  describeUnreadHosts,
-  findUnreadHosts,
   formatHostCount,
   formatOnHosts,
+  nameUnreadHosts,
   selectComparedChanges,
 } from "./unrefreshed-hosts.ts";
 import { diffLines, valuesDiffer } from "./value-diff.ts";
@@ -131,37 +131,30 @@ function renderRefreshOnly(plan: Plan, options: PlanRenderOptions): string {
     : `\n${note('The hosts were compared with the state. Run "conn3x drift" to include changes that an earlier refresh recorded.')}${drift}`;
 }
 
-/**
- * Renders the "No changes" message. If some resources were not refreshed, the wording avoids claiming that they match
- * the configuration.
- */
+/** Renders the message for an empty plan. It says "No changes" only if every selected host was read. */
 function renderNoChanges(plan: Plan, colors: Colors): string {
-  const { changes, mode, isPartial } = plan;
-  const coverage = describeCoverage(plan);
-  const heading = `\n${colors.bold(colors.green("No changes."))}`;
-  if (changes.length === 0 && plan.coverage?.failed !== undefined)
-    return `\n${colors.bold("Every selected step depends on a failed host.")}${coverage}\n`;
-  if (changes.length === 0 && plan.coverage?.skipped !== undefined)
-    return `\n${colors.bold("No host was read.")}${coverage}\n`;
-  if (mode === "destroy") return `${heading} There is nothing to destroy.${coverage}\n`;
-  if (changes.length === 0 && isPartial)
-    return `${heading} No step or resource matches the selection.${coverage}\n`;
-  if (changes.length === 0) return `${heading} The configuration does not manage any objects.\n`;
-  const [all, missing] = [collectHosts(changes), findUnreadHosts(changes)];
+  const unread = nameUnreadHosts(plan).trimEnd();
+  const heading = unread
+    ? colors.yellow(sanitizeText(unread))
+    : plan.needsReview
+      ? colors.yellow(sanitizeText(`Review ${formatNameList(plan.needsReview)}.`))
+      : colors.green("No changes.");
+  return `\n${colors.bold(heading)} ${describeEmptyPlan(plan)}${describeCoverage(plan)}\n`;
+}
+
+function describeEmptyPlan({ changes, mode, isPartial, coverage, needsReview }: Plan): string {
+  if (changes.length === 0 && coverage?.failed) return "Every selected step depends on a failed host.";
+  if (changes.length === 0 && (coverage?.skipped || needsReview)) return "No other host is selected.";
+  if (mode === "destroy") return "There is nothing to destroy.";
+  if (changes.length === 0)
+    return isPartial
+      ? "No step or resource matches the selection."
+      : "The configuration does not manage any objects.";
   const read = selectComparedChanges(changes);
-  const compared = `Checked ${instanceCount(read.length)}${formatOnHosts(collectHosts(read).size)} and found nothing to do.${coverage}`;
-  const matchPhrase = isPartial ? "The selected objects match" : "The hosts match";
-  if (read.length === changes.length) return `${heading} ${matchPhrase} the configuration.\n\n${compared}\n`;
-  if (read.length === 0) {
-    // A read can also fail on a host that was reached, for example if a guard script cannot start.
-    const cause = changes.some(({ unreached }) => unreached) ? "No object could be read" : "No host was read";
-    return `${heading} The state matches the configuration. ${cause}, so drift was not checked.${coverage}\n`;
-  }
-  const matching =
-    missing.partlyUnread.length === 0
-      ? "The hosts that were read match the configuration."
-      : "The objects that were read match the configuration.";
-  return `${heading} ${matching}\n\n${compared}${describeUnreadHosts(missing, all.size)}\n`;
+  if (read.length === 0) return "The state matches the configuration, but drift was not checked.";
+  const subject =
+    read.length < changes.length ? "objects that were read" : isPartial ? "selected objects" : "hosts";
+  return `The ${subject} match the configuration.\n\nChecked ${instanceCount(read.length)}${formatOnHosts(collectHosts(read).size)} and found nothing to do.`;
 }
 
 const instanceCount = (count: number): string => `${count} ${count === 1 ? "instance" : "instances"}`;
@@ -247,10 +240,9 @@ function renderResourceSummary(plan: Plan, colors: Colors): string {
   const kept = effects.filter((effect) => effect === "kept").length;
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
   return (
-    `${colors.bold("Plan:")} ${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
+    `${colors.bold("Plan:")} ${nameUnreadHosts(plan)}${imported === 0 ? "" : `${imported} to import, `}${count("create")} to create, ${count("update")} to update, ${count("replace")} to replace, ` +
     `${deletions.length - kept - forgotten} to delete, ${kept === 0 ? "" : `${kept} to leave on the host, `}${forgotten === 0 ? "" : `${forgotten} to forget, `}${count("none")} unchanged.` +
     (all === 0 ? "" : ` ${changing} of ${formatHostCount(all)} will change.`) +
-    describeUnreadHosts(findUnreadHosts(changes), all) +
     describeCoverage(plan)
   );
 }

@@ -63,7 +63,7 @@ export function planReport(plan: Plan): RunReport {
   const options = { ...plainStyle, format: "circuits" } as const;
   const summary = isEmptyPlan(plan)
     ? renderPlan(plan, options)
-    : `${formatPlanCounts(plan).replace(/^./, (first) => first.toUpperCase())} ${renderRolloutOrder(plan, options.width)}`;
+    : `${formatPlanCounts(plan).replace(/^no changes/, "No changes")} ${renderRolloutOrder(plan, options.width)}`;
   const others = plan.changes.filter((change) => !belongsToCircuit(change));
   return {
     title: plan.mode === "destroy" ? "Conn3x destroy plan" : "Conn3x plan",

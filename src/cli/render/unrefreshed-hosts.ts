@@ -107,6 +107,18 @@ export function describeUnreadHosts(
   );
 }
 
+/**
+ * Returns the sentences with which the summary of a plan starts, such as `web2 was not read. `, or an empty string if the
+ * plan has read all hosts that the options select.
+ */
+export function nameUnreadHosts({ changes, coverage }: Pick<Plan, "changes" | "coverage">): string {
+  const { fullyUnread, partlyUnread } = findUnreadHosts(changes);
+  const name = (hosts: readonly string[], how: string) =>
+    hosts.length === 0 ? "" : `${formatNameList(hosts)} ${hosts.length === 1 ? "was" : "were"} ${how}. `;
+  const unread = [...fullyUnread, ...(coverage?.skipped ?? []), ...(coverage?.failed ?? [])];
+  return name(unread, "not read") + name(partlyUnread, "only partly read");
+}
+
 const formatUnreadSentence = (hosts: readonly string[], all: number, how: string): string =>
   hosts.length === 0
     ? ""

@@ -34,6 +34,13 @@ export const stateCommands: readonly CommandDefinition[] = [
       state,
       stateEngine,
       ...hostOptions,
+      {
+        kind: "value",
+        name: "id",
+        value: "VALUE",
+        description:
+          "List only the steps that manage this path, package, user or unit, with the names that plans use",
+      },
       flag(
         "secrets",
         "List only the instances and outputs that hold sensitive values, with the names of those attributes",

@@ -25,11 +25,13 @@ import { listHostArguments } from "../per-host/analyse-module.ts";
 import { buildHostMap } from "../per-host/host-map.ts";
 import { hostEntryAttribute } from "../per-host/host-values.ts";
 import { buildRunCondition } from "../per-host/run-condition.ts";
+import { buildDefaultModes } from "./default-drift-mode.ts";
 import { createCallScope, resolveModuleArgument } from "./module-call-scope.ts";
 import {
   buildAllHosts,
   callVariable,
   combineWithCallerCondition,
+  driftVariable,
   failedWhenPlaceholder,
   hostNameVariable,
   notifyVariable,
@@ -54,6 +56,7 @@ export function lowerCall(
   const resolve = (expression: Expression, argument: string) =>
     resolveModuleArgument(expression, argument, declared, { circuit, facts, report });
   const notifications = buildNotifyValue(declared, circuit);
+  const driftModes = buildDriftValue(declared, scope, context);
   const hostArguments = listHostArguments(declared, circuit);
   const lowerInput = (variable: string, written: Expression): Expression => {
     const value = resolve(written, variable);
@@ -72,6 +75,7 @@ export function lowerCall(
       ...[...call.inputs].map(([variable, value]) => [variable, lowerInput(variable, value)] as const),
       [whenVariable, buildWhenValue(declared, scope, context)],
       [callVariable, buildCallValue(declared, context)],
+      ...(driftModes === undefined ? [] : [[driftVariable, driftModes] as const]),
       ...(notifications === undefined ? [] : [[notifyVariable, notifications] as const]),
     ]),
     dependsOn,
@@ -169,6 +173,18 @@ function buildHostsForModule(
     circuit_ssh: buildLoginObject(outside, secrets.sharedEntry(outside, scope, build), scope, build),
   });
   return buildMapByHost(buildAllHosts(circuit, build), host, build);
+}
+
+/** Builds the value of the `conn3x_drift` input variable, or returns undefined if the call needs none. */
+function buildDriftValue(
+  { driftMode, nameRange }: ModuleCallDeclaration,
+  scope: CircuitNameScope,
+  { circuit, report }: StepCompileContext,
+): Expression | undefined {
+  const build = buildAt(driftMode ?? nameRange);
+  const own = driftMode && resolveExpression(driftMode, scope, report);
+  const modes = buildDefaultModes(own, circuit, scope.hostName(build), build);
+  return modes && buildMapByHost(build.path("local", hostsLocalName(circuit.name)), modes, build);
 }
 
 /** Builds the value of the `conn3x_when` input variable, which passes each host's `when` result to the module. */

@@ -39,6 +39,12 @@ export const callVariable = "conn3x_call";
 export const whenVariable = "conn3x_when";
 
 /**
+ * The name of the generated variable that passes the `drift` block of a module call to the module. It maps host names to a
+ * collection with the default mode of the module's steps, which is empty for the mode `enabled`.
+ */
+export const driftVariable = "conn3x_drift";
+
+/**
  * Returns the text that replaces a module's `when` result if the condition fails to evaluate. OpenTofu and Terraform
  * quote it in their error message, so the user can see which module failed. Changing this text makes all compiled files
  * out of date.
@@ -81,6 +87,7 @@ export const isInternalName = (name: string): boolean =>
   [
     callVariable,
     whenVariable,
+    driftVariable,
     changesOutput,
     notifyVariable,
     handlersOutput,

@@ -15,6 +15,7 @@ import { buildExposedHandlers, listExposedHandlers } from "./exposed-handlers.ts
 import {
   callVariable,
   changesOutput,
+  driftVariable,
   handlersOutput,
   hostNamesLocal,
   hostNameVariable,
@@ -88,6 +89,11 @@ export function generateModuleInterface(own: DirectoryDeclarations): GeneratedMo
       variable(
         whenVariable,
         "Internal. Whether the module applies to each host, keyed by host name. The calling circuit sets this variable.",
+        build.object({}),
+      ),
+      variable(
+        driftVariable,
+        "Internal. The default drift mode of the steps, keyed by host name. The calling circuit sets this variable.",
         build.object({}),
       ),
       ...(exposesHandlers ? [notifications] : []),

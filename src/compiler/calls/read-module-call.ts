@@ -2,9 +2,12 @@
 
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { trustSettings } from "../../host/login/index.ts";
-import type { Attribute, Block } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import { driftBlock } from "../../resources/framework/settings.ts";
 import { checkBoolean } from "../check/literal-values.ts";
+import { checkSettings } from "../check/settings.ts";
 import { declareAllowances } from "../declare/allow-findings.ts";
+import { readSingleBlock } from "../declare/body-reader.ts";
 import type { ModuleCallDeclaration } from "../declare/declaration.ts";
 import { fleetAttributes } from "../declare/host-execution-settings.ts";
 import { readNameLabel } from "../declare/labels.ts";
@@ -37,7 +40,7 @@ const unsupportedArgumentAdvice: ReadonlyMap<string, string> = new Map([
   ["on_remove", setInStepsAdvice],
   ["ignore_errors", setInStepsAdvice],
   ["retries", setInStepsAdvice],
-  ["drift", setInStepsAdvice],
+  ["drift", 'Write it as a block, without an equals sign: drift { mode = "warn" }.'],
   ["lifecycle", setInStepsAdvice],
 ]);
 
@@ -72,6 +75,7 @@ export function declareCall(
     engineArguments: ["source", "version", "providers"].flatMap((one) => argument(one) ?? []),
     forEach: call.forEach,
     when,
+    driftMode: readDriftMode(block, report),
     runOnce: readLiteralFlag(argument("run_once"), report),
     notify: notify === undefined ? [] : readNotifications(notify, report),
     dependsOn: dependsOn === undefined ? [] : readReferenceList(dependsOn, report),
@@ -79,6 +83,18 @@ export function declareCall(
     ssh: declareSsh(new Map(trusted.map((one) => [one.name, one])), [], "a module", report),
     tags: declareTags(argument("tags"), report),
   };
+}
+
+const isDriftBlock = (item: Attribute | Block): item is Block & { type: "drift" } =>
+  item.kind === "block" && item.type === "drift";
+
+/** Returns the `mode` in the `drift` block of a call. The names in `ignore` would depend on the kind of each step. */
+function readDriftMode({ body }: Block, report: DiagnosticCallback): Expression | undefined {
+  const block = readSingleBlock(body.items.filter(isDriftBlock), "a module", report);
+  if (block === undefined) return undefined;
+  const schema = { ...driftBlock, attributes: { mode: driftBlock.attributes.mode! } };
+  const where = { blockName: "drift", block, misplacedAdvice: { ignore: setInStepsAdvice } };
+  return findAttribute(checkSettings(block.body, schema, where, report), "mode")?.expression;
 }
 
 /**
@@ -97,6 +113,7 @@ function readPlainCall(
   const isInput = (name: string) =>
     name !== "count" && (variables?.has(name) ?? true) && !variables?.get(name)?.isGenerated;
   const items = block.body.items.filter((item) => {
+    if (isDriftBlock(item)) return false;
     const [name, range] = item.kind === "block" ? [item.type, item.typeRange] : [item.name, item.nameRange];
     const advice =
       item.kind === "attribute" && isInput(name) ? undefined : unsupportedArgumentAdvice.get(name);

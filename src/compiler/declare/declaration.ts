@@ -163,6 +163,7 @@ interface StepOrHandlerDeclaration {
   readonly kind: ResourceTypeDeclaration | undefined;
   /** The nested block that holds the resource's settings, such as `file { … }`. */
   readonly settings: Block | undefined;
+  readonly description?: string | undefined;
   readonly allowances: AnalyzerAnnotations["allowances"];
   readonly ssh: SshDeclaration | undefined;
   /**
@@ -224,6 +225,8 @@ export interface ModuleCallDeclaration
   readonly call: ModuleCall;
   /** The name of the `circuit` block to run in the called module, if it is known at compile time. */
   readonly circuit: string | undefined;
+  /** The `mode` in the call's `drift` block, which is the default for the steps of the module. */
+  readonly driftMode?: Expression | undefined;
   /** The `source`, `version` and `providers` arguments as written. */
   readonly engineArguments: readonly Attribute[];
 }

@@ -14,8 +14,10 @@ import { checkBlockTypes, declareHandlerChecks, isCheckBlock, restoreAdvice } fr
 import { readNameLabel } from "./labels.ts";
 import { declareKind, findKindSettingAdvice } from "./resource-type-block.ts";
 import { declareSsh } from "./ssh.ts";
+import { readDescription } from "./step.ts";
 
 export const handlerArguments = [
+  "description",
   "when",
   "run_on",
   "expose",
@@ -58,6 +60,7 @@ export function declareHandler(
     nameRange: name,
     block,
     ...declareKind(block, "handler", others, kinds, report, [...handlerArguments, ...handlerBlocks]),
+    description: readDescription(attributes.get("description"), report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes, logins, "a handler", report),
     runOn: attributes.get("run_on")?.expression,

@@ -23,6 +23,7 @@ import { declareSsh } from "./ssh.ts";
 import { declareTags } from "./tags.ts";
 
 export const stepArguments = [
+  "description",
   "for_each",
   "when",
   "sequential",
@@ -71,6 +72,7 @@ export function declareStep(
     nameRange: name,
     block,
     ...action,
+    description: readDescription(attributes.get("description"), report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes, ofType("ssh"), "a step", report),
     forEach: forEach?.expression,
@@ -133,6 +135,22 @@ export function readLiteralFlag(attribute: Attribute | undefined, report: Diagno
     ),
   );
   return false;
+}
+
+/** Reads the `description` of a step or handler. It is a literal, so that it cannot contain a secret or depend on a host. */
+export function readDescription(
+  attribute: Attribute | undefined,
+  report: DiagnosticCallback,
+): string | undefined {
+  const text = attribute && literalString(attribute.expression);
+  if (attribute === undefined || text !== undefined) return text?.trim().replace(/\s+/g, " ") || undefined;
+  const detail = "A plan shows the description without evaluating it. Use a string without interpolation.";
+  report(
+    errorDiagnostic("literal-required", '"description" must be a literal value', detail, {
+      range: attribute.expression,
+    }),
+  );
+  return undefined;
 }
 
 function declareRetries(block: Block, report: DiagnosticCallback): RetrySettings {

@@ -108,6 +108,10 @@ export function getBlockLayout(
     case "before":
     case "after":
       return memberLayout;
+    case "module":
+      return path[0] === "module"
+        ? argumentsOnly
+        : (name, value) => (name === "drift" && mayBeBlock(value) ? 0 : undefined);
     case "maintenance":
       return layoutFromLabelCounts({ before: 1, after: 1 });
     case "provider":

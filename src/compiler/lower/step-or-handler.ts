@@ -2,6 +2,7 @@
 
 import { type Diagnostic, type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import { withDefaultMode } from "../calls/default-drift-mode.ts";
 import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
 import { checkSettings } from "../check/settings.ts";
 import {
@@ -116,7 +117,7 @@ export function lowerStep(
     kind.schema,
   );
   const resolved = resolveBody(
-    withStepSettings(body, buildStepCondition(step, circuit), drift),
+    withStepSettings(body, buildStepCondition(step, circuit), withDefaultMode(drift, step, circuit)),
     scope,
     report,
   );
@@ -328,6 +329,7 @@ function buildResourceIdentity(
       circuit: circuit.name,
       member: member.name,
       kind: kind.name,
+      ...(member.description !== undefined && { description: member.description }),
       ...getAnnotations(member),
       ...origin,
       ...(origin.role === "handler" &&

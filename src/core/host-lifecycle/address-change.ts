@@ -15,7 +15,7 @@ export const addressChangedWarning = (change: string, before: string): Diagnosti
   warningDiagnostic(
     "host-address-changed",
     "Host address changed",
-    `${change} If this is a different machine, the objects at ${before} stay there and are no longer managed. To remove them, restore the old address, destroy them, and then change the address.`,
+    `${change} If this is a different machine, the objects at ${before} stay there and are no longer managed. To remove them, restore the old address, destroy them, and then change the address. If it is the same machine, you can keep its handlers from running: first apply a host_id with the old address and port.`,
   );
 
 /**

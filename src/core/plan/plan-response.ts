@@ -41,6 +41,7 @@ import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
+import { reviewDrift } from "./review-drift.ts";
 
 /** An instance whose action has been decided. */
 interface DecidedInstance {
@@ -69,7 +70,7 @@ export async function buildPlanResponse(
   { data, outcome, isUndone, concealed }: DecidedInstance,
   { checkResult, removalResult, removalErrors }: CheckResults,
 ): Promise<PlanResponse> {
-  const { planned, decision, diagnostics } = outcome;
+  const { planned, decision, diagnostics } = reviewDrift(request.prior, outcome, checkResult);
   // The current content of a file that an earlier step delivers again does not affect the edit.
   const checked = editsDeliveredFile(context, kind, planned, "pending")
     ? checkResult.diagnostics.filter(({ severity }) => severity !== "error")

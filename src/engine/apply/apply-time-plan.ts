@@ -179,7 +179,7 @@ const unknownValueError = (name: string): Diagnostic =>
   errorDiagnostic(
     "unknown-value-at-apply",
     "Value still unknown during apply",
-    `${name} was not applied because it refers to a value that this run did not produce. Fix any earlier errors, then apply again.`,
+    `${name} was not applied because it refers to a value that this run did not produce. Fix any earlier errors, or include the hosts that -limit has excluded, then apply again.`,
   );
 
 const unexpectedReplacementError = (name: string): Diagnostic =>

@@ -61,15 +61,16 @@ import type { StateFile } from "../state/state.ts";
 import type { StateBackend } from "../state/state-backend.ts";
 import { listStoredInstances, type StoredInstance } from "../state/stored-instances.ts";
 import { detectDrift } from "./detect-drift.ts";
+import { startDriftOnlyRun } from "./drift-only.ts";
 import { importInstance } from "./import-instance.ts";
-import { startRunAndKeepGoing } from "./keep-going.ts";
+import { startAttempt, startRunAndKeepGoing } from "./keep-going.ts";
 import { type RunAwaitingApply, startRun } from "./run.ts";
 
 /** The built-in engine. It supports only Conn3x's provider. */
 export const embeddedEngine: Engine = {
   name: "embedded",
   selectingOptions: [],
-  capabilities: { startsPrograms: false, readsEnvironmentArguments: false, reportsSensitiveValues: true },
+  capabilities: { startsPrograms: false, readsEnvironmentArguments: false, reportsSensitiveValues: true, selectsRepairs: true },
 
   workspace: () => selectedWorkspace(process.env),
 
@@ -298,12 +299,21 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     ...(signal !== undefined && { signal }),
     cleanup: { createProvider: () => createProvider({ sessions }), signal: forceSignal },
   };
-  const renewProvider = () => {
-    const renewed = createProvider({ sessions });
-    if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: renewed });
-    return renewed;
+  // A provider records the changes that it has planned, so each further attempt needs a new one.
+  const unused = [provider];
+  const nextProvider = () => {
+    const next = unused.pop() ?? createProvider({ sessions });
+    if (next !== provider && project.root !== undefined)
+      maskConfiguredSecrets({ ...project.root, provider: next });
+    return next;
   };
-  const run = await (request.keepsGoing ? startRunAndKeepGoing(options, renewProvider) : startRun(options));
+  const start = (attempt: RunOptions) =>
+    request.keepsGoing ? startRunAndKeepGoing(attempt, nextProvider) : startAttempt(attempt, nextProvider());
+  const run = await (request.repairsOnly
+    ? startDriftOnlyRun(options, start)
+    : request.keepsGoing
+      ? start(options)
+      : startRun(options));
   return { ...run, diagnostics: [...run.diagnostics, ...(await checkUnencryptedFallback(project))] };
 }
 

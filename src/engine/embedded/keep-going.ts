@@ -6,6 +6,13 @@ import { withoutReads } from "../event.ts";
 import type { RunOptions } from "../run-options.ts";
 import { type RunAwaitingApply, startRun } from "./run.ts";
 
+/** Starts a run that may be discarded in favour of one with fewer hosts. Closing it also closes its ephemeral resources. */
+export async function startAttempt(options: RunOptions, provider: Provider): Promise<RunAwaitingApply> {
+  // Streamed changes could not be withdrawn if their host is excluded later.
+  const run = await startRun({ ...options, provider, onPlanned: undefined });
+  return { ...run, close: () => run.close().finally(() => provider.ephemeral?.closeAll()) };
+}
+
 /**
  * Starts a run, and plans again without the hosts that have caused errors. Their errors are among the
  * diagnostics of the result, even if it has a plan.
@@ -17,16 +24,13 @@ export async function startRunAndKeepGoing(
   createProvider: () => Provider,
   failures = noHostFailures,
 ): Promise<RunAwaitingApply> {
-  const provider = createProvider();
-  // Streamed changes could not be withdrawn if their host fails later.
-  const run = await startRun({ ...options, provider, failed: failures.hosts, onPlanned: undefined });
-  const close = () => run.close().finally(() => provider.ephemeral?.closeAll());
+  const run = await startAttempt({ ...options, failed: failures.hosts }, createProvider());
   const next = addHostFailures(failures, run.failedHosts ?? [], run.diagnostics);
   if (next !== undefined && !options.signal?.aborted) {
-    const errors = [...next.errors, ...(await close())];
+    const errors = [...next.errors, ...(await run.close())];
     const events = withoutReads(options.events);
     return startRunAndKeepGoing({ ...options, events }, createProvider, { ...next, errors });
   }
   const diagnostics = [...failures.errors, ...run.diagnostics];
-  return { ...run, plan: run.plan && { ...run.plan, diagnostics }, diagnostics, close };
+  return { ...run, plan: run.plan && { ...run.plan, diagnostics }, diagnostics };
 }

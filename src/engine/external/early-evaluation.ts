@@ -26,7 +26,8 @@ export function registerConfiguredSecrets(
 
 /**
  * Returns the problems that the engine would miss. For the engine, a `hosts` argument is an untyped map. An unevaluated
- * inventory variable is an ordinary object, so `try` would hide the error and a comparison would be false.
+ * inventory variable is an ordinary object, so `try` would hide the error and a comparison would be false. The engine also
+ * ignores the order of circuits (rule X13).
  */
 export function findProblemsHiddenFromEngine(
   configuration: Configuration,
@@ -34,8 +35,15 @@ export function findProblemsHiddenFromEngine(
 ): readonly Diagnostic[] {
   const diagnostics = evaluateOnce(configuration)(variables);
   // The evaluation validates the hosts too. If it has reported problems, validate them again to identify the host errors.
-  if (diagnostics?.length === 0) return [];
-  const hostProblems = validateHosts({ configuration, variables, provider: { schema: providerSchema } });
+  const checksOrder =
+    collectConfigurations(configuration)
+      .flatMap(({ circuits }) => circuits)
+      .filter(({ isCalled }) => !isCalled).length > 1;
+  if (diagnostics?.length === 0 && !checksOrder) return [];
+  const hostProblems = validateHosts(
+    { configuration, variables, provider: { schema: providerSchema } },
+    { checksOrder },
+  );
   if (hasErrors(hostProblems)) return hostProblems;
   return [...hostProblems, ...(diagnostics ?? []).filter(isUnevaluatedVariableError)];
 }

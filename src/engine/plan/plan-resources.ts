@@ -157,10 +157,13 @@ async function planResource(
     planning.window.run(instance.subject.host, () => planInstance(instance, planning, problems)),
   );
   if (planned.includes(undefined)) return;
-  const missingFacts = planning.selection.isPartial
-    ? planned.flatMap((instance) => planning.unapplied.findMissingFacts(instance!) ?? [])
+  const { unapplied } = planning;
+  const missing = planning.selection.isPartial
+    ? planned.flatMap(
+        (instance) => unapplied.findMissingFacts(instance!) ?? unapplied.findMissingResults(instance!) ?? [],
+      )
     : [];
-  if (!problems.reportAll(missingFacts)) return;
+  if (!problems.reportAll(missing)) return;
   const left = instances.filter((instance) => !selected.has(instance)).map(planUnselectedInstance);
   const done = [...planned, ...left].filter((instance) => instance !== undefined);
   for (const instance of done)

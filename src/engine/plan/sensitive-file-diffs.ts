@@ -121,7 +121,7 @@ const hasWriteOnlyContent = (object: Value): boolean =>
   (getFields(object)?.get(secretContentFlag)?.data ?? null) !== null;
 
 /** Returns the sensitive values of a step. The flag `secret_intact` stands for write-only content. */
-function listSecrets({ before, after }: DiffedChange): readonly Value[] {
+export function listSecrets({ before, after }: DiffedChange): readonly Value[] {
   const secrets: Value[] = [];
   for (const object of [before, after])
     getFields(object)?.forEach((value, name) => {
@@ -132,7 +132,8 @@ function listSecrets({ before, after }: DiffedChange): readonly Value[] {
   return secrets;
 }
 
-const listPaths = ({ type, before, after }: DiffedChange): readonly string[] =>
+/** Returns the files that a change may write. */
+export const listPaths = ({ type, before, after }: DiffedChange): readonly string[] =>
   [before, after].flatMap((object) => listWrittenFiles(providerSchema.resources.get(type), object));
 
 /** Shorter strings occur in unrelated lines too often. */

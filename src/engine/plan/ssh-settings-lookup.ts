@@ -136,7 +136,13 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
         if (getEndpoint(login) === endpoint)
           return withSharedTrust(withStoredStepSettings(old, login), listLogins);
       const renamed = byEndpoint(circuit).get(endpoint);
-      return renamed && withStoredStepSettings(old, renamed);
+      if (renamed !== undefined) return withStoredStepSettings(old, renamed);
+      // The removal itself may close the old port. It checks that the new one leads to the same machine.
+      const [moved] = listLogins();
+      const isSame = (name: string) => getPath(moved!, at(name))?.data === getPath(old, at(name))?.data;
+      return moved && isSame("address") && isSame("host_id")
+        ? withSharedTrust(withStoredStepSettings(old, moved), listLogins)
+        : undefined;
     },
   };
 }

@@ -1,14 +1,15 @@
 /** @module Handles dependencies on instances that a targeted run excludes. */
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { isSkippedByCondition, planSkippedFields } from "../../revision/skipped-instances.ts";
-import { getFields, getPath } from "../../values/nested-values.ts";
+import { getFields, getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { objectOfSchema } from "../../values/schema/schema.ts";
-import { displayName } from "../../values/step-name.ts";
+import { displayName, stepPath } from "../../values/step-name.ts";
 import { boolValue, nullValue, objectValue, unknownValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
@@ -82,6 +83,28 @@ export class NeverAppliedInstances {
       "Missing facts of an excluded host",
       `"${subject.member ?? loaded.resource.address}" reads the facts of hosts that this run excludes or skips, and no earlier apply has stored them: ${names}. Include these hosts in the run, or use -exclude to skip the step.`,
       { range: loaded.resource.range },
+    );
+  }
+
+  /** Returns an error if a step waits for the result of another circuit on an excluded host that has never had it. */
+  findMissingResults({ accesses, subject, loaded, config }: PlannedInstance): Diagnostic | undefined {
+    if (subject.role !== "step" || this.#instances.size === 0 || isWhollyKnown(config)) return undefined;
+    const missing = accesses.flatMap(({ resource, of, key, host }) =>
+      [...(this.#instances.get(resource)?.values() ?? [])]
+        .flat()
+        .filter((one) => (of === "one" ? one.key === key : (host ?? one.subject.host) === one.subject.host))
+        .filter(
+          (one) =>
+            one.subject.circuit !== subject.circuit && one.subject.role === "step" && !this.skipped.has(one),
+        ),
+    );
+    if (missing.length === 0) return undefined;
+    const hosts = formatNameList([...new Set(missing.map((one) => one.subject.host!))]);
+    return errorDiagnostic(
+      "dependency-excluded",
+      "Missing result of an excluded host",
+      `"${subject.member}" reads the result of ${stepPath(missing[0]!.subject)} on ${hosts}, where that step has never been applied. Add ${hosts} to -limit, or skip the step with -exclude=${subject.member}.`,
+      { range: loaded!.resource.range },
     );
   }
 

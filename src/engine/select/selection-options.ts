@@ -33,6 +33,8 @@ export interface RunFilterOptions {
   readonly skipped?: readonly string[];
   /** The hosts to exclude because they have caused errors. The engine sets it for `-keep-going`. */
   readonly failed?: readonly string[];
+  /** The hosts that need a review, which are excluded as if by `-limit`. The engine sets it for `-drift-only`. */
+  readonly withheld?: readonly string[];
   /**
    * Whether `-step` and `-tags` also include all earlier steps, in addition to the matching steps and handlers. The
    * default is false.
@@ -54,6 +56,7 @@ export const normalizeSelection = (options: RunFilterOptions): Required<RunFilte
   limit: options.limit ?? [],
   skipped: options.skipped ?? [],
   failed: options.failed ?? [],
+  withheld: options.withheld ?? [],
   withEarlier: options.withEarlier ?? false,
 });
 

@@ -140,6 +140,7 @@ function createSelectionPredicate(
     // delete them unexpectedly.
     ...(tags.length === 0 ? [] : [byTag(context.destroys ? tags : [...tags, "always"])]),
   ];
+  const withheld = new Set(names.withheld);
   const named = allOf(criteria);
   const omitted = computeExclusions(context);
   const isAllowed = (candidate: SelectableResource): boolean => !omitted.resources.has(candidate);
@@ -153,9 +154,9 @@ function createSelectionPredicate(
     const { host } = subject;
     // `-limit` does not apply to data sources, because they do not belong to an inventory host and have no value in the
     // state to fall back on.
-    const isLimited = limit.length > 0 && candidate.configured?.resource.mode !== "data";
+    const isLimited = limit.length + withheld.size > 0 && candidate.configured?.resource.mode !== "data";
     const isWithinLimit = (name: string | undefined) =>
-      name !== undefined && isHostSelected(limit, name, inventory.groupsOf(name));
+      name !== undefined && !withheld.has(name) && isHostSelected(limit, name, inventory.groupsOf(name));
     const origins = subject.isShared && !context.destroys ? listOrigins(candidate, inventory, state) : [];
     const losesForeignHost = () =>
       subject.isShared === true &&

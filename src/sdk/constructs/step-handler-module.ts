@@ -21,6 +21,8 @@ interface StepAndHandlerOptions extends CommonCircuitBlockOptions {
    * circuit, or SSH connection settings.
    */
   run_on?: Input<string | (Ssh & { address: string })>;
+  /** A phrase that plans show, such as `restarts the API if its schema has changed`. It does not affect the host. */
+  description?: string;
 }
 
 /** A check before or after a handler's action, as returned by `waitFor({ … })` or `command({ … })`. */
@@ -119,6 +121,8 @@ interface ModuleCallOptions<Source extends string> extends StepAndModuleOptions 
   version?: string;
   /** The name of the `circuit` block to run, if the module defines more than one. */
   circuit?: string;
+  /** The default drift mode of the module's steps, which can differ between hosts. */
+  drift?: Inputs<Pick<Drift, "mode">>;
 }
 
 /**

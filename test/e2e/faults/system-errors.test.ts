@@ -296,10 +296,8 @@ describeLab("system errors on the controller", () => {
       );
       const { status, output } = await run(["plan"]);
       expect(status).toBe(0);
-      expect(output).toMatch(
-        /4 of 5 hosts were not read: \w+, \w+, \w+ and \w+\.|4 of 5 hosts were not read/,
-      );
-      expect(output).not.toContain("not read: web1");
+      expect(output).toMatch(/^Plan: \w+, \w+, \w+ and \w+ were not read\./m);
+      expect(output).not.toMatch(/^Plan: .*web1/m);
       expect(listLeftoverFiles()).toEqual([]);
     },
   );

@@ -287,7 +287,7 @@ describe("drift", () => {
     expect(stdout).toContain("1 of 1 host was not read: web1.");
     site.write(site.circuit);
     const planned = await conn3x("plan", "-refresh=false");
-    expect(planned.stdout).toContain("No host was read, so drift was not checked.");
+    expect(planned.stdout).toContain("web1 was not read. The state matches the configuration, but drift");
   });
 
   test("reports an object that was deleted outside Conn3x", async () => {

@@ -35,14 +35,19 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     "x\ny\n",
     0o640,
     copy,
-    ["~ content (not shown): 4 bytes, 2 lines -> 4 bytes, 1 line"],
+    [
+      "~ content (not shown because the file is not world-readable; see plan -show-private): 4 bytes, 2 lines -> 4 bytes, 1 line",
+    ],
   ],
   [
     "a copy that becomes private",
     "x\n",
     0o644,
     `${copy}\nmode = "0600"`,
-    ["~ mode 0644 -> 0600", "~ content (not shown): 2 bytes, 1 line -> 4 bytes, 1 line"],
+    [
+      "~ mode 0644 -> 0600",
+      "~ content (not shown because the file is not world-readable; see plan -show-private): 2 bytes, 1 line -> 4 bytes, 1 line",
+    ],
   ],
   [
     "a copy that overwrites a binary file",
@@ -63,14 +68,22 @@ test.each<[string, string | Buffer, number, string, readonly string[]]>([
     "x\ny\nz\n",
     0o600,
     text,
-    ["- (6 bytes, 3 lines on the host, not shown)", "+ a", "+ b"],
+    [
+      "- (6 bytes, 3 lines on the host, not shown because the file is not world-readable; see plan -show-private)",
+      "+ a",
+      "+ b",
+    ],
   ],
   [
     "a file that only its owner and group can read",
     "x\ny\nz\n",
     0o640,
     text,
-    ["- (6 bytes, 3 lines on the host, not shown)", "+ a", "+ b"],
+    [
+      "- (6 bytes, 3 lines on the host, not shown because the file is not world-readable; see plan -show-private)",
+      "+ a",
+      "+ b",
+    ],
   ],
   [
     "sensitive content",

@@ -23,6 +23,8 @@ async function editedByHand(steps: string) {
   return circuit;
 }
 
+const notShown = "not shown because the file is not world-readable; see plan -show-private";
+
 test.each([
   ["file", text, "18 bytes, 2 lines"],
   ["file", 'content = "a"', "17 bytes, 1 line"],
@@ -34,10 +36,11 @@ test.each([
     const steps = owned(kind, settings);
     const circuit = await editedByHand(steps);
     const [plan, drift] = [await circuit.plan(steps), await circuit.drift(steps)];
-    expect(renderPlan(plan, { ...plainStyle, format: "circuits" })).toContain(
-      `- (${size} on the host, not shown)`,
+    const wide = { ...plainStyle, width: 200 };
+    expect(renderPlan(plan, { ...wide, format: "circuits" })).toContain(
+      `- (${size} on the host, ${notShown})`,
     );
-    expect(renderDrift(drift, plainStyle)).toContain(`, found ${size} (not shown)\n`);
+    expect(renderDrift(drift, wide)).toContain(`, found ${size} (${notShown})\n`);
     // The resources format shows every attribute, and all other formats are derived from those attributes.
     for (const each of [plan, await circuit.plan(steps, "destroy")])
       expect(renderPlan(each, { ...plainStyle, format: "resources" })).not.toMatch(/hunter2|YQp0/);
@@ -78,7 +81,7 @@ test.each<[string, (mode: string) => string]>([
 );
 
 test.each([
-  [text, "- (16 bytes, 1 line on the host, not shown)\n      + a\n"],
+  [text, `- (16 bytes, 1 line on the host, ${notShown})\n      + a\n`],
   ['source = "ROOT/source"', "16 bytes, 1 line -> 2 bytes, 1 line\n"],
 ])("an import shows only sizes, like an adoption: %s", async (settings, lines) => {
   const circuit = createLocalCircuit();

@@ -12,7 +12,7 @@ import type { Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { formatSingleLine } from "../value-lines.ts";
 import { describeHostDifferences, differenceLines } from "./drift-descriptions.ts";
-import { formatContentSize } from "./hidden-content-summary.ts";
+import { describeHiding, formatContentSize } from "./hidden-content-summary.ts";
 import { asString, hasHiddenValue, isMultiLineText, settingLines } from "./setting-lines.ts";
 import { isHash, renderSecretDrift } from "./write-only-and-file-diffs.ts";
 
@@ -105,7 +105,7 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
       expectedLine(
         name,
         formatContentSize(asString(before) ?? ""),
-        `${formatContentSize(asString(after)!)} (not shown)`,
+        `${formatContentSize(asString(after)!)} (${describeHiding(asString(after)!)})`,
       ),
     ];
   const [expected, found] = [before, after].map(formatInlineValue);

@@ -3,7 +3,7 @@
  * number of added and removed lines.
  */
 import { isBinary } from "../../../diagnostics/terminal-text.ts";
-import { parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
+import { isPrivatePlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { isUnknown, type Value } from "../../../values/value.ts";
 import { formatCount } from "../format-count.ts";
 import { textDiff } from "../text-diff.ts";
@@ -16,6 +16,12 @@ export function formatContentSize(text: string): string {
   if (isBinary(text) || !text.includes("\n")) return formatCount(Buffer.byteLength(text), "byte");
   return formatCount(text.split("\n").length - (text.endsWith("\n") ? 1 : 0), "line");
 }
+
+/** Returns `not shown`, with the reason if the placeholder stands for a private file. */
+export const describeHiding = (placeholder: string): string =>
+  isPrivatePlaceholder(placeholder) ? `not shown because ${privateReason}` : "not shown";
+
+export const privateReason = "the file is not world-readable; see plan -show-private";
 
 /**
  * Describes a change to a sensitive value without revealing it, such as `(sensitive): 4 lines -> 5 lines, 2 added, 1

@@ -204,8 +204,10 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
 }
 
 /** Returns the condition under which a step runs, such as `unless test -e /srv/done`, or an empty string. */
-export const describeRunConditions = ({ role, type, after }: PlannedChange): string =>
-  role === "handler" ? "" : (getKindPhrase(type, "condition", after) ?? "");
+export function describeRunConditions({ role, type, after, description }: PlannedChange): string {
+  const condition = role === "handler" ? "" : (getKindPhrase(type, "condition", after) ?? "");
+  return condition !== "" && description?.replacesScript ? "if it is needed" : condition;
+}
 
 const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
   getKindPhrase(type, "drift", before) ?? `changed outside Conn3x and ${be} reverted`;

@@ -10,16 +10,19 @@ import { displayName } from "../../../resources/framework/drift-descriptions.ts"
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import type { PlanDetail } from "../../../resources/framework/plan-display.ts";
 import { kinds } from "../../../resources/index.ts";
+import { isContentPlaceholder } from "../../../revision/content-placeholder.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { jsonText, tryParseJson } from "../../../values/json/json-text.ts";
+import { getPath, rebuild } from "../../../values/nested-values.ts";
 import { fromPlain } from "../../../values/plain-data.ts";
 import { writeOnlySettings } from "../../../values/schema/attribute-flags.ts";
 import type { AttributeSchema } from "../../../values/schema/schema.ts";
 import { isNull, isUnknown, type Value } from "../../../values/value.ts";
 import { renderFileDiffs } from "../file-diff-lines.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
+import { scriptSettings } from "../step-descriptions.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
 import { differenceLines, findRevertedDifferences } from "./drift-descriptions.ts";
@@ -64,7 +67,13 @@ export function renderRowBody(
 ): readonly PlanOutputLine[] {
   if (change.decision.runEvidence?.isFinal) return [];
   const diffs = renderFileDiffs(change);
-  return [...renderSettings(change, effect, expand), ...(effect === "recorded" ? [] : diffs)];
+  const { description } = change;
+  if (description?.replacesScript && effect !== "recorded" && !expand) return [];
+  return [
+    ...(description && !description.replacesScript ? [line(0, " ", `# ${description.text}`)] : []),
+    ...renderSettings(change, effect, expand),
+    ...(effect === "recorded" ? [] : diffs),
+  ];
 }
 
 function renderSettings(
@@ -108,16 +117,20 @@ function renderSettings(
         expand,
       );
     case "runs":
-      return renderScripts(change, expand);
+      return renderScripts(change);
     case "recorded":
       // A condition that is added to one instance of a module reaches all others, and would flood the plan.
       return decision.action === "none" || isNull(before) || editsOnlyCondition(change)
         ? []
-        : renderChangedSettings(change, before, after, expand);
+        : renderChangedSettings(change, withoutPlaceholders(before, after), after, expand);
     default:
       return [];
   }
 }
+
+/** Replaces the placeholders in an object that is up to date with the configured content, which they stand for. */
+const withoutPlaceholders = (before: Value, after: Value): Value =>
+  rebuild(before, (value, step) => (isContentPlaceholder(value) && getPath(after, [step])) || value);
 
 const editsOnlyCondition = ({ decision: { edits } }: PlannedChange): boolean =>
   edits.length > 0 && edits.every(({ path }) => getRootName(path) === "when");
@@ -361,18 +374,18 @@ function isUnremarkable({ type, after }: PlannedChange, name: string, value: Val
   return !valuesDiffer(value, fromPlain(attribute.default, attribute.type));
 }
 
-/** Returns a preview of a multi-line command or script, which the plan prints under the step's name. */
-function renderScripts(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
-  return ["run", "script", "command"].flatMap((name) => {
-    const value = getEntries(change.after).get(name);
+/** Returns a multi-line command or script, which the plan prints in full under the step's name. */
+function renderScripts({ after, description }: PlannedChange): readonly PlanOutputLine[] {
+  return scriptSettings.flatMap((name) => {
+    const value = getEntries(after).get(name);
     const text = hasHiddenValue(value) ? undefined : asString(value);
-    return isMultiLineText(text?.trimEnd())
-      ? textLines(text!, " ", getPreviewLength(change, text!, expand))
-      : [];
+    // Otherwise the title of the row shows the whole command.
+    const isNeeded = text !== undefined && (description?.replacesScript || isMultiLineText(text.trimEnd()));
+    return isNeeded ? textLines(text, " ") : [];
   });
 }
 
-/** Returns the number of lines to show of a new file or a script. A long one in a module is mostly boilerplate. */
+/** Returns the number of lines to show of a new file. A long one in a module is mostly boilerplate. */
 function getPreviewLength({ type, after, member }: PlannedChange, text: string, expand: boolean): number {
   if (expand || grantsAccess(type, after)) return Infinity;
   return member?.includes("/") && text.trimEnd().split("\n").length > 20 ? 3 : 40;

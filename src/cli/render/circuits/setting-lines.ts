@@ -12,7 +12,7 @@ import { isHiddenLine, line, type PlanOutputLine } from "../plan-line.ts";
 import { textDiff } from "../text-diff.ts";
 import { diffLines } from "../value-diff.ts";
 import { defaultFormatter, getEntries, isMultiLine, knownAfterApply } from "../value-lines.ts";
-import { describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
+import { describeHiding, describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
 
 /**
  * Returns the lines that show a change to one setting.
@@ -148,7 +148,7 @@ export function renderTextChange(
 
 /** Returns a line such as `(120 bytes on the host, not shown)` for file content that was not downloaded. */
 export const renderHiddenContent = (placeholder: string): PlanOutputLine =>
-  line(0, "-", `(${formatContentSize(placeholder)} on the host, not shown)`);
+  line(0, "-", `(${formatContentSize(placeholder)} on the host, ${describeHiding(placeholder)})`);
 
 const endsWithNewline = (text: string): boolean => text.endsWith("\n");
 

@@ -8,7 +8,7 @@ import { containsAnyMark } from "../../../values/marks.ts";
 import { stringValue } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { getEntries } from "../value-lines.ts";
-import { describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
+import { describeHiding, describeSensitiveChange, formatContentSize } from "./hidden-content-summary.ts";
 import { nullToUndefined, renderTextChange } from "./setting-lines.ts";
 import { isWithheldByImport } from "./write-only-and-file-diffs.ts";
 
@@ -41,7 +41,7 @@ export function renderSourceFileDiff(change: PlannedChange): readonly PlanOutput
     line(
       0,
       "~",
-      `content (not shown): ${formatContentSize(contents.before)} -> ${formatContentSize(contents.after)}`,
+      `content (${describeHiding(contents.before)}): ${formatContentSize(contents.before)} -> ${formatContentSize(contents.after)}`,
     ),
   ];
 }

@@ -20,7 +20,8 @@ import { knownAfterApply } from "../value-lines.ts";
 /**
  * Returns a title such as `file /etc/web.conf` for the resource that is being changed. Sensitive values are redacted.
  */
-export function objectTitle({ type, before, after, deposed, decision }: PlannedChange): string {
+export function objectTitle({ type, before, after, deposed, decision, description }: PlannedChange): string {
+  if (description?.replacesScript) return description.text;
   const kind = kinds.get(type);
   const name = kind?.name ?? type.replace(/^[^_]*_/, "");
   // In a drift report, `after` holds the actual values, but the title should use the expected ones.

@@ -10,7 +10,7 @@ import type { Plan, PlannedChange } from "../../../engine/index.ts";
 import type { AppliedChangeResult } from "../../../engine/json/index.ts";
 import { type ChangeEffect, classifyEffect } from "../../../engine/json/index.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
-import { collectHosts, describeUnreadHosts, findUnreadHosts, formatHostCount } from "../unrefreshed-hosts.ts";
+import { collectHosts, formatHostCount, nameUnreadHosts } from "../unrefreshed-hosts.ts";
 import { plannedLabel, stateAppearances } from "./status-labels.ts";
 import { describeCoverage } from "./targeting-and-rollout-lines.ts";
 
@@ -42,13 +42,12 @@ export const renderPlanSummary = (plan: Plan, { colors, width }: SummaryLineOpti
 
 /** Returns the text of the plan summary line, without the `Plan:` prefix. */
 export const formatPlanCounts = (plan: Plan): string =>
-  `${formatChangeCounts(plan.changes)}${describeCoverage(plan)}`;
+  `${nameUnreadHosts(plan)}${formatChangeCounts(plan.changes)}${describeCoverage(plan)}`;
 
 function formatChangeCounts(changes: readonly PlannedChange[]): string {
   const effects = changes.map((change) => ({ change, effect: classifyEffect(change) }));
   const imported = changes.filter(({ importing }) => importing !== undefined).length;
-  const text = formatSummary(effects, imported, planWording);
-  return `${text || "no changes on any host."}${describeUnreadHosts(findUnreadHosts(changes), collectHosts(changes).size)}`;
+  return formatSummary(effects, imported, planWording) || "no changes on any host.";
 }
 
 /**

@@ -1,12 +1,19 @@
 /** @module Determines which optional parts of the module interface the calls of a module use. */
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
-import { callVariable, notifyVariable, whenVariable } from "../../calls/module-interface-names.ts";
+import {
+  callVariable,
+  driftVariable,
+  notifyVariable,
+  whenVariable,
+} from "../../calls/module-interface-names.ts";
 import type { ModuleCall } from "../../model.ts";
 
 /** The optional parts of the module interface. Each is true if at least one call uses it. */
 export interface CallerFeatures {
   /** The call or an enclosing call has a `when`. */
   readonly hasCondition: boolean;
+  /** The call or an enclosing call has a `drift` block. */
+  readonly hasDriftMode: boolean;
   /** The module's changes trigger a handler or a maintenance action outside the module. */
   readonly notifiesCaller: boolean;
   /** A handler outside the module restores the module's files (rule C24). */
@@ -22,6 +29,7 @@ export interface CallerFeatures {
  */
 export const readCallerFeatures = (calls: readonly ModuleCall[]): CallerFeatures => ({
   hasCondition: calls.some(({ inputs }) => !isUnset(inputs.get(whenVariable))),
+  hasDriftMode: calls.some(({ inputs }) => inputs.has(driftVariable) && !isUnset(inputs.get(driftVariable))),
   notifiesCaller: calls.some((call) => !isKeyword(findCallAttribute(call, "notifies"), false)),
   isRestoredByCaller: calls.some((call) => !isKeyword(findCallAttribute(call, "restored_by"), null)),
   isNotified: calls.some(({ inputs }) => inputs.has(notifyVariable)),
@@ -31,9 +39,15 @@ export const readCallerFeatures = (calls: readonly ModuleCall[]): CallerFeatures
 export const isKeyword = (node: Expression | undefined, value: boolean | null): boolean =>
   node?.kind === "keyword" && node.value === value;
 
-/** Checks whether a map by host name is null for every host. */
+/** Checks whether a map by host name is null or empty for every host. */
 const isUnset = (map: Expression | undefined): boolean =>
-  map?.kind === "meant" ? isUnset(map.written) : map?.kind === "for" && isKeyword(map.value, null);
+  map?.kind === "meant"
+    ? isUnset(map.written)
+    : map?.kind === "for" && (isKeyword(map.value, null) || isEmptyList(map.value));
+
+/** Checks whether an expression is the literal `[]`. */
+export const isEmptyList = (node: Expression | undefined): boolean =>
+  node?.kind === "tuple" && node.items.length === 0;
 
 function findCallAttribute({ inputs }: ModuleCall, name: string): Expression | undefined {
   const call = inputs.get(callVariable);

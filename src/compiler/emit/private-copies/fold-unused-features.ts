@@ -7,9 +7,15 @@
  *
  * The user's own constants stay, because folding `true ? 1 : "a"` would skip a type conversion.
  */
-import type { Expression, FunctionCall, HclBody } from "../../../lang/hcl/syntax-tree.ts";
+import {
+  type Expression,
+  type FunctionCall,
+  findAttribute,
+  type HclBody,
+} from "../../../lang/hcl/syntax-tree.ts";
 import {
   callVariable,
+  driftVariable,
   hostNamesLocal,
   notifyVariable,
   whenVariable,
@@ -18,17 +24,22 @@ import { inheritedHostsLocalName } from "../../generated-names.ts";
 import { rewriteBody, rewriteExpression } from "../../lower/rewrite-expression.ts";
 import { buildAt } from "../../lower/syntax-builder.ts";
 import type { Configuration, NamedExpression } from "../../model.ts";
-import { type CallerFeatures, isKeyword } from "./caller-features.ts";
+import { type CallerFeatures, isEmptyList, isKeyword } from "./caller-features.ts";
 
 /** Returns a module whose generated expressions are valid only for calls in circuits that have the given features. */
 export function foldUnusedFeatures(module: Configuration, features: CallerFeatures): Configuration {
   const constants = new Set<Expression>();
   const fold = createFolder(features, constants);
-  const foldBody = (body: HclBody): HclBody => {
-    const isOmitted = (value: Expression) => constants.has(value) && isKeyword(value, null);
-    const { items } = rewriteBody(body, fold);
-    return { ...body, items: items.filter((item) => item.kind === "block" || !isOmitted(item.expression)) };
-  };
+  const withoutOmitted = (body: HclBody): HclBody => ({
+    ...body,
+    items: body.items.flatMap((item): HclBody["items"] => {
+      if (item.kind === "attribute")
+        return constants.has(item.expression) && isKeyword(item.expression, null) ? [] : [item];
+      const elements = item.type === "dynamic" ? findAttribute(item.body, "for_each")?.expression : undefined;
+      return elements && constants.has(elements) ? [] : [{ ...item, body: withoutOmitted(item.body) }];
+    }),
+  });
+  const foldBody = (body: HclBody): HclBody => withoutOmitted(rewriteBody(body, fold));
   return {
     ...module,
     resources: module.resources.map((resource) => ({
@@ -61,7 +72,7 @@ function withoutPlainHosts(local: NamedExpression): NamedExpression {
 /** @param constants receives the literals that have replaced a part of the interface, or were computed from one */
 function createFolder(features: CallerFeatures, constants: Set<Expression>) {
   const toConstant = (node: Expression): Expression => {
-    if (node.kind === "keyword" || (node.kind === "tuple" && node.items.length === 0)) constants.add(node);
+    if (node.kind === "keyword" || isEmptyList(node)) constants.add(node);
     return node;
   };
 
@@ -97,6 +108,7 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     const [first, second] = call.args;
     if (first === undefined) return undefined;
     if (call.name === "tobool" && constants.has(first)) return first;
+    if (call.name === "one" && constants.has(first)) return toConstant(buildAt(call).nullValue());
     if (call.name === "flatten" && first.kind === "tuple" && first.items.some((one) => constants.has(one))) {
       const list = { ...first, items: first.items.filter((one) => !constants.has(one)) };
       return list.items.every(({ kind }) => kind === "template") ? list : { ...call, args: [list] };
@@ -109,6 +121,7 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     if (call.name !== "try") return undefined;
     if (constants.has(first)) return first;
     if (!features.hasCondition && refersToVariable(first, whenVariable)) return toConstant(second);
+    if (!features.hasDriftMode && refersToVariable(first, driftVariable)) return toConstant(second);
     if (!features.isNotified && refersToVariable(first, notifyVariable)) return toConstant(second);
     // The first argument of the guard from `buildForEachFallback` either fails or is true.
     return first.kind === "binary" &&

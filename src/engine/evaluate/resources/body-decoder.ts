@@ -125,7 +125,9 @@ export function createBodyDecoder(
     const decoder = blocks.get(name);
     const parts = repeated.get(name);
     const absent = absentBlock(block);
-    if (parts !== undefined) readers.push([name, createRepeatedReader(block, parts)]);
+    const duplicateError = () => duplicateBlockError({ type: name, header: owner });
+    if (parts !== undefined && decoder !== undefined) problems.push(duplicateError());
+    if (parts !== undefined) readers.push([name, createRepeatedReader(block, parts, duplicateError)]);
     else readers.push([name, decoder === undefined ? () => absent : decoder.decode]);
   }
   const inner = [...blocks.values(), ...[...repeated.values()].flat()];
@@ -340,7 +342,7 @@ function nameHint(name: string, names: readonly string[]): string {
     : `Valid names: ${names.join(", ")}.`;
 }
 
-const duplicateBlockError = ({ type, header }: Block): Diagnostic =>
+const duplicateBlockError = ({ type, header }: Pick<Block, "type" | "header">): Diagnostic =>
   errorDiagnostic(
     "duplicate-block",
     `Duplicate "${type}" block`,

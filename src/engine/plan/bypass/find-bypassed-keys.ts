@@ -61,11 +61,21 @@ export function findBypassedKeys(
   const getBypassFilter = memoize((listed: NonNullable<HostGroups>) =>
     createKeyFilter((key) => hosts.has(getHost(key)) && listed.has(getHost(key))),
   );
+  const getCircuit = (address: string) => loaded.resources.get(address)?.resource.origin?.circuit;
+  const readElsewhere = new Set(
+    [...loaded.resources].flatMap(([address, { uses }]) =>
+      uses.filter((used) => getCircuit(used) !== getCircuit(address)),
+    ),
+  );
   return new Map(
     [...local].map(([address, { resource }]) => {
       // The size of a rollout batch depends on all hosts of a circuit, so they must be available from the inventory.
       const listed = inventory.circuits.get(resource.origin!.circuit);
-      return [address, listed === undefined ? new Set() : getBypassFilter(listed)(expansions.get(address)!)];
+      const keys =
+        listed === undefined ? new Set<InstanceKey>() : getBypassFilter(listed)(expansions.get(address)!);
+      // The plan must report a result that another circuit reads if it does not exist yet.
+      const isStored = (key: InstanceKey) => state.resources.get(address)?.instances.has(key);
+      return [address, readElsewhere.has(address) ? new Set([...keys].filter(isStored)) : keys];
     }),
   );
 }

@@ -275,11 +275,12 @@ function storedMarks(
 }
 
 function readInstance(
-  { provider, events, loaded, ends, isFinal }: RefreshOptions,
+  options: RefreshOptions,
   unread: RefreshedInstance,
   problems: DiagnosticCollector,
   blaming: Diagnostic[],
 ): Promise<RefreshedInstance | undefined> {
+  const { provider, events, loaded, ends, isFinal } = options;
   const { subject, type, before, login } = unread;
   const id = getEventId(type, before, unread.marks);
   const isEnding = ends === true || !loaded.resources.has(unread.resource);
@@ -296,6 +297,13 @@ function readInstance(
   });
   // A callback holds less memory than a suspended async function, and thousands of reads wait at the same time.
   return reading.then((response) => {
+    // The object of a removed step is still at the old port if the new one leads to another machine.
+    if (
+      response.rebuilt &&
+      unread.movedFrom !== undefined &&
+      !options.logins.forInstance(unread.resource, unread.key)
+    )
+      return readInstance(options, { ...unread, login: undefined, movedFrom: undefined }, problems, blaming);
     events({ kind: "refresh_complete", subject, id: isNull(response.state) ? undefined : id, at: now() });
     return withReadResponse(unread, response, problems, blaming);
   });

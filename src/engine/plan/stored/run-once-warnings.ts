@@ -11,16 +11,25 @@ import { isSkipped } from "../../../revision/skipped-instances.ts";
 import { instanceAddress } from "../../../values/address.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import { groupBy } from "../../../values/group-by.ts";
-import { getFields } from "../../../values/nested-values.ts";
+import { unmarkDeep } from "../../../values/marks.ts";
+import { once } from "../../../values/memoize.ts";
+import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
+import { attributeEntries } from "../../../values/schema/schema.ts";
 import { isNull, objectValue, stringValue, type Value } from "../../../values/value.ts";
+import { valuesEqual } from "../../../values/value-equality.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
 import { evaluateCircuitHosts, getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-configuration.ts";
 import { getEarlyScopes } from "../../evaluate/names/early-scopes.ts";
 import type { ScopeFactory } from "../../evaluate/names/scope-factory.ts";
-import { expandResource, listAllInstanceKeys } from "../../evaluate/resources/instance-expansion.ts";
+import {
+  expandResource,
+  getInstanceBindings,
+  type InstanceExpansion,
+  listAllInstanceKeys,
+} from "../../evaluate/resources/instance-expansion.ts";
 import { getInstanceSubject } from "../../evaluate/resources/instance-identity.ts";
-import type { Plan } from "../../plan.ts";
+import { listLeftOut, type Plan, type PlannedChange } from "../../plan.ts";
 import { mayLeaveGaps, type RunFilterOptions } from "../../select/selection-options.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import { suggestMovedBlock } from "../moves/suggest-moved-block.ts";
@@ -52,6 +61,7 @@ export function runOnceWarnings(
   );
   const planned = new Set(changes.map(({ address }) => address));
   const scopes = getEarlyScopes(loaded.evalContext);
+  const getStored = once(() => new Map(listLeftOut(plan).map((one) => [one.address, one])));
   const skipped = runOnceSteps.flatMap((step) => {
     const { resource, module } = step;
     const { expansion } = expandResource(resource, scopes.scope({}, undefined, module));
@@ -64,7 +74,8 @@ export function runOnceWarnings(
       });
     if (!planned.has(instanceAddress(resource.address, key))) {
       return mayLeaveGaps(names) ||
-        isHostSelected(names.limit ?? [], host, getInventory(loaded).groupsOf(host))
+        isHostSelected(names.limit ?? [], host, getInventory(loaded).groupsOf(host)) ||
+        isUpToDate(step, expansion!, plan, getStored(), scopes)
         ? []
         : warning(
             "which is not selected",
@@ -80,6 +91,34 @@ export function runOnceWarnings(
   });
   const renamed = runOnceSteps.flatMap((step) => warnAboutRename(plan, step));
   return [...skipped, ...renamed, ...warnAboutMoves(plan, runOnceSteps, loaded, names)];
+}
+
+/**
+ * Checks whether an excluded step is stored with the settings that it has now. A setting that depends on another step
+ * counts as edited if the plan changes any step that it refers to.
+ */
+function isUpToDate(
+  { resource, module, decoder, type, uses }: LoadedResource,
+  expansion: InstanceExpansion,
+  { changes }: Plan,
+  stored: ReadonlyMap<string, PlannedChange>,
+  scopes: ScopeFactory,
+): boolean {
+  const usesChange = changes.some((one) => uses.includes(getResourceAddress(one)) && one.decision.action !== "none");
+  return listAllInstanceKeys(expansion).every((key) => {
+    const { before, prior } = stored.get(instanceAddress(resource.address, key)) ?? {};
+    if (before === undefined || prior?.tainted) return false;
+    const config = decoder.decode(
+      scopes.scope(getInstanceBindings(expansion, key), undefined, module),
+      () => {},
+    );
+    const [old, now] = [before, config].map((object) => getFields(unmarkDeep(object).value)!);
+    return attributeEntries(type.schema).every(([name, { computed, hostEffect, writeOnly }]) => {
+      const value = now!.get(name)!;
+      if (hostEffect === false || writeOnly !== undefined || (computed && isNull(value))) return true;
+      return isWhollyKnown(value) ? valuesEqual(value, old!.get(name)!) : !usesChange;
+    });
+  });
 }
 
 /** Warns if a step replaces an identical one on another host. The plan's review finds only renames on one host. */

@@ -209,13 +209,23 @@ function createOrAlter(
       : `CONNECTION LIMIT ${desired.connection_limit}`,
   );
   const missing = subtractNames(knownStrings(desired.extensions), installed);
-  return executeSql(psql, desired, `${database ? "alter" : "create"} the database`, [
-    ...(database ? [] : [buildCreateStatement(desired)]),
-    ...alterations.map((alteration) => `ALTER DATABASE ${quoteIdentifier(desired.name)} ${alteration};`),
-    ...(missing.length === 0 ? [] : [buildConnectCommand(desired.name), "SET search_path = public;"]),
-    ...missing.map((name) => `CREATE EXTENSION IF NOT EXISTS ${quoteIdentifier(name)} CASCADE;`),
-  ]);
+  return executeSql(
+    psql,
+    desired,
+    `${database ? "alter" : "create"} the database`,
+    [
+      ...(database ? [] : [buildCreateStatement(desired)]),
+      ...alterations.map((alteration) => `ALTER DATABASE ${quoteIdentifier(desired.name)} ${alteration};`),
+      ...(missing.length === 0 ? [] : [buildConnectCommand(desired.name), "SET search_path = public;"]),
+      ...missing.map((name) => `CREATE EXTENSION IF NOT EXISTS ${quoteIdentifier(name)} CASCADE;`),
+    ],
+    database || desired.locale === null ? undefined : localeAdvice,
+  );
 }
+
+/** The C library of a running server does not notice a new locale archive. */
+const localeAdvice =
+  "If PostgreSQL rejects a locale that was installed after it started, restart PostgreSQL and apply again. To do so in the same run, let the locale step notify a restart handler, and add that handler to the depends_on of this step.";
 
 function buildCreateStatement({
   name,

@@ -110,6 +110,7 @@ export const executeSql = (
   login: DatabaseConnectionSettings,
   purpose: string,
   statements: readonly string[],
+  advice?: string,
 ): readonly Operation[] =>
   statements.length === 0
     ? []
@@ -119,6 +120,7 @@ export const executeSql = (
           dedicatedChannel: true,
           isContained: true,
           purpose,
+          ...(advice !== undefined && { advice }),
           script: client(login, statements.join("\n"), "write"),
         },
       ];

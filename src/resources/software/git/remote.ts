@@ -69,11 +69,15 @@ c3x_require_trusted_url ${url} || exit`;
     checkout === undefined
       ? script`${asOwnerFunctions}
 cd / && c3x_user=${owner}
-[ "$(id -u)" = 0 ] || c3x_user=`
+[ "$(id -u)" = 0 ] || c3x_user=
+${owner === "" ? raw("") : skipMissingOwner}`
       : lines([enterDirectory(settings.path, true), asOwnerFunctions, chooseOwner(owner)]),
     script`${limit}c3x_as_user ${lines([gitTrustChecks, gitEnvironment(definiteValue(settings.ssh_key_file)), exportHttpLogin(settings, url), requireTrust, query]).text}`,
   ]);
 }
+
+/** An earlier step may create the owner. If none does, the step's requirements report that. */
+const skipMissingOwner = raw(`[ -z "$c3x_user" ] || id -u -- "$c3x_user" >/dev/null 2>&1 || exit 0`);
 
 /**
  * Lists the branches and tags of the remote repository. A refresh reads only the tracked branch or tag, whereas a plan reads

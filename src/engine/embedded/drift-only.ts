@@ -1,0 +1,135 @@
+/**
+ * @module Implements `-drift-only`, which selects the hosts whose whole plan consists of drift repairs and the handlers
+ * that they notify.
+ */
+
+import { describeDataLoss, isLiveReadType, isReboot, leavesHostUnchanged } from "../../core/index.ts";
+import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
+import { type ChangeReasonKind, getPendingWork } from "../../revision/plan-decision.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { displayName } from "../../values/step-name.ts";
+import { withoutReads } from "../event.ts";
+import { isIdle } from "../../revision/forecast.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { getFields } from "../../values/nested-values.ts";
+import { isStateUpkeep, type PlannedChange } from "../plan.ts";
+import type { RunOptions } from "../run-options.ts";
+import { createFailedRun, type RunAwaitingApply } from "./run.ts";
+
+/** A change that is not a drift repair. The reason is a phrase that follows the name of its step. */
+interface Obstacle {
+  readonly change: PlannedChange;
+  readonly reason: string;
+}
+
+/**
+ * Starts a run that only repairs drift. It plans again without each host that needs a review, until no such host is left.
+ *
+ * The first plan skips the refresh, which would hide the edit of a deleted object and an unfinished handler that a repair
+ * also notifies.
+ *
+ * @param start starts one attempt with a provider of its own
+ */
+export async function startDriftOnlyRun(
+  options: RunOptions,
+  start: (options: RunOptions) => Promise<RunAwaitingApply>,
+): Promise<RunAwaitingApply> {
+  const obstacles = new Map<string, Obstacle>();
+  const [withheld, exclude] = [[] as string[], [...(options.exclude ?? [])]];
+  let { events } = options;
+  for (let refresh = false; ; refresh = true) {
+    const run = await start({ ...options, refresh, withheld, exclude, events });
+    const found = findObstacles(run.plan?.changes ?? [], refresh);
+    if (run.plan === undefined || options.signal?.aborted) return run;
+    if (refresh && found.length === 0) return withObstacles(run, [...obstacles.values()]);
+    const errors = await run.close();
+    if (errors.length > 0) return createFailedRun(errors);
+    for (const [host, here] of groupBy(found, ({ change }) => change.host)) {
+      // A handler that other hosts share stays selected without its own host.
+      const isExcluded = host === undefined || obstacles.has(host);
+      if (isExcluded) exclude.push(...here.map(({ change }) => change.address));
+      else withheld.push(host);
+      for (const one of isExcluded ? here : here.slice(0, 1))
+        obstacles.set(isExcluded ? one.change.address : host, one);
+    }
+    if (refresh) events = withoutReads(options.events);
+  }
+}
+
+const findObstacles = (changes: readonly PlannedChange[], isRefreshed: boolean): readonly Obstacle[] =>
+  changes
+    .flatMap((change) => {
+      const reason = findReason(change, isRefreshed);
+      return reason === undefined ? [] : [{ change, reason }];
+    })
+    .sort((a, b) => reasonOrder.indexOf(a.reason) - reasonOrder.indexOf(b.reason));
+
+/** The reasons for a review. A host is listed with the first one that applies to any of its changes. */
+const reasons = {
+  machine: "is on a machine that was replaced",
+  unfinished: "is pending after a failed, restored or interrupted change",
+  edit: "has a configuration change",
+  reboot: "would reboot the host",
+  dataLoss: "would delete data",
+  command: "would run a command",
+  unknown: "depends on a value that is known only after the apply",
+};
+const reasonOrder = Object.values(reasons);
+
+/** The reasons for a change that a repair can have, or can cause in a later step. */
+const repairReasons: readonly ChangeReasonKind[] = [
+  "drift",
+  "gone",
+  "invalidated",
+  "dependency_updated",
+  "dependency_replaced",
+  "triggers",
+  "condition",
+  "unknown_input",
+];
+
+/** Returns the reason why a change needs a review, or undefined if it can be applied unattended. */
+function findReason(change: PlannedChange, isRefreshed: boolean): string | undefined {
+  const { decision, type, role, movedFrom, importing } = change;
+  if (movedFrom !== undefined || importing !== undefined) return reasons.edit;
+  if (decision.action === "none" || isStateUpkeep(change)) return undefined;
+  const has = (...wanted: ChangeReasonKind[]) => decision.reasons.some(({ kind }) => wanted.includes(kind));
+  if (decision.keeps === "host_replaced" || decision.reasons.some(({ rebuilt }) => rebuilt))
+    return reasons.machine;
+  if (isLiveReadType(type)) return has("create", "removed", "host_removed") ? reasons.edit : undefined;
+  if (decision.isRestored || getPendingWork(decision) !== undefined) return reasons.unfinished;
+  const isReplacedForDrift = decision.drift.length > 0 && decision.edits.length === 0;
+  const isRepair = ({ kind }: { readonly kind: ChangeReasonKind }) =>
+    repairReasons.includes(kind) || (isReplacedForDrift && ["cannot_update", "identity"].includes(kind));
+  if (!decision.reasons.every(isRepair)) return reasons.edit;
+  const doesNothing = isIdle(decision) || wasSkipped(getFields(change.after)) || leavesHostUnchanged(type);
+  // Without a refresh, a live condition may be out of date.
+  if (doesNothing || (!isRefreshed && has("condition")))
+    return undefined;
+  if (isReboot(type)) return reasons.reboot;
+  if (describeDataLoss(change) !== undefined) return reasons.dataLoss;
+  if (role !== "handler" && has("triggers", "condition")) return reasons.command;
+  return has("unknown_input") ? reasons.unknown : undefined;
+}
+
+function withObstacles(run: RunAwaitingApply, obstacles: readonly Obstacle[]): RunAwaitingApply {
+  if (obstacles.length === 0) return run;
+  const diagnostics = [...run.diagnostics, reviewWarning(obstacles)];
+  const needsReview = [...new Set(obstacles.map(({ change }) => change.host ?? change.address))];
+  return { ...run, diagnostics, plan: { ...run.plan!, diagnostics, needsReview } };
+}
+
+function reviewWarning(obstacles: readonly Obstacle[]): Diagnostic {
+  const describe = ({ change, reason }: Obstacle) =>
+    `${displayName({ ...change, host: undefined })} ${reason}`;
+  const lines = [...groupBy(obstacles, describe)].map(([text, group]) => {
+    const hosts = group.flatMap(({ change }) => change.host ?? []);
+    return `  - ${hosts.length === 0 ? "" : `${formatNameList(hosts)}: `}${text}`;
+  });
+  return warningDiagnostic(
+    "hosts-need-review",
+    "Some hosts need a review",
+    `-drift-only leaves these hosts unchanged, because their plans contain more than drift repairs:\n${lines.join("\n")}\nTo review their changes, run "conn3x plan".`,
+  );
+}
