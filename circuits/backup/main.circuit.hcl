@@ -98,6 +98,8 @@ circuit "backup" {
 
   # A rebuilt host finds backups before it has its timer. Its empty directories must not become the latest snapshot.
   step "repository" {
+    description = "creates the backup repository if it does not exist"
+
     command {
       run      = <<-EOT
         ${local.restic} --no-lock cat config >/dev/null || exec ${local.restic} init

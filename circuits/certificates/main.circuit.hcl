@@ -101,6 +101,8 @@ circuit "certificates" {
 
   # Inactive units are skipped, because on a new host the services are installed after this module runs.
   step "reload" {
+    description = "reloads the unit if it is running"
+
     for_each = toset(flatten([for certificate in var.certificates : certificate.reload]))
     command {
       run         = "! systemctl is-active --quiet \"$UNIT\" || systemctl reload-or-restart \"$UNIT\""

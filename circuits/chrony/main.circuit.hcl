@@ -110,6 +110,8 @@ circuit "chrony" {
   }
 
   step "synchronised" {
+    description = "waits until the clock is synchronised"
+
     when       = var.wait_seconds > 0
     depends_on = [handler.restart]
     wait_for {

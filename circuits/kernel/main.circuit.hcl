@@ -79,6 +79,8 @@ circuit "kernel" {
   }
 
   step "in_effect" {
+    description = "checks that the host booted with the kernel arguments"
+
     when = local.reboots
     command {
       run      = <<-EOT

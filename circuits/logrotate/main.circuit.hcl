@@ -69,6 +69,8 @@ circuit "logrotate" {
   # A log that is listed in two files is only detected in the complete configuration. The check waits for all files, so
   # that one apply can move a path to another set.
   handler "check" {
+    description = "checks that no log is rotated twice"
+
     restore_on_failure = true
 
     command {

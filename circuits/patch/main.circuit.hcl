@@ -20,6 +20,8 @@ circuit "patch" {
   }
 
   step "service" {
+    description = "waits until the service is active"
+
     for_each = var.services
     wait_for {
       command  = "systemctl is-active '${each.key}'"

@@ -49,6 +49,8 @@ circuit "postgresql" {
 
   # Installing a different major version would start an empty cluster next to the cluster that holds the data.
   step "same_version" {
+    description = "checks that no cluster of another major version exists"
+
     command {
       run = <<-EOT
         [ ! -d ${local.config_directory} ] || exit 0
@@ -209,6 +211,8 @@ circuit "postgresql" {
   # After a reload, pg_settings shows which changed settings require a restart. The query fails if the server is down,
   # so this handler also starts it after a restore.
   handler "restart_if_needed" {
+    description = "restarts PostgreSQL if a setting requires it"
+
     when               = var.restart
     restore_on_failure = true
 

@@ -73,6 +73,8 @@ circuit "redis" {
   # the append-only file is then out of date.
   # https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/
   step "first_log" {
+    description = "makes Redis write its first append-only file"
+
     when = var.append_only
     command {
       unless = <<-EOT

@@ -82,6 +82,8 @@ circuit "release" {
   # The build ID also restarts the service if the current release was deleted from the host and has been built again.
   # The command runs as the owner, because a user may control the directory.
   step "record" {
+    description = "records that the release is migrated"
+
     command {
       run  = "grep -sqxF ${var.release} migrated || echo ${var.release} >>migrated"
       cwd  = "${var.path}/releases/.conn3x"

@@ -62,6 +62,8 @@ circuit "wireguard" {
 
   # The key of an existing interface is adopted, because its .conf file is about to be replaced.
   step "key" {
+    description = "creates the private key, or adopts the existing one"
+
     command {
       run     = <<-EOT
         set -e; umask 077

@@ -45,6 +45,8 @@ circuit "worker" {
 
   # A worker starts a process from its installed files for each run, so they must not change while it is running.
   step "stop_for_upgrade" {
+    description = "stops the worker before its files change"
+
     command {
       run      = "! systemctl cat ${local.name} >/dev/null 2>&1 || systemctl stop ${local.name}"
       triggers = { archive = filesha256(var.archive), worker_archive = filesha256(var.worker_archive) }
