@@ -17,7 +17,13 @@ export const readLabScript = (name: string): string =>
 
 export type LabProject = ReturnType<typeof createLabProject>;
 
-export function createLabProject(directory: string, lab: Lab, variables: object = {}) {
+/** @param warnings the titles of the warnings that a command may print. By default, warnings are not checked. */
+export function createLabProject(
+  directory: string,
+  lab: Lab,
+  variables: object = {},
+  warnings?: readonly string[],
+) {
   function write(name: string, text: string): void {
     mkdirSync(dirname(join(directory, name)), { recursive: true });
     writeFileSync(join(directory, name), text);
@@ -26,6 +32,13 @@ export function createLabProject(directory: string, lab: Lab, variables: object 
   async function run(status: number, ...args: readonly string[]): Promise<string> {
     const outcome = await conn3x(directory, ...args);
     expect(outcome.status, outcome.output).toBe(status);
+    const titles = [...outcome.output.matchAll(/^Warning: (.*)/gm)].map(([, title]) => title!);
+    expect
+      .soft(
+        titles.filter((title) => warnings?.includes(title) === false),
+        outcome.output,
+      )
+      .toEqual([]);
     return outcome.output;
   }
   const ssh = `private_key_file = "${lab.keyFile}"\nknown_hosts_file = "${lab.knownHostsFile}"`;
@@ -37,6 +50,7 @@ export function createLabProject(directory: string, lab: Lab, variables: object 
     run,
     read: (name: string) => readFileSync(join(directory, name), "utf8"),
     apply: (...args: readonly string[]) => run(0, "apply", "-auto-approve", ...args),
+    destroy: (...args: readonly string[]) => run(0, "destroy", "-auto-approve", ...args),
     expectSettled: (...args: readonly string[]) => run(0, "plan", "-detailed-exitcode", ...args),
     /** Runs the commands in the README of a repository folder and compares their output with the transcript. */
     async follow(folder: string, ours = (text: string) => text): Promise<void> {

@@ -41,5 +41,6 @@ describeLab("the Compose example", { timeout: 900_000 }, () => {
       "shop-web-1\nshop_data\nstaging_data\n",
     );
     await project.expectSettled();
+    await project.destroy();
   });
 });

@@ -1,4 +1,4 @@
-/** Runs the examples on real hosts as their READMEs describe. Other files cover `fleet` and `production`. */
+/** Runs the examples on real hosts as their READMEs describe. Other files cover `fleet` and `production`. An unexpected warning is a failure. */
 import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,11 +18,11 @@ describeLab("examples", { timeout: 600_000 }, () => {
   const page = async (address: string) =>
     (await (await fetch(`http://${address}/`, { headers: { connection: "close" } })).text()).trim();
 
-  function example(name: string, variables?: object): LabProject {
+  function example(name: string, variables?: object, warnings: readonly string[] = []): LabProject {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-example-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     cpSync(join(repositoryRoot, "examples", name), directory, { recursive: true });
-    return createLabProject(directory, lab.lab, variables);
+    return createLabProject(directory, lab.lab, variables, warnings);
   }
 
   test("quickstart serves its page, plans no changes with a copied module, and web adopts its nginx", async () => {
@@ -35,14 +35,18 @@ describeLab("examples", { timeout: 600_000 }, () => {
     project.write("main.circuit.hcl", project.read("main.circuit.hcl").replace("conn3x//", "./modules/"));
     await project.expectSettled();
 
-    await example("web", { hosts: hosts(1) }).apply();
+    const web = example("web", { hosts: hosts(1) });
+    await web.apply();
     await expect.poll(() => page(address), { timeout: 60_000 }).toBe("<h1>web1</h1>");
-    await project.run(0, "destroy", "-auto-approve");
+    await project.destroy();
     await expect(page(address)).rejects.toThrow();
+    await web.destroy();
   });
 
   test("shared-settings reverts only the settings that Conn3x manages", async () => {
-    await example("shared-settings", { hosts: hosts(1) }).follow("examples/shared-settings");
+    const project = example("shared-settings", { hosts: hosts(1) }, ["Setting changed outside Conn3x"]);
+    await project.follow("examples/shared-settings");
+    await project.destroy();
   });
 
   test("split-fleet keeps each region in its own state", async () => {
@@ -58,13 +62,17 @@ describeLab("examples", { timeout: 600_000 }, () => {
     }
     expect(await onHosts(2, "cat /etc/region")).toEqual(["web1 in east", "web2 in west"]);
     expect(project.read("east/terraform.tfstate")).not.toContain("web2");
+    for (const region of ["east", "west"])
+      await project.run(0, `-chdir=${region}`, "destroy", "-auto-approve");
   });
 
   describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     test("new-hosts plans with unknown addresses and configures the hosts in the same apply", async () => {
       await onHosts(2, "rm -f /etc/peers");
-      await example("new-hosts", { hosts: hosts(2) }).apply(`-engine=${engine.program}`);
+      const project = example("new-hosts", { hosts: hosts(2) });
+      await project.apply(`-engine=${engine.program}`);
       expect(await onHosts(2, "cat /etc/peers")).toEqual([`web2 ${hosts(2).web2}`, `web1 ${hosts(2).web1}`]);
+      await project.destroy(`-engine=${engine.program}`);
     });
 
     test("plain-opentofu and its ready-made circuit can be applied without the Conn3x CLI", async () => {
@@ -80,6 +88,7 @@ describeLab("examples", { timeout: 600_000 }, () => {
         "web1 is managed with OpenTofu.\ndeploy\nroot",
       ]);
       await project.expectSettled();
+      await project.destroy();
     });
   });
 
@@ -93,5 +102,6 @@ describeLab("examples", { timeout: 600_000 }, () => {
     await project.expectSettled();
     await project.apply("-var", "arguments=[]");
     expect(await onHosts(1, "xargs </proc/cmdline")).toEqual(["linux /vmlinuz ro console=tty0 quiet"]);
+    await project.destroy("-var", "arguments=[]");
   });
 });

@@ -17,12 +17,13 @@ export async function openHttpsExample(
   name: string,
   domains: readonly string[],
   variables?: object,
+  warnings: readonly string[] = [],
 ) {
   const pebble = await startPebble(authority, web, domains);
   const directory = mkdtempSync(join(tmpdir(), "conn3x-example-"));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   cpSync(join(repositoryRoot, "examples", name), directory, { recursive: true });
-  const project = createLabProject(directory, lab, variables);
+  const project = createLabProject(directory, lab, variables, warnings);
 
   function edit(from: string | RegExp, to: string): void {
     const text = project.read("main.circuit.hcl");

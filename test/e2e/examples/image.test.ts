@@ -72,7 +72,7 @@ describeLab("images", { timeout: 600_000 }, () => {
     const launcher = `#!/bin/sh\nexec "${process.execPath}" "${cliFile}" "$@"\n`;
     writeFileSync(join(directory, "conn3x"), launcher, { mode: 0o755 });
     const env = { PATH: `${directory}:${process.env.PATH}`, HOME: directory, CHECKPOINT_DISABLE: "1" };
-    return { project: createLabProject(directory, lab.lab, { hosts }), env };
+    return { project: createLabProject(directory, lab.lab, { hosts }, []), env };
   }
 
   test("adopts a container from the Buildah example without changing it", async () => {

@@ -39,7 +39,9 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     cpSync(join(repositoryRoot, "examples/production"), directory, { recursive: true });
     const addresses = { lb: lb.address, db: db.address, app1: app1.address, app2: app2.address };
-    const project = createLabProject(directory, lab.lab, { addresses, passwords });
+    const project = createLabProject(directory, lab.lab, { addresses, passwords }, [
+      "Host has been replaced or reinstalled",
+    ]);
     const repository = `http://${controller}:${(storage.address() as AddressInfo).port}`;
     project.write(
       "main.circuit.hcl",
@@ -128,5 +130,6 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     const countTargets = async () => (await prometheus("targets")).match(/"health":"up"/g)?.length;
     await expect.poll(countTargets, { timeout: 120_000, interval: 2000 }).toBe(4);
     await project.expectSettled();
+    await project.destroy();
   });
 });

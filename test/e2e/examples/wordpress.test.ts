@@ -17,9 +17,15 @@ describeLab("the WordPress example", { timeout: 900_000 }, () => {
     const [web] = lab.hosts;
     const [blog, news] = ["blog.example.org", "news.example.org"];
     const passwords = { admin: "admin's $ecret word", backup: "the backup password" };
-    const { project, edit, visit, expectRenewal } = await openHttpsExample(lab, "wordpress", [blog, news], {
-      passwords,
-    });
+    const { project, edit, visit, expectRenewal } = await openHttpsExample(
+      lab,
+      "wordpress",
+      [blog, news],
+      {
+        passwords,
+      },
+      ["Removing a step does not revoke access"],
+    );
     const readTitle = async (domain: string) => (await visit(domain)).title();
     await web.must(installPhpMetapackage);
 
@@ -66,5 +72,6 @@ describeLab("the WordPress example", { timeout: 900_000 }, () => {
     expect(await readTitle(blog)).toBe("blog");
     expect(await web.must("mariadb -Ne 'SELECT user_login FROM news.wp_users'")).toBe("admin\n");
     await project.expectSettled();
+    await project.destroy();
   });
 });
