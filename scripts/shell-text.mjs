@@ -1,6 +1,6 @@
 /**
  * Imports `.sh` files as text, in esbuild and in Vitest. Comments, blank lines and indentation are removed while building, so they
- * cost neither start-up time nor bytes on the connection.
+ * cost neither start-up time nor bytes on the connection. A `.py` file is imported unchanged.
  */
 import { readFile } from "node:fs/promises";
 import { join, sep } from "node:path";
@@ -113,7 +113,7 @@ export const stripDirectives = (source) =>
 async function loadShellModule(path) {
   const source = await readFile(path, "utf8");
   try {
-    return `export default ${JSON.stringify(stripShell(source))};`;
+    return `export default ${JSON.stringify(path.endsWith(".sh") ? stripShell(source) : source)};`;
   } catch (error) {
     throw new Error(`${path}: ${error.message}`, { cause: error });
   }
@@ -124,7 +124,7 @@ const productFolders = ["src", "provider"].map((name) => join(import.meta.dirnam
 export const esbuildShellText = {
   name: "shell-text",
   setup({ onLoad }) {
-    onLoad({ filter: /\.sh$/ }, async ({ path }) => ({ contents: await loadShellModule(path) }));
+    onLoad({ filter: /\.(?:sh|py)$/ }, async ({ path }) => ({ contents: await loadShellModule(path) }));
     onLoad({ filter: /\.ts$/ }, async ({ path }) =>
       productFolders.some((folder) => path.startsWith(folder))
         ? { contents: stripDirectives(await readFile(path, "utf8")), loader: "ts" }
@@ -136,5 +136,5 @@ export const esbuildShellText = {
 export const viteShellText = {
   name: "shell-text",
   enforce: "pre",
-  load: { filter: { id: /\.sh$/ }, handler: loadShellModule },
+  load: { filter: { id: /\.(?:sh|py)$/ }, handler: loadShellModule },
 };

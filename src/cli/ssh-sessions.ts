@@ -46,7 +46,9 @@ export async function withSessions<T>(
   // While the command is only reading from hosts, it is safe to close the SSH sessions as soon as the user presses
   // Ctrl-C.
   interrupts.signal.addEventListener("abort", () => {
-    if (interrupts.phase() === "reading") void sessions.close();
+    if (interrupts.phase() !== "reading") return;
+    provider.stop();
+    void sessions.close();
   });
   try {
     const { signal } = interrupts;

@@ -117,7 +117,7 @@ export function createProvider({
   setMaxListeners(0, stopping.signal);
   const names = createCanonicalNames();
   const writes = createWriteGate();
-  const facts = createFactReader(names, createRecentRefreshes(writes.hasBegunAnywhere));
+  const facts = createFactReader(names, createRecentRefreshes(writes.hasBegunAnywhere), stopping.signal);
   const context: ProviderContext = {
     kinds,
     sessions,

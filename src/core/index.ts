@@ -127,6 +127,8 @@ export {
   isLocalAccount,
   isOpenAssertion,
   isReboot,
+  runsRole,
+  isUpstreamAttribute,
   leavesHostUnchanged,
   makesLastingChanges,
 } from "./guards/kind-safeguards.ts";

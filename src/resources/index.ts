@@ -1,6 +1,7 @@
 import { LazyMap } from "../values/lazy-map.ts";
 import { withVerification } from "./framework/verification.ts";
 import { absentKind } from "./files/absent/absent.ts";
+import { ansibleKind } from "./scripts/ansible/ansible.ts";
 import { commandKind } from "./scripts/command/command.ts";
 import { commandActionKind } from "./scripts/command_action/command-action.ts";
 import { customKind } from "./scripts/custom/custom.ts";
@@ -212,6 +213,7 @@ const categories: Readonly<Record<string, Readonly<Record<string, () => Kind>>>>
     custom: () => customKind,
     custom_facts: () => customFactsKind,
     http_request: () => httpRequestKind,
+    ansible: () => ansibleKind,
   },
   "Reading from hosts": {
     stat: () => statKind,

@@ -6,6 +6,7 @@ import { contracts } from "./kinds.ts";
 
 /** The kinds that manage no object. `command` is not among them, because it declares the path in `creates`. */
 const withoutObject: Readonly<Record<string, string>> = {
+  ansible: "Conn3x does not know the objects of a role.",
   assert: "It only evaluates a condition.",
   custom_facts: "It only reads the host.",
   facts: "It only reads the host.",

@@ -109,7 +109,9 @@ describeLab("reported host status", () => {
         [1, "apply", "-auto-approve"],
       ] as const)
         expect(await runExpectingStatus(status, ...args, `-engine=${engine}`)).toMatch(
-          args[0] === "plan" ? /^(?:Plan: )?h2, h3, h4 and h5 were not read\./m : /4 of 5 hosts were not read: h2, h3, h4 and h5\..*\n$/,
+          args[0] === "plan"
+            ? /^(?:Plan: )?h2, h3, h4 and h5 were not read\./m
+            : /4 of 5 hosts were not read: h2, h3, h4 and h5\..*\n$/,
         );
     });
 

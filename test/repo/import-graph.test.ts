@@ -28,6 +28,7 @@ const layers = parseTable({
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets host/ssh",
+  "host/ansible": "values diagnostics platform/files platform/process host/shell host/ssh",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory":
     "values diagnostics platform/files platform/process secrets lang/jinja host/ssh host/login",
@@ -37,7 +38,7 @@ const layers = parseTable({
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory revision resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
-    resources platform/process secrets/vault host/inventory`,
+    resources platform/process secrets/vault host/inventory host/ansible`,
   survey: "model values lang/regexp host/shell host/ssh resources core",
   "survey/report": "values diagnostics platform/files survey",
   plugins: `model values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login

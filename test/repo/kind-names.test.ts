@@ -23,6 +23,8 @@ const readsOtherSettings =
 const commonSettings = new Set([
   ...Object.keys(buildHostResourceSchema("", {}).attributes),
   ..."on_remove triggers known_in_plan outdated credentials ignore_secret_changes later_edits".split(" "),
+  // A handler's check and the language's `check` block have the name of a setting of `ansible`.
+  "check",
 ]);
 
 /** `facts` and the handlers are built-in roles. */

@@ -1,5 +1,6 @@
 /** @module Implements the subcommands of `conn3x state`. */
 import { readFileSync } from "node:fs";
+import { managesObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -22,7 +23,6 @@ import type { LockOption, limit, StateOption } from "../command-line/shared-opti
 import { readConfiguration } from "../configuration/configuration.ts";
 import { createStateRequest, getLockTimeout, reportStateResult } from "../engine-requests.ts";
 import { recordStateEdit } from "../history/record-state-edit.ts";
-import { managesObject } from "../../core/index.ts";
 import type { Terminal } from "../terminal/terminal.ts";
 import { showInstances } from "./show.ts";
 

@@ -19,6 +19,7 @@ const pages = referencePages();
 const handwrittenPages = [
   "analyzers.md",
   "ansible.md",
+  "ansible-roles.md",
   "backends.md",
   "change-records.md",
   "engines.md",

@@ -532,9 +532,7 @@ Checked 1 instance on 1 host and found nothing to do.
     const handler: ChangeOptions = { ...same, kind: "service_action" };
     const made: ChangeOptions = { after: { path: "/b" }, member: "made", decision: { action: "create" } };
     const ran: ChangeOptions = { ...same, kind: "command" };
-    expect(renderEntries([other, handler, ran, driftedFile("web2", "a")])).toContain(
-      "web1 was not read. ",
-    );
+    expect(renderEntries([other, handler, ran, driftedFile("web2", "a")])).toContain("web1 was not read. ");
     expect(renderEntries([other, made])).toContain("web1 was only partly read. ");
     expect(renderEntries([other, { ...made, unread: true }])).toContain("web1 was not read. ");
   });

@@ -22,6 +22,7 @@ import { buildRunCondition } from "../per-host/run-condition.ts";
 import { buildLaterEdits } from "./edits/later-edits.ts";
 import { buildHiddenValidation } from "./edits/secret-edits.ts";
 import { buildForEachFallback } from "./for-each-fallback.ts";
+import { withHostDefaults } from "./host-defaults.ts";
 import { buildFirstHost } from "./host-order.ts";
 import { withIgnoredSettings } from "./ignored-settings.ts";
 import { buildManagedPaths } from "./managed-paths.ts";
@@ -117,7 +118,11 @@ export function lowerStep(
     kind.schema,
   );
   const resolved = resolveBody(
-    withStepSettings(body, buildStepCondition(step, circuit), withDefaultMode(drift, step, circuit)),
+    withStepSettings(
+      withHostDefaults(body, step),
+      buildStepCondition(step, circuit),
+      withDefaultMode(drift, step, circuit),
+    ),
     scope,
     report,
   );

@@ -1,7 +1,7 @@
 /** @module Makes the literal relative paths in the steps of a child module start in the module's directory. */
 
 import { isAbsolute } from "node:path";
-import type { Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
+import type { Attribute, Block, Expression, HclBody } from "../../lang/hcl/syntax-tree.ts";
 import { formatResourceType } from "../../resources/framework/kind.ts";
 import { templateStep } from "../../resources/index.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
@@ -14,15 +14,17 @@ import type { ParsedFile } from "../model.ts";
  * controller. A computed path is unchanged, because it may come from the caller.
  */
 export function withModulePaths(files: readonly ParsedFile[], kinds: KindRegistry): readonly ParsedFile[] {
-  const isLocalPath = (kind: string, setting: string): boolean => {
-    if (kind === templateStep.name) return setting === "source" || setting === "search_path";
-    const schema = kinds.get(formatResourceType("step", kind))?.schema.attributes[setting];
-    return Boolean(schema?.localFile || schema?.localDirectory);
+  const isLocalPath = (kind: string, { name, expression }: Attribute): boolean => {
+    if (kind === templateStep.name) return name === "source" || name === "search_path";
+    const schema = kinds.get(formatResourceType("step", kind))?.schema.attributes[name];
+    // The name of an installed role has no slash.
+    if (schema?.localInputs === "role") return literalString(expression)?.includes("/") === true;
+    return Boolean(schema?.localFile || schema?.localDirectory || schema?.localInputs);
   };
   const rewriteSettings = ({ type, body }: Block): HclBody => ({
     ...body,
     items: body.items.map((item) =>
-      item.kind === "attribute" && isLocalPath(type, item.name)
+      item.kind === "attribute" && isLocalPath(type, item)
         ? { ...item, expression: startInModule(item.expression) }
         : item,
     ),

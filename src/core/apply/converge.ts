@@ -88,7 +88,7 @@ async function convergeOnce(work: DecodedStep, before: ReadResult<unknown>): Pro
     getFileWrites(found, operations),
   );
   const idle = first.operations.length === 0 ? "up_to_date" : undefined;
-  return { ...verifiedResult(work, desired, responses, after), idle };
+  return { ...verifiedResult(work, desired, responses, after, changing), idle };
 }
 
 /** Returns the error for a step that `-adopt` required to be up to date, but that needs an operation. */
@@ -252,9 +252,10 @@ export const verifiedResult = (
   desired: PlainObject,
   responses: readonly CommandResponse[],
   after: ReadResult<unknown>,
+  changing?: ChangeContext,
 ): ConvergeResult => ({
   ...verifyObject(work.kind, desired, after, work.progress.hidesOutput ? hideValues : showValues),
-  outcome: getResult(work, desired, responses),
+  outcome: getResult(work, desired, responses, changing),
 });
 
 function getResult(

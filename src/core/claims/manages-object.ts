@@ -15,9 +15,7 @@ import { listStoredClaims } from "./list-claims.ts";
 export function managesObject(type: string, object: Value, id: string): boolean {
   if (getStringAt(object, at("id")) === id) return true;
   const matches = id.startsWith("/") ? isOnPath : hasName;
-  return listStoredClaims(type, object).some(
-    (claim) => claim.role !== "needs" && matches(claim, id),
-  );
+  return listStoredClaims(type, object).some((claim) => claim.role !== "needs" && matches(claim, id));
 }
 
 function isOnPath(claim: Claim, path: string): boolean {

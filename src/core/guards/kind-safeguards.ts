@@ -25,7 +25,7 @@ const isAuthorizedKey = isOneOf("authorized_key");
 const isSudoers = isOneOf("sudoers");
 const isGroup = isOneOf("group");
 const isUser = isOneOf("user");
-const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command");
+const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command ansible");
 
 /**
  * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
@@ -77,7 +77,7 @@ export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
 
 /** Checks whether older configuration files may not suit the changes of a resource type: new code, a schema or a password. */
 export const makesLastingChanges =
-  isTypeOf(`archive command compose container custom flatpak git mysql_database mysql_grant
+  isTypeOf(`ansible archive command compose container custom flatpak git mysql_database mysql_grant
   mysql_user package package_upgrade postgresql_database postgresql_grant postgresql_role python_environment snap`);
 
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
@@ -93,6 +93,13 @@ export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access 
 
 /** Checks whether a resource type only checks its host or waits for it, although it is not a live read. */
 export const leavesHostUnchanged = isTypeOf("assert custom_facts facts wait_for wait_for_action");
+
+/** Checks whether a resource type runs an Ansible role. It can do anything, like a command, although it can also drift. */
+export const runsRole = isTypeOf("ansible");
+
+/** Checks whether an attribute drifts because a newer commit or package is available, and not because the host has changed. */
+export const isUpstreamAttribute = (name: string): boolean =>
+  name === "upstream" || name === "pending_changes";
 
 /** Checks whether a resource type reboots its host. */
 export const isReboot = isTypeOf("reboot");

@@ -63,6 +63,7 @@ const settings: Readonly<Record<string, PlainObject>> = {
     secret_environment: { A: secrets.environment, B: shortSecret },
   },
   conn3x_command_action: { run: "x", stdin: secrets.stdin, secret_environment: { A: secrets.environment } },
+  conn3x_ansible: { role: "./none", secret_vars: { a: secrets.environment } },
   conn3x_directory: { path: "/srv/x" },
   conn3x_link: { path: "/srv/x", target: "/y" },
   conn3x_line: { path: "/etc/x", line: "x" },

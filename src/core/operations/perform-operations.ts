@@ -31,6 +31,7 @@ import { InstanceFailure } from "../provider-context.ts";
 import type { HostWriter } from "./host-writer.ts";
 import { concurrentGroups, groupIntoRequests, isConcurrent, isPipelined } from "./operation-groups.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
+import { performRole } from "./perform-role.ts";
 import { inlineSmallFiles, openPipeline } from "./pipeline-operations.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
@@ -175,6 +176,8 @@ async function performOne(
       return withOutputSampling(operation, progress, (onOutput) =>
         runCommand(session, operation, hidesOutput, instance, onOutput),
       );
+    case "role":
+      return performRole(session.reader, operation.request, progress);
     case "wait":
       progress.beganWait = true;
       return waitFor(session.reader, operation, { hidesOutput, ...(stopping && { stopping }) });

@@ -248,6 +248,7 @@ function runKindCheck(step: InspectedStep, hasOtherChanges: boolean): readonly D
     removals,
     hasOtherChanges,
     ...run,
+    usesExecCommand: session.login.execCommand !== undefined,
     mayBeTrusted: createTrustTest(session),
     isConfigured: (name: string) => plainObject(step.config)[name] !== null,
     hasDrifted: (name: string) => step.decision.drift.some(({ path }) => getRootName(path) === name),

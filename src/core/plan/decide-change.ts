@@ -66,15 +66,13 @@ export function decideAtOnce(
 ): PlannedValuesAndAction | undefined {
   const fields = getFields(request.config)!;
   const isSet = (name: string): boolean => !isNull(fields.get(name)!);
-  if (
-    listFlaggedSettings(kind, "localDirectory").some(isSet) ||
-    listFlaggedSettings(kind, "localFile").some(isSet)
-  )
-    return undefined;
+  if (localFlags.some((flag) => listFlaggedSettings(kind, flag).some(isSet))) return undefined;
   if (data.secrets.size > 0 || writeOnlySettings(kind.schema).some(({ name }) => isSet(name)))
     return undefined;
   return decideWith(context, kind, toPlanInput(request, data, []), data, noLocalFiles, undefined);
 }
+
+const localFlags = ["localDirectory", "localFile", "localInputs"] as const;
 
 function decideWith(
   context: ProviderContext,

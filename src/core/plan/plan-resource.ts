@@ -55,7 +55,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     endDecision = host === undefined ? undefined : context.plannedChanges.on(host).changes.beginDecision();
     const local: LocalFiles = isNull(request.config)
       ? noLocalFiles
-      : await inspectLocalFiles(kind, request.config, () => startLogin(context, request));
+      : await inspectLocalFiles(kind, request.config, context.localTrees, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
     const isNew = isNull(request.prior) && request.priorPrivate.length === 0;

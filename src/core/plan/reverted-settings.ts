@@ -35,7 +35,7 @@ export async function findRevertedSettings(
     ? setPath(objects.config, at("drift", "mode"), () => stringValue("enabled"))
     : objects.config;
   if (hasErrors(validateResource(kind, config))) return undefined;
-  const local = await inspectLocalFiles(kind, config);
+  const local = await inspectLocalFiles(kind, config, scans);
   const tree = await readLocalTree(kind, config, scans);
   const { planned, decision, diagnostics } = decide(toPlannable(kind, local, tree), { ...objects, config });
   if (hasErrors(diagnostics)) return undefined;

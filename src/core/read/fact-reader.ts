@@ -24,11 +24,12 @@ import {
 } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { ReadableResourceType } from "../../resources/framework/kind.ts";
-import type { CommandResponse } from "../../resources/framework/operation.ts";
+import type { CommandResponse, Probe, RoleProbe } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
 import { type CanonicalNameCache, createCanonicalNames, withHostIds } from "./canonical-names.ts";
 import { getEarlierFacts, recordFacts } from "./earlier-facts.ts";
+import { queryRole } from "./query-role.ts";
 import type { RecentRefreshes } from "./recent-refreshes.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
@@ -73,10 +74,12 @@ const nextTurn = () => new Promise<void>((resolve) => setImmediate(resolve));
  * Creates a reader that batches queries to hosts.
  * @param names the cache in which to record canonical names, such as resolved symlink paths
  * @param refreshes the store for the queries that set `reusesRefresh`. Without it, no result is reused.
+ * @param stopping ends the programs that queries run on the controller
  */
 export function createFactReader(
   names: CanonicalNameCache = createCanonicalNames(),
   refreshes?: RecentRefreshes,
+  stopping?: AbortSignal,
 ): FactReader {
   const enqueue = createQueryBatcher();
 
@@ -134,7 +137,7 @@ export function createFactReader(
         facts: named.facts,
         purpose: look,
       });
-      return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named);
+      return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named, stopping);
     };
     const part = writes && facts.narrow?.(subject, writes);
     if (part !== undefined)
@@ -339,15 +342,16 @@ const emptyResponse: CommandResponse = { status: 0, stdout: Buffer.alloc(0), std
 async function runFollowUpQuery<F, S extends Plain>(
   session: ReadOnlySession,
   { type, read }: ReadableResourceType<F, S>,
-  probe: Parameters<typeof queryHost>[1],
+  probe: Probe | RoleProbe,
   found: Extract<ReadResult<F>, { readonly state: "present" }>,
+  stopping: AbortSignal | undefined,
 ): Promise<ReadResult<F>> {
   let answer: CommandResponse | undefined;
   try {
-    answer = await queryHost(session, probe, {
-      written: { purpose: `read details of ${type}` },
-      reads: true,
-    });
+    const options = { written: { purpose: `read details of ${type}` }, reads: true };
+    answer = await (probe.type === "role"
+      ? queryRole(session, probe, stopping)
+      : queryHost(session, probe, options));
     const facts = read.followUp!.parse({ response: answer, facts: found.facts });
     return { ...found, facts };
   } catch (thrown) {

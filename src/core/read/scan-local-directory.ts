@@ -4,8 +4,9 @@
  */
 import { hash } from "node:crypto";
 import { type Dirent, lstatSync, readdirSync, readlinkSync } from "node:fs";
-import { join } from "node:path";
+import { isAbsolute, join } from "node:path";
 import { setImmediate } from "node:timers/promises";
+import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { readSmallFileSync } from "../../platform/files/read-regular.ts";
 import { listFlaggedSettings, withDefaults } from "../../resources/framework/hook-requests.ts";
@@ -22,7 +23,6 @@ import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { hashFile } from "./hash-file.ts";
-import { describeSourceError } from "./local-files.ts";
 
 /** The scans of one plan, keyed by the directory and its exclusions. */
 export type LocalTreeScans = Map<string, Promise<LocalTree>>;
@@ -44,7 +44,7 @@ export function readLocalTree(
   if (typeof path !== "string" || path === "" || hasUnknown(exclude)) return undefined;
   const request = { path, exclude: knownStrings(exclude) };
   const key = JSON.stringify(request);
-  const tree = scans.get(key) ?? walk(request);
+  const tree = scans.get(key) ?? scanDirectory(request);
   scans.set(key, tree);
   return tree;
 }
@@ -58,7 +58,8 @@ const entriesPerTurn = 64;
 /** The size in bytes from which a file is hashed in chunks, and its hash is kept for later scans and for the upload. */
 const minChunkedBytes = 32 * 1024;
 
-async function walk({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
+/** Lists and hashes the entries of a directory. */
+export async function scanDirectory({ path: root, exclude }: LocalTreeRequest): Promise<LocalTree> {
   const isExcluded = createExcludeMatcher(exclude);
   const entries = new Map<string, LocalEntry>();
   const buffer = Buffer.allocUnsafeSlow(minChunkedBytes);
@@ -102,3 +103,9 @@ async function readEntry(path: string, listed: Dirent, buffer: Buffer): Promise<
   const sha256 = content === undefined ? await hashFile(path, stats) : hash("sha256", content);
   return { type: "file", sha256, executable: (stats.mode & 0o100) !== 0 };
 }
+
+/** Describes why a source could not be read, without a final period. */
+export const describeSourceError = (path: string, error: unknown): string =>
+  (error as NodeJS.ErrnoException).code === "ENOENT" && !isAbsolute(path)
+    ? `${systemErrorText(error)}. In a module, start a computed path with \${path.module}`
+    : systemErrorText(error);

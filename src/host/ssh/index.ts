@@ -46,4 +46,6 @@ export { matchesPatterns } from "./config/patterns.ts";
 export { findUnknownOwnerAdvice } from "./files/put-file.ts";
 export { createSemaphore } from "./semaphore.ts";
 export { queryTimeoutSeconds } from "./shell/fact-shell.ts";
-export { findDefaultUser } from "./config/effective-login-settings.ts";
+export { createPrivateAgentPool } from "./transport/dedicated-ssh-agent.ts";
+export { prepareOpensshCommand } from "./transport/openssh-command.ts";
+export { findDefaultUser, loadEffectiveLogin } from "./config/effective-login-settings.ts";

@@ -84,6 +84,7 @@ export function createSessionPool(
     for (const secret of pending.splice(0).flatMap(sensitiveStrings)) loginMask.add(secret);
     return loginMask.conceal(text);
   };
+  const passphrases = options.passphrases ?? createPassphraseProvider(options.promptForPassphrase);
   const baseTransport =
     options.transport ??
     createTransport({
@@ -94,7 +95,7 @@ export function createSessionPool(
           options.warn?.({ ...warning, text: maskLogins(warning.text) }),
         ),
       }),
-      passphrases: options.passphrases ?? createPassphraseProvider(options.promptForPassphrase),
+      passphrases,
     });
   const limiter = createConnectionLimiter(baseTransport, openFilesLimit());
   const transport = trace ? tracedTransport(limiter.transport, trace.report) : limiter.transport;
@@ -128,6 +129,7 @@ export function createSessionPool(
     if (!servers.has(key))
       servers.set(key, {
         ...createServerState(),
+        passphrases,
         moved: restored.size === 0 ? undefined : restored.get(hashRoute(key)),
       });
     return servers.get(key)!;

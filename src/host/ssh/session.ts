@@ -3,6 +3,7 @@
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutFileRequest } from "../shell/put-file-request.ts";
 import type { Script } from "../shell/script.ts";
+import type { PassphraseProvider } from "./auth/passphrase-provider.ts";
 import type { HostError } from "./host-error.ts";
 import type { SshLoginSettings } from "./login/login.ts";
 import type { RequestPipeline, RequestPipelinePosition } from "./shell/request-pipeline.ts";
@@ -268,6 +269,11 @@ export interface SshReloginControl {
   logInAgain(script?: Script, port?: number): Promise<CommandResult>;
   /** Runs a task during which the connection is not closed as idle, because a new login may be impossible. */
   holdConnection<T>(task: () => Promise<T>): Promise<T>;
+  /** Returns the settings for a new login, with this run's changes to sshd, and the source of a missing passphrase. */
+  describeLogin?(): {
+    readonly login: SshLoginSettings;
+    readonly passphrases?: PassphraseProvider | undefined;
+  };
   /** Records a host key that this run has installed, for {@link SessionPool.listSshdChanges}. */
   recordHostKey?(key: string): void;
   /** Returns every session in this run that has logged in to the same SSH server, including this session. */

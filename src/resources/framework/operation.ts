@@ -6,6 +6,7 @@
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
 import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
+import type { RoleRequest } from "../../host/shell/role-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 import type { TreeDestination, TreeUploadEntry } from "../../host/shell/tree/tree-upload-request.ts";
 import type { Claim } from "../../model/claim.ts";
@@ -18,6 +19,7 @@ export type Operation =
   | WaitOperation
   | UnconfirmedChangeOperation
   | ReconnectSshOperation
+  | RoleOperation
   | Refusal;
 
 /** The exit status and output of a script or command. */
@@ -174,6 +176,20 @@ export interface CommandOperation {
   readonly showsProgress?: boolean;
   /** A version of the script that is safe to log because sensitive values are hidden. */
   readonly written: string;
+}
+
+/** Runs an Ansible role from the controller, with the login of the step. Read the response with `parseRoleResult`. */
+export interface RoleOperation {
+  readonly do: "role";
+  readonly request: RoleRequest;
+}
+
+/** Like {@link RoleOperation}, for check mode. A failure of the role is part of the response. */
+export interface RoleProbe {
+  readonly type: "role";
+  readonly request: RoleRequest;
+  /** Whether the result of the preceding refresh will do, if it had the same request. */
+  readonly isPreview: boolean;
 }
 
 /** Polls a script, command or URL until it succeeds. The polling loop runs on the controller. */

@@ -63,6 +63,8 @@ export interface PlanContext {
   readonly plannedClaims?: PlannedClaims;
   /** The SSH user, port and credentials that this run uses for the host, or undefined if it does not use SSH. */
   readonly login?: RunLogin;
+  /** Whether the host is reached through `exec_command`, which other programs cannot use. */
+  readonly usesExecCommand?: boolean;
   /** Fails only for a user who is certainly untrusted. */
   readonly mayBeTrusted?: (user: string) => boolean;
   /** Checks whether the configuration sets a setting. The planned value of an update may come from the host instead. */

@@ -373,3 +373,5 @@ export {
   type RuleMatchSettings,
   withPositions,
 } from "./firewall/rule.ts";
+export type { RoleRequest, RoleResult } from "../../host/shell/role-request.ts";
+export { describeRoleFailure, parseRoleResult } from "./ansible-role.ts";

@@ -245,4 +245,16 @@ const compose: PlantedGroup = {
 };
 
 /** The groups, by name. Only `basics` needs no further packages. */
-export const plantedGroups = { basics, transfers, postgresql, mariadb, containers, compose } as const;
+const roles: PlantedGroup = {
+  name: "Ansible roles",
+  setUp: install("python3"),
+  cases: [
+    {
+      kind: "ansible",
+      secrets: { secret_vars: map },
+      settings: `role = "${join(import.meta.dirname, "../../fixtures/ansible-roles/token")}"`,
+    },
+  ],
+};
+
+export const plantedGroups = { roles, basics, transfers, postgresql, mariadb, containers, compose } as const;

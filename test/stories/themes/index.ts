@@ -19,6 +19,7 @@ export const themes: readonly Theme[] = [
 
 /** The kinds that stories do not use, with the reason for each. */
 export const omittedKinds: Readonly<Record<string, string>> = {
+  ansible: "A role removes and restores nothing. test/e2e/kinds/ansible.test.ts covers it.",
   compose: "Stories run on Debian 12, which has only Compose 1. test/e2e/kinds/compose.test.ts covers it.",
   firewall_rules:
     "A host has only one list, so test/e2e/kinds/firewall.test.ts covers its edits with each backend.",

@@ -3,7 +3,7 @@
  * omit derived attributes such as hashes.
  */
 
-import { grantsAccess, hasCheckScript } from "../../../core/index.ts";
+import { grantsAccess, hasCheckScript, runsRole } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
@@ -117,7 +117,12 @@ function renderSettings(
         expand,
       );
     case "runs":
-      return renderScripts(change);
+      if (!runsRole(change.type)) return renderScripts(change);
+      return renderSettings(
+        change,
+        isNull(before) || wasSkipped(getEntries(before)) ? "new" : "updated",
+        expand,
+      );
     case "recorded":
       // A condition that is added to one instance of a module reaches all others, and would flood the plan.
       return decision.action === "none" || isNull(before) || editsOnlyCondition(change)

@@ -104,7 +104,9 @@ function isUpToDate(
   stored: ReadonlyMap<string, PlannedChange>,
   scopes: ScopeFactory,
 ): boolean {
-  const usesChange = changes.some((one) => uses.includes(getResourceAddress(one)) && one.decision.action !== "none");
+  const usesChange = changes.some(
+    (one) => uses.includes(getResourceAddress(one)) && one.decision.action !== "none",
+  );
   return listAllInstanceKeys(expansion).every((key) => {
     const { before, prior } = stored.get(instanceAddress(resource.address, key)) ?? {};
     if (before === undefined || prior?.tainted) return false;

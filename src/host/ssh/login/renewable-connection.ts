@@ -2,6 +2,7 @@
  * @module Manages an SSH connection that can be replaced safely, for example after sshd is reconfigured. The old
  * connection stays open until a new login has succeeded.
  */
+import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import type { HostQueryTimeBudget } from "../host-query-time-budget.ts";
 import type { CommandResult, SshReloginControl } from "../session.ts";
 import { createRequestQueue } from "../shell/request-queue.ts";
@@ -22,6 +23,8 @@ export interface SharedSshdState {
   moved?: SshdChange | undefined;
   /** The host key that this run has installed. Only a pool that continues the run expects it. */
   newHostKey?: string;
+  /** The source of the passphrases that the user has entered, for a login by another program. */
+  readonly passphrases?: PassphraseProvider;
 }
 
 export const createServerState = (): SharedSshdState => ({ sessions: new Set() });
@@ -105,6 +108,10 @@ export function createRenewableLink(
       holds++;
       return task().finally(() => holds--);
     },
+    describeLogin: () => ({
+      login: { ...login, ...server.moved, ...(server.newHostKey && { hostKey: server.newHostKey }) },
+      passphrases: server.passphrases,
+    }),
     recordHostKey(key) {
       server.newHostKey = key;
     },

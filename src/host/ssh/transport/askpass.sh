@@ -19,8 +19,8 @@ esac
 [ -n "$secret" ] || exit 1
 for attempt in $attempts; do
   # Record each attempt by creating a marker directory next to this script. mkdir fails if the attempt was already
-  # used.
-  mkdir "$0.$attempt.$hop" 2>/dev/null || continue
+  # used. Ansible may log in several times, so each of its ssh processes has its own attempts.
+  mkdir "$0.$attempt.$hop${CONN3X_SEVERAL_LOGINS:+.$PPID}" 2>/dev/null || continue
   printf '%s\n' "$secret"
   exit
 done

@@ -1,0 +1,114 @@
+/** @module Settings of `conn3x_ansible`. */
+
+import {
+  bool,
+  credentialFlag,
+  credentialsKey,
+  dynamic,
+  ignoreSecretChanges,
+  isPlainObject,
+  type Plain,
+  type Show,
+  stepTriggers,
+  string,
+  stringList,
+  stringMap,
+} from "../../framework/index.ts";
+import { checkNotEmpty } from "../command/settings.ts";
+
+/** The variables that the `ssh` settings determine. */
+const loginVariable =
+  /^ansible_(?:connection|host|port|user|password|private_key\w*|(?:ssh|scp|sftp)_(?!pipelining)\w+|(?:become|sudo|su|doas)(?:_user|_method|_pass|_password)?)$/;
+
+function checkVariables(variables: Plain, show: Show): string | undefined {
+  if (!isPlainObject(variables)) return "must be an object, such as { port = 9100 }";
+  const invalid = Object.keys(variables).find((name) => !/^[A-Za-z_]\w*$/.test(name));
+  if (invalid !== undefined)
+    return `has an invalid variable name${show(` "${invalid}"`)}. A name must consist of letters, digits and underscores, and must not start with a digit`;
+  const login = Object.keys(variables).find((name) => loginVariable.test(name));
+  return (
+    login && `must not set ${login}, because the role uses the login of the step. Use the ssh block instead`
+  );
+}
+
+export type AnsibleSettings = typeof ansibleSettings;
+
+export const ansibleSettings = {
+  role: string({
+    required: true,
+    localInputs: "role",
+    description:
+      "The path of the role, such as `./roles/monitoring`, or the name of an installed role. A value without a slash is a name, which Ansible searches in `./roles`, its `roles_path` and its collections.",
+    check: checkNotEmpty,
+  }),
+  vars: dynamic({
+    optional: true,
+    description:
+      "An object with the variables of the role. They keep their types, are never evaluated as templates, and take precedence over the role's `defaults` and `vars`.",
+    check: checkVariables,
+  }),
+  secret_vars: stringMap({
+    optional: true,
+    sensitive: true,
+    writeOnly: "secret_vars_set",
+    credential: { refresh: ["check"] },
+    description:
+      "Further variables that contain secrets. They are masked in all output, are never stored in a plan or the state, and accept ephemeral values. A new value runs the role again.",
+    check: (variables, show) =>
+      Object.values(variables).includes(null as never)
+        ? "must not contain null"
+        : checkVariables(variables, show),
+  }),
+  secret_vars_set: credentialFlag("secret_vars"),
+  credentials: credentialsKey,
+  ignore_secret_changes: ignoreSecretChanges,
+  inventory: string({
+    optional: true,
+    localInputs: "inventory",
+    description:
+      "The path of an Ansible inventory that gives the role the other hosts, `group_vars` and `host_vars`. It cannot change the address or the login of the step's host. A change to these files runs the role again.",
+    check: checkNotEmpty,
+  }),
+  host_name: string({
+    optional: true,
+    fromHost: "name",
+    description: "The `inventory_hostname`. In a circuit, it defaults to `host.name`.",
+    check: (name) =>
+      /[[\]]|^[^:]*:\d+$/.test(name)
+        ? "must not contain brackets or end with a port, because Ansible would split it"
+        : undefined,
+  }),
+  host_groups: stringList({
+    optional: true,
+    fromHost: "groups",
+    description: "The groups of the host. In a circuit, they default to `host.groups`.",
+  }),
+  host_vars: dynamic({
+    optional: true,
+    fromHost: "vars",
+    description:
+      "An object with the variables of the host, which are never evaluated as templates. In a circuit, it defaults to `host.vars`. Set it to `{}` if they should neither be stored with the step nor run the role again.",
+  }),
+  triggers: stepTriggers,
+  check: bool({
+    optional: true,
+    hostEffect: false,
+    description:
+      "Whether plans and drift checks run the role in check mode, and report the tasks that would change as drift. It is slow, and a task with `check_mode: false` still changes the host. Defaults to `false`.",
+  }),
+  force_handlers: bool({
+    optional: true,
+    hostEffect: false,
+    description: "Whether the role's own handlers also run if a later task fails. Defaults to `false`.",
+  }),
+  sha256: string({
+    computed: true,
+    description: "A hash of the files of the role, of its dependencies and of the inventory.",
+  }),
+  pending_tasks: stringList({
+    computed: true,
+    observed: true,
+    volatile: true,
+    description: "With `check`, the tasks that would have changed the host at the last refresh.",
+  }),
+};

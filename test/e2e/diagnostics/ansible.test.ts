@@ -1,0 +1,32 @@
+/** Triggers the diagnostic codes of the `ansible` kind, with tasks that need no Python on the host. */
+
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { useAnsible } from "../use-ansible.ts";
+import { defineDiagnosticCases } from "./diagnostic-cases.ts";
+
+const withTask = (task: string) => ({ "roles/a/tasks/main.yml": `- { name: task, ${task} }\n` });
+
+describeLab("diagnostic codes of Ansible roles", () => {
+  const triggers = defineDiagnosticCases(labHosts(1));
+
+  useAnsible();
+
+  triggers("ansible", "ansible-load-failed", { settings: 'role = "./none"', detail: "does not exist" });
+  triggers("ansible", "ansible-check-failed", {
+    files: withTask("fail: { msg: refused }, when: ansible_check_mode"),
+    earlier: 'role = "a"; check = true',
+    settings: 'role = "a"; check = true',
+    detail: "refused",
+  });
+  triggers("ansible", "setting-changed-on-host", {
+    files: withTask("debug: {}, changed_when: true"),
+    earlier: 'role = "a"; check = true',
+    settings: 'role = "a"; check = true; }; drift {; mode = "warn"',
+    detail: "These tasks would change the host",
+  });
+  triggers("ansible", "ansible-login-unsupported", {
+    files: withTask("debug: {}"),
+    settings: 'role = "a"; }; ssh {; become = false; exec_command = ["env"]',
+    detail: "cannot use exec_command",
+  });
+});
