@@ -114,7 +114,7 @@ async function showDrift(
       terminal.out(
         renderDrift(shown, { ...terminal, expand: options.flag("expand") }) + (accepted?.message ?? ""),
       );
-    publish(() => planReport(shown));
+    publish(() => planReport(plan));
     const remaining = accepted?.plan ?? plan;
     await recordDrift(context, project, { id: connections.runId, started, plan: remaining });
     if (hasErrors(plan.diagnostics)) return 1;

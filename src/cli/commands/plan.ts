@@ -44,7 +44,7 @@ export async function runPlan(context: CommandContext<PlanOption>): Promise<Exit
       ? await planned.revealPrivateFiles(plan)
       : { plan, diagnostics: [] };
     view.report(shown.diagnostics);
-    view.planned(shown.plan);
+    view.planned(plan, shown.plan);
     diff?.(plan, view.terminal);
     if (out !== undefined) {
       const problems = (await run.save?.(out)) ?? [];

@@ -26,7 +26,8 @@ export interface RunOutputView {
   readonly report: DeduplicatingDiagnosticReporter;
   /** The terminal to use for other output while the view is open. */
   readonly terminal: Terminal;
-  planned(plan: Plan): void;
+  /** @param shown the plan to print instead, with content that no webhook or CI summary may receive */
+  planned(plan: Plan, shown?: Plan): void;
   /** Notifies the view that the apply is starting. */
   startApply(plan: Plan): void;
   applied(plan: Plan, outcome: ApplyOutcome): void;
@@ -84,10 +85,10 @@ function openTextView(
         terminal.out("Reading the hosts...\n");
       }
     },
-    planned(plan) {
+    planned(plan, shown = plan) {
       publish(() => planReport(plan));
       terminal.out(
-        renderPlan(plan, {
+        renderPlan(shown, {
           ...terminal,
           format: getPlanFormat(options),
           expand: options.flag("expand"),

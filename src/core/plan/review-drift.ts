@@ -27,12 +27,14 @@ export function reviewDrift(
   if (reverted === undefined || reasons.length === 0) return outcome;
   if (isUpToDate(checked) && reverted.paths!.every((path) => isContentPlaceholder(getPath(prior, path))))
     return { ...outcome, decision: { ...decision, reasons } };
-  if (parseDriftPolicy(getFields(planned)!).mode !== "warn") return outcome;
+  if (isUpToDate(checked) || parseDriftPolicy(getFields(planned)!).mode !== "warn") return outcome;
   // The warning about a kept change would be wrong for an edited `source` file, whose setting stays the same.
   const isKept = ({ code, attribute }: (typeof diagnostics)[number]) =>
     code === "setting-changed-on-host" &&
     reasons.some(({ paths = [] }) => paths.some((path) => attribute && pathEquals(path, attribute)));
-  return { ...outcome, diagnostics: [...diagnostics.filter((one) => !isKept(one)), overwriteWarning] };
+  // Warnings without a location would be merged, so that only one step is named.
+  const warning = { ...overwriteWarning, attribute: reverted.paths![0]! };
+  return { ...outcome, diagnostics: [...diagnostics.filter((one) => !isKept(one)), warning] };
 }
 
 const overwriteWarning = warningDiagnostic(

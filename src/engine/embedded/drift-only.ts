@@ -3,16 +3,24 @@
  * that they notify.
  */
 
-import { describeDataLoss, isLiveReadType, isReboot, leavesHostUnchanged } from "../../core/index.ts";
+import {
+  describeDataLoss,
+  isLiveReadType,
+  isReboot,
+  isUpstreamAttribute,
+  leavesHostUnchanged,
+  runsRole,
+} from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
+import { getRootName } from "../../revision/edits-and-drift.ts";
+import { isIdle } from "../../revision/forecast.ts";
 import { type ChangeReasonKind, getPendingWork } from "../../revision/plan-decision.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { withoutReads } from "../event.ts";
-import { isIdle } from "../../revision/forecast.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { getFields } from "../../values/nested-values.ts";
 import { isStateUpkeep, type PlannedChange } from "../plan.ts";
 import type { RunOptions } from "../run-options.ts";
 import { createFailedRun, type RunAwaitingApply } from "./run.ts";
@@ -45,6 +53,11 @@ export async function startDriftOnlyRun(
     if (refresh && found.length === 0) return withObstacles(run, [...obstacles.values()]);
     const errors = await run.close();
     if (errors.length > 0) return createFailedRun(errors);
+    if (
+      found.length > 0 &&
+      found.every(({ change }) => exclude.includes(change.address) && obstacles.has(change.address))
+    )
+      throw new Error(`${found[0]!.change.address} is still planned after it was excluded.`);
     for (const [host, here] of groupBy(found, ({ change }) => change.host)) {
       // A handler that other hosts share stays selected without its own host.
       const isExcluded = host === undefined || obstacles.has(host);
@@ -70,9 +83,10 @@ const reasons = {
   machine: "is on a machine that was replaced",
   unfinished: "is pending after a failed, restored or interrupted change",
   edit: "has a configuration change",
+  upgrade: "would install a newer commit or package",
   reboot: "would reboot the host",
   dataLoss: "would delete data",
-  command: "would run a command",
+  command: "would run a command or a role",
   unknown: "depends on a value that is known only after the apply",
 };
 const reasonOrder = Object.values(reasons);
@@ -105,11 +119,11 @@ function findReason(change: PlannedChange, isRefreshed: boolean): string | undef
   if (!decision.reasons.every(isRepair)) return reasons.edit;
   const doesNothing = isIdle(decision) || wasSkipped(getFields(change.after)) || leavesHostUnchanged(type);
   // Without a refresh, a live condition may be out of date.
-  if (doesNothing || (!isRefreshed && has("condition")))
-    return undefined;
+  if (doesNothing || (!isRefreshed && has("condition"))) return undefined;
+  if (decision.drift.some(({ path }) => isUpstreamAttribute(getRootName(path)))) return reasons.upgrade;
   if (isReboot(type)) return reasons.reboot;
   if (describeDataLoss(change) !== undefined) return reasons.dataLoss;
-  if (role !== "handler" && has("triggers", "condition")) return reasons.command;
+  if (runsRole(type) || (role !== "handler" && has("triggers", "condition"))) return reasons.command;
   return has("unknown_input") ? reasons.unknown : undefined;
 }
 

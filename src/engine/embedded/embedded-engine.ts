@@ -70,7 +70,12 @@ import { type RunAwaitingApply, startRun } from "./run.ts";
 export const embeddedEngine: Engine = {
   name: "embedded",
   selectingOptions: [],
-  capabilities: { startsPrograms: false, readsEnvironmentArguments: false, reportsSensitiveValues: true, selectsRepairs: true },
+  capabilities: {
+    startsPrograms: false,
+    readsEnvironmentArguments: false,
+    reportsSensitiveValues: true,
+    selectsRepairs: true,
+  },
 
   workspace: () => selectedWorkspace(process.env),
 
@@ -303,8 +308,9 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
   const unused = [provider];
   const nextProvider = () => {
     const next = unused.pop() ?? createProvider({ sessions });
-    if (next !== provider && project.root !== undefined)
-      maskConfiguredSecrets({ ...project.root, provider: next });
+    if (next === provider) return next;
+    if (project.root !== undefined) maskConfiguredSecrets({ ...project.root, provider: next });
+    forceSignal?.addEventListener("abort", () => next.stop());
     return next;
   };
   const start = (attempt: RunOptions) =>

@@ -46,7 +46,7 @@ export async function revealPrivateFiles(
     const hasSecret = paths.some((path) => filesWithSecrets.has(path));
     const object = unmarkDeep(isNull(after) ? before : after).value;
     const text = hasSecret ? undefined : await findHiddenText({ type, object, paths, placeholder });
-    if (text !== undefined) return withContent(change, placeholder, maskText(text));
+    if (text !== undefined) return withContent(change, placeholder, maskText(text), maskText);
     const cause = hasSecret ? "a step writes a secret to it" : "it could not be read again";
     const detail = `The file of ${displayName(change)} is not shown, because ${cause}. Inspect it on the host.`;
     diagnostics.push(warningDiagnostic("private-file-hidden", "Private file is not shown", detail));
@@ -66,7 +66,12 @@ function findPlaceholder({ before, decision }: PlannedChange): string | undefine
     .find(isPrivatePlaceholder);
 }
 
-function withContent(change: PlannedChange, placeholder: string, text: string): PlannedChange {
+function withContent(
+  change: PlannedChange,
+  placeholder: string,
+  text: string,
+  mask: (text: string) => string,
+): PlannedChange {
   const { drift, existing, contents } = change.decision;
   const fill = (value: Value): Value => (value.data === placeholder ? { ...value, data: text } : value);
   const source = contents && listLocalSources(change.type, unmarkDeep(change.after).value)[0]?.path;
@@ -77,7 +82,7 @@ function withContent(change: PlannedChange, placeholder: string, text: string): 
       ...change.decision,
       drift: drift.map((one) => ({ ...one, after: one.after && fill(one.after) })),
       ...(existing && { existing: rebuild(existing, fill) }),
-      ...(source && { contents: { before: text, after: readRegularSync(source).toString("utf8") } }),
+      ...(source && { contents: { before: text, after: mask(readRegularSync(source).toString("utf8")) } }),
     },
   };
 }

@@ -130,6 +130,43 @@ ${body}
     expect(await host.must("cat /etc/only")).toBe("good\n");
   });
 
+  test("-drift-only deploys no new commit, and a plan names each hold that an edit overwrites", async () => {
+    const [web1] = lab.hosts;
+    const project = createProject();
+    const commit =
+      "git -C /srv/origin -c user.name=a -c user.email=a@example.com commit -q --allow-empty -m a";
+    await web1.must(
+      `apt-get install -qy --no-install-recommends git && git init -q -b main /srv/origin && ${commit}`,
+    );
+    const write = (content: string) =>
+      project.write(
+        "main.circuit.hcl",
+        circuit(
+          "app",
+          step("code", "git", ['url = "/srv/origin"', 'path = "/srv/code"', 'ref = "main"']) +
+            ["one", "two"]
+              .map((name) =>
+                step(
+                  name,
+                  "file",
+                  [`path = "/etc/${name}"`, `content = "${content}"`],
+                  'drift { mode = "warn" }',
+                ),
+              )
+              .join(""),
+        ),
+      );
+    write("a");
+    await project.apply();
+    await web1.must(commit);
+    expect(await project.run(4, "apply", "-drift-only", "-auto-approve")).toContain("a newer commit");
+    expect(await web1.must("git -C /srv/code rev-list --count HEAD")).toBe("1\n");
+    await web1.must("echo fix | tee /etc/one /etc/two");
+    write("b");
+    const warnings = (await project.run(0, "plan")).split(/^app +1 of/m)[0];
+    expect(warnings).toMatch(/will be overwritten.*app \/ one.*app \/ two/s);
+  });
+
   test("-limit reports a missing result in the plan, and a run_once step only if it is pending", async () => {
     const project = createProject();
     const both = (text: string) => text.replace(/hosts = \{/, `$& web2 = "${lab.hosts[1].address}",`);

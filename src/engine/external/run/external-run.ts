@@ -84,12 +84,13 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
       options,
       known,
       await resolveSelection(session, known, options),
-      session.warnings.filter((one) => isJournalWarning(one) || isDroppedAttributeWarning(one)),
+      session.warnings.filter((one) => planWarnings.has(one.code) || isDroppedAttributeWarning(one)),
     ),
   );
 }
 
-const isJournalWarning = ({ code }: Diagnostic): boolean => code === "state-journal-unchecked";
+/** The warnings of the preparation that belong in the plan. */
+const planWarnings = new Set<Diagnostic["code"]>(["state-journal-unchecked", "unordered-circuits"]);
 
 /** @param warnings earlier warnings, such as those about instances that were dropped from `-replace` after a first plan */
 async function planInSession(
