@@ -61,6 +61,14 @@ export interface Run {
   readonly systems: readonly OperatingSystem[];
   /** The variables of roles that stay inputs although the project does not set them, or `all`. */
   readonly inputs: readonly string[];
+  /** The roles that become `ansible` steps. `found` receives those in the project, and their dependencies. */
+  readonly keptRoles: {
+    readonly names: readonly string[];
+    readonly found: Set<Role>;
+    readonly inventory: string | undefined;
+    /** Returns a path as the generated configuration names it. */
+    readonly toOutputPath: (path: string) => string;
+  };
   readonly evaluate: HclEvaluator;
   readonly decisions: Decisions;
   readonly outcomes: Outcomes;
@@ -192,6 +200,8 @@ export interface Frame {
   /** The steps that notify the task, if it is a handler. */
   readonly notifiers?: readonly Member[] | undefined;
   readonly differences: readonly (readonly [DifferenceName, string?])[];
+  /** Whether the condition of an enclosing include tests `ansible_check_mode`. */
+  readonly testsCheckMode?: boolean;
   readonly depth: number;
 }
 

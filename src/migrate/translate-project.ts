@@ -1,12 +1,12 @@
 /** @module Translates all plays of a project into the files of a configuration, without writing them. */
 
-import { join, relative } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { quote } from "../lang/hcl/print/quote.ts";
 import { reference } from "./expression/expr.ts";
 import type { Decisions, HclEvaluator, Run } from "./frame.ts";
 import { abandon, attempt } from "./migration-error.ts";
 import { nameRepeatedConditions } from "./output/name-repeated-conditions.ts";
-import { type DirectoryContent, listUsedInputs } from "./output/print-directory.ts";
+import { type DirectoryContent, listMemberValues, listUsedInputs } from "./output/print-directory.ts";
 import type { Input } from "./output/unit.ts";
 import { isProcedure } from "./plays/is-procedure.ts";
 import { translatePlay } from "./plays/translate-play.ts";
@@ -31,6 +31,8 @@ export interface TranslationOptions {
   /** The operating systems of the hosts, such as `Debian-13`. */
   readonly systems: readonly string[];
   readonly inputs: Run["inputs"];
+  /** The names of the roles that become `ansible` steps. */
+  readonly keptRoles: readonly string[];
   readonly plays: "auto" | "circuits" | "procedures";
   readonly vaultPassword: string | undefined;
   readonly evaluate: HclEvaluator;
@@ -92,6 +94,12 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
     inventory,
     systems: options.systems.map(parseOperatingSystem),
     inputs: inventory ? options.inputs : ["all"],
+    keptRoles: {
+      names: options.keptRoles,
+      found: new Set(),
+      inventory: options.inventory,
+      toOutputPath: (path) => relative(options.out, path),
+    },
     evaluate: (source, define) => evaluate(source, define, (path) => project.files.checkGeneratedRead(path)),
     decisions,
     outcomes: new Outcomes(),
@@ -119,6 +127,7 @@ function translateOnce(project: Project, options: TranslationOptions, decisions:
   markUnreachedTasks(run);
   markKeyOrderConflicts(run, listUnits(run));
   markPlaceholders(run);
+  markControllerPaths(run);
   addProjectNotes(run);
   // A local value is also evaluated on the hosts that skip its module, where a condition may fail.
   const unconditional = run.modules.filter(({ role }) => !decisions.conditional.has(role));
@@ -167,8 +176,8 @@ function recordExtraVariables(
 }
 
 /** Lists the tasks in the files of roles that no include has reached. */
-function markUnreachedTasks({ project, outcomes }: Run): void {
-  for (const role of project.roles)
+function markUnreachedTasks({ project, outcomes, keptRoles }: Run): void {
+  for (const role of project.roles.filter((one) => !keptRoles.found.has(one)))
     for (const path of ["tasks", "handlers"]
       .flatMap((folder) => project.files.list(join(role.directory, folder)))
       .filter(isYamlName))
@@ -181,10 +190,30 @@ function markUnreachedTasks({ project, outcomes }: Run): void {
 
 const listUnits = ({ plays, modules }: Run) => [...plays, ...modules.map(({ body }) => body.unit)];
 
+/** Reports the steps and module calls in which `playbook_dir` or `role_path` has left an absolute path. */
+function markControllerPaths(run: Run): void {
+  const { plays, roles } = run.project;
+  const paths = [...plays.map(({ path }) => dirname(path)), ...roles.map(({ directory }) => directory)];
+  for (const unit of listUnits(run))
+    for (const member of unit.members) {
+      const sources = [...unit.withDependencies(...listMemberValues(member).map(({ source }) => source))];
+      if (!sources.some((source) => paths.some((path) => source.includes(path)))) continue;
+      if (member.type === "module") run.outcomes.record(member.task, member.name, "translated");
+      run.outcomes.differ(member.task, "controller-path");
+    }
+}
+
 function addProjectNotes(run: Run): void {
   const { project, inventory } = run;
   const { notes } = run.outcomes;
   const { files, directory, settings } = project;
+  const unfinished = project.roles.filter(({ name }) =>
+    run.outcomes.all.some(({ owner, status }) => owner === name && /manual|placeholder/.test(status)),
+  );
+  if (unfinished.length > 0)
+    notes.add(
+      `To let Ansible run the roles that need manual work, run the migration with -keep-roles ${unfinished.map(({ name }) => name).join(",")}.`,
+    );
   if (!inventory && settings.has("inventory"))
     notes.add(
       "The inventory that ansible.cfg names was not read, so its hosts and variables are missing. To use them, run the migration with -inventory.",
@@ -193,7 +222,7 @@ function addProjectNotes(run: Run): void {
     notes.add(
       "The variables in group_vars and host_vars were not read. To use them, run the migration with -inventory.",
     );
-  if (inventory && project.roles.length > 0)
+  if (inventory && project.roles.length > run.keptRoles.found.size)
     notes.add(
       run.inputs.includes("all")
         ? "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block."
@@ -220,6 +249,6 @@ function addProjectNotes(run: Run): void {
       "ansible.cfg sets hash_behaviour = merge, but a dictionary replaces those of lower precedence in the translation.",
     );
   for (const role of project.roles)
-    if (files.typeOf(join(role.directory, "meta", "argument_specs.yml")))
+    if (!run.keptRoles.found.has(role) && files.typeOf(join(role.directory, "meta", "argument_specs.yml")))
       notes.add(`The module for ${role.name} does not check the rules in meta/argument_specs.yml.`);
 }

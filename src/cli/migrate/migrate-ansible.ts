@@ -9,7 +9,7 @@ import { createHclEvaluator } from "./hcl-evaluator.ts";
 import { validateOutput } from "./validate-output.ts";
 
 type MigrateOption = SingleValueOptionSpec<
-  "out" | "inventory" | "roles-path" | "os" | "inputs" | "plays" | "vault-password-file"
+  "out" | "inventory" | "roles-path" | "os" | "inputs" | "keep-roles" | "plays" | "vault-password-file"
 >;
 
 export async function runMigrateAnsible({
@@ -35,6 +35,7 @@ export async function runMigrateAnsible({
     rolesPaths: options.value("roles-path")?.split(":") ?? [],
     systems: options.value("os")?.split(",") ?? [],
     inputs: options.value("inputs")?.split(",") ?? [],
+    keptRoles: options.value("keep-roles")?.split(",") ?? [],
     plays: (options.value("plays") ?? "auto") as "auto",
     vaultPassword,
     evaluate: createHclEvaluator(),

@@ -46,6 +46,12 @@ export const migrateCommands: readonly CommandDefinition[] = [
       },
       {
         kind: "value",
+        name: "keep-roles",
+        value: "NAMES",
+        description: "Roles that become ansible steps instead of being translated, separated by commas",
+      },
+      {
+        kind: "value",
         name: "plays",
         value: "auto|circuits|procedures",
         check: oneOf("auto", "circuits", "procedures"),

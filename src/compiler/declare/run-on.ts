@@ -132,10 +132,14 @@ function resolveRunOnObject(
   const resolve = (expression: Expression) => resolveExpression(expression, scope, report);
   const resolved = new Map([...settings].map(([name, expression]) => [name, resolve(expression)]));
   const resolvedAddress = resolve(address);
+  const isLocal = settings.has("transport") && literalString(settings.get("transport")!) === "local";
   return {
     address: () => resolvedAddress,
-    setting: (name) => {
+    setting: (name, build) => {
       const written = settings.get(name);
+      // The controller's user is not the one with which the circuit logs in to its hosts.
+      if (name === "user" && written === undefined && isLocal)
+        return { expression: build.nullValue(), nonNull: true };
       return written === undefined || isNullLiteral(written)
         ? undefined
         : {

@@ -4,7 +4,7 @@ import { call, type Expr, hcl, literal, literalValue, object, reference } from "
 import { and, equals, not, or } from "../expression/logic.ts";
 import { abandon } from "../migration-error.ts";
 import type { InventorySummary } from "../project/inventory-summary.ts";
-import { localHost } from "../steps/step-keywords.ts";
+import { isLocalhost, localHost } from "../steps/step-keywords.ts";
 
 const splitTerms = (pattern: string): readonly string[] =>
   pattern.match(/(?:\{\{.*?\}\}|\[[^\]]*\]|[^:,\s])+/g) ?? [];
@@ -13,8 +13,6 @@ const toRegExp = (term: string): string =>
   term.startsWith("~")
     ? `^(?:${term.slice(1)})`
     : `^${escapeRegExp(term).replaceAll("\\*", ".*").replaceAll("\\?", ".")}$`;
-
-export const isLocalhost = (name: string): boolean => name === "localhost" || name === "127.0.0.1";
 
 const isWildcard = (term: string): boolean => /^~|[*?]/.test(term);
 

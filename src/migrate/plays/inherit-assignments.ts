@@ -3,9 +3,9 @@ import { type Expr, hcl, literal, literalValue } from "../expression/expr.ts";
 import { and, firstValid } from "../expression/logic.ts";
 import type { Assignment, Binding, Frame, Layer, Scope } from "../frame.ts";
 import type { Unit } from "../output/unit.ts";
+import { isLocalhost } from "../steps/step-keywords.ts";
 import { undefinedBinding, withFallback } from "../variables/binding.ts";
 import { exportBinding, inheritedLayers, rewrite } from "../variables/shared-values.ts";
-import { isLocalhost } from "./host-pattern.ts";
 
 /** Adds the assignments of the earlier plays to the body of a new play. */
 export function inheritAssignments(frame: Frame): void {

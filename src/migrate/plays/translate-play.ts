@@ -1,4 +1,5 @@
 /** @module Translates a play into a circuit or a procedure. */
+
 import { basename, dirname } from "node:path";
 import { type Expr, literal, literalValue, object, reference, template } from "../expression/expr.ts";
 import { createBody, enterFrame, type Frame, type PlayState, type Run } from "../frame.ts";
@@ -17,7 +18,7 @@ import {
 } from "../project/yaml-node.ts";
 import { addManualTask } from "../steps/add-member.ts";
 import { connectionVariables, overridesInventory, passwordVariables } from "../steps/login.ts";
-import { buildLogin, loginKeywords } from "../steps/step-keywords.ts";
+import { buildLogin, isLocalhost, loginKeywords } from "../steps/step-keywords.ts";
 import { loadSelectedVariables } from "../tasks/assignments.ts";
 import { announceImports, callRoleEntry } from "../tasks/call-role.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
@@ -30,7 +31,7 @@ import { convertString } from "../variables/convert-value.ts";
 import { withDependencies } from "../variables/role-layers.ts";
 import { createScope, getInput } from "../variables/variable-scope.ts";
 import { assertAssumptions } from "./assert-assumptions.ts";
-import { buildHosts, isLocalhost, listMatchingHosts } from "./host-pattern.ts";
+import { buildHosts, listMatchingHosts } from "./host-pattern.ts";
 import { inheritAssignments } from "./inherit-assignments.ts";
 
 /** The keywords that the tasks of a play inherit. */

@@ -40,8 +40,9 @@ export const flattenBlocks = (nodes: readonly YamlNode[]): readonly YamlNode[] =
 
 /** Returns the name of a task, or that of its module if it has none. */
 export function describeTask(node: YamlNode): string {
-  if (node.kind !== "map") return "task";
-  const name = getScalar(node.entries.get("name"));
+  // An entry of `roles` is a name, or has the key `role`.
+  if (node.kind !== "map") return String(getScalar(node) ?? "task");
+  const name = getScalar(node.entries.get("name") ?? node.entries.get("role"));
   if (name !== undefined && name !== null) return String(name).trim();
   const [module = "task", value] = [...node.entries].find(([key]) => !isKeyword(key)) ?? [];
   const file = /include|import/.test(module) ? getScalar(value) : undefined;

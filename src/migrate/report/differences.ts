@@ -2,6 +2,12 @@ import { moduleDifferences } from "../modules/module-differences.ts";
 
 /** The named differences that keywords and control flow cause, each with the explanation for the report. */
 const keywordDifferences = {
+  "kept-role":
+    "The role became an `ansible` step. It runs when its files or variables change, and not in every run. It shares no handlers, registered results or facts with other steps, and `-tags` selects it only as a whole.",
+  "fixed-file-list":
+    "The loop lists the files that `with_fileglob` matched during the migration. A file that you add later is ignored, unless you add it to the list or use the function `fileset`.",
+  "controller-path":
+    "`playbook_dir` or `role_path` became an absolute path on the machine that ran the migration. Replace it with a path that starts with `path.root` or `path.module`.",
   "marker-file":
     "A later task creates the path in `creates`. The command runs once if the path is missing, but not again if you delete the path.",
   "runs-once":

@@ -73,8 +73,17 @@ export function addAssertion(
   addMember(frame, member, getOwner(frame));
 }
 
-/** Adds the marker of a manual task, below its original text. */
-export function addManualTask(frame: Frame, task: YamlNode, reason: string): Member {
+/**
+ * Adds the marker of a manual task, below its original text.
+ *
+ * @param complete adds the task's keywords to the marker
+ */
+export function addManualTask(
+  frame: Frame,
+  task: YamlNode,
+  reason: string,
+  complete = (marker: Member) => marker,
+): Member {
   const comments = [` ${locate(task)}`, ...getOriginalText(task).map((line) => ` ${line}`)];
   frame.run.outcomes.record(task, getOwner(frame), "manual", reason);
   const marker = { ...createMember(frame, task, "manual", { reason: literal(reason) }), comments };
@@ -83,7 +92,7 @@ export function addManualTask(frame: Frame, task: YamlNode, reason: string): Mem
     const tags = buildTags(listTags([getEntries(task), ...frame.keywords]));
     if (tags && marker.type === "step") marker.options.set("tags", tags);
   });
-  const member = addMember(frame, marker, getOwner(frame));
+  const member = addMember(frame, complete(marker), getOwner(frame));
   for (const source of frame.notifiers ?? []) source.notify.add(member.name);
   return member;
 }

@@ -19,7 +19,7 @@ import { findKeyword, withVariables } from "../frame.ts";
 import { attempt, MigrationError } from "../migration-error.ts";
 import type { StepDraft } from "../modules/module-translator.ts";
 import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
-import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
+import { convertFlag, convertKeyword, testsCheckMode } from "../tasks/conditions.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions } from "../variables/convert-value.ts";
 import { isSecret } from "../variables/secret-values.ts";
@@ -117,7 +117,7 @@ export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft
     draft.kind === "template" || (draft.kind === "file" && draft.settings.content !== undefined);
   if (hasContent && (hidesLog || holdsSecret)) return withSecretContent(context, draft);
   if (hidesLog && !readKinds.has(draft.kind)) context.differ("visible-settings");
-  const environment = buildEnvironment(context);
+  const environment = buildEnvironment(frame, context.scope);
   const stored = listStoredSecrets(context, {
     ...draft,
     settings: { ...(draft.kind === "command" && { environment }), ...draft.settings },
@@ -147,7 +147,8 @@ export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft
     settings.stdin === undefined &&
     usesOutput(context) &&
     !context.isHandler &&
-    !context.inProcedure;
+    !context.inProcedure &&
+    !testsCheckMode(frame);
   const successCodes = isOwn ? listSuccessCodes(context) : undefined;
   const acceptsAll =
     isOwn &&

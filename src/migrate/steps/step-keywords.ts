@@ -2,8 +2,8 @@
 import { call, type Expr, index, literal, literalValue, object, template } from "../expression/expr.ts";
 import { firstValid } from "../expression/logic.ts";
 import { asString } from "../expression/parameter-types.ts";
-import { type Frame, findKeyword, type Layer } from "../frame.ts";
-import { abandon } from "../migration-error.ts";
+import { type Frame, findKeyword, type Layer, type Scope } from "../frame.ts";
+import { abandon, attempt } from "../migration-error.ts";
 import type { NestedBlock } from "../output/unit.ts";
 import { getScalar, listItems, type YamlNode } from "../project/yaml-node.ts";
 import { convertFlag, convertKeyword } from "../tasks/conditions.ts";
@@ -27,9 +27,16 @@ export function buildLogin(frame: Frame): readonly NestedBlock[] {
     [...passwordVariables.keys()].find((variable) => isSet(variable, [...frame.parameters, ...frame.vars]));
   if (unsupported)
     abandon(`The task runs with ${unsupported}. Set the connection in an ssh block or in run_on.`);
-  const settings = convertLogin(frame);
+  const settings = new Map(convertLogin(frame));
+  // Ansible's local connection ignores remote_user.
+  const { pattern } = frame.play;
+  const isLocalPlay =
+    isLocalhost(pattern) && !frame.run.inventory?.hosts.has(pattern) && !findKeyword(frame, "delegate_to");
+  if (isLocalPlay || attempt(() => buildDelegation(frame)) === localHost) settings.delete("user");
   return settings.size > 0 ? [{ type: "ssh", settings }] : [];
 }
+
+export const isLocalhost = (name: unknown): boolean => name === "localhost" || name === "127.0.0.1";
 
 export const localHost = object({ address: "localhost", transport: "local" });
 
@@ -40,7 +47,7 @@ export function buildDelegation(frame: Frame): Expr | undefined {
     abandon("Conn3x connects only through SSH, or to the controller itself.");
   const target = convertKeyword(frame, "delegate_to");
   const name = target && evaluateConstant(frame, target);
-  if (String(connection).endsWith("local") || name === "localhost" || name === "127.0.0.1") return localHost;
+  if (String(connection).endsWith("local") || isLocalhost(name)) return localHost;
   if (target === undefined || target.source === "host.name" || name === null) return undefined;
   const isUnlisted = typeof name === "string" && frame.run.inventory?.hosts.has(name) === false;
   if (isUnlisted) return object({ address: name });
@@ -61,7 +68,7 @@ export function buildDelegation(frame: Frame): Expr | undefined {
 }
 
 /** Returns the environment variables of a task and its parents. */
-export function buildEnvironment({ frame, scope }: TaskContext): Expr | undefined {
+export function buildEnvironment(frame: Frame, scope: Scope = createScope(frame, true)): Expr | undefined {
   const parts = frame.keywords.toReversed().flatMap((layer) => listItems(layer.get("environment")));
   const convert = (node: YamlNode) => requireValue(scope, node).value;
   const all = parts

@@ -22,6 +22,7 @@ import { parseRoleEntry } from "../project/role-entry.ts";
 import { parseTask } from "../project/task.ts";
 import { getEntries, getScalar, type YamlNode } from "../project/yaml-node.ts";
 import { addManualTask, addMember } from "../steps/add-member.ts";
+import { copyKeywords, enterManualTask } from "../steps/copy-keywords.ts";
 import { bind, bindOptional, isUndefined, undefinedBinding, valueOrNull } from "../variables/binding.ts";
 import { type Folder, findPath } from "../variables/controller-files.ts";
 import { convertValue } from "../variables/convert-value.ts";
@@ -29,9 +30,10 @@ import { mayHoldFloat } from "../variables/floats.ts";
 import { withDependencies } from "../variables/role-layers.ts";
 import { isSecret, usesVariables } from "../variables/secret-values.ts";
 import { createScope, getInput, lookupPlayDefault } from "../variables/variable-scope.ts";
-import { computeRunCondition, isNeverRun } from "./conditions.ts";
+import { computeRunCondition, isNeverRun, testsCheckMode } from "./conditions.ts";
 import { countTask } from "./count-task.ts";
 import { addRoleHandlers, describeValue, listHandlers, type TaskListTranslator } from "./handlers.ts";
+import { addKeptRole, isKeptRole } from "./keep-role.ts";
 import { getRoleModule, readEntry } from "./role-module.ts";
 import { buildTags, findOptInName, listTags } from "./tags.ts";
 
@@ -86,8 +88,9 @@ function addEntryLayer(
 export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListTranslator): void {
   const error = attempt(() => {
     const { name, keywords, parameters } = parseRoleEntry(node);
-    const role = outer.run.project.findRole(name, outer.play.play, outer.roles[0]);
-    const roleVars = withDependencies(outer, role).map(({ vars }) => vars);
+    const role = attempt(() => outer.run.project.findRole(name, outer.play.play, outer.roles[0]));
+    const roleVars =
+      role instanceof MigrationError ? [] : withDependencies(outer, role).map(({ vars }) => vars);
     const frame = {
       ...enterFrame(outer, keywords),
       parameters: addEntryLayer(outer.parameters, parameters),
@@ -96,7 +99,8 @@ export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListT
     };
     callRole(frame, { node, name, entry: "main", isPublic: false }, translate);
   });
-  if (error instanceof MigrationError) addManualTask(outer, node, error.message);
+  if (error instanceof MigrationError)
+    addManualTask(outer, node, error.message, (marker) => copyKeywords(enterManualTask(outer, node), marker));
 }
 
 /** Like {@link skipRepeatedCall}, for an include. Only other includes count as its duplicates. */
@@ -153,11 +157,18 @@ function skipRepeatedCall(caller: Frame, role: Role, call: RoleCall): Frame | un
 export function callRole(outer: Frame, call: RoleCall, translate: TaskListTranslator): void {
   const { run, play, body } = outer;
   countTask(outer, call.node, outer.depth > 20);
-  const role = run.project.findRole(call.name, play.play, outer.roles[0]);
+  const isKept = isKeptRole(outer, call.name);
+  const role = attempt(() => run.project.findRole(call.name, play.play, outer.roles[0]));
+  if (role instanceof MigrationError) {
+    if (!isKept) throw role;
+    if (!isNeverRun(outer, undefined)) addKeptRole(outer, undefined, call);
+    return;
+  }
   if (outer.depth > 20) abandon(`The role ${role.name} depends on itself.`);
   const caller = isNeverRun(outer, undefined) ? undefined : skipRepeatedCall(outer, role, call);
   if (caller === undefined) return;
   if (call.isPublic && !play.roles.includes(role)) play.roles.unshift(...withDependencies(outer, role));
+  if (isKept) return void addKeptRole(caller, role, call);
   const frame: Frame = {
     ...caller,
     roles: [role, ...caller.roles],
@@ -186,6 +197,7 @@ function findObstacle(frame: Frame): string | undefined {
   if (guard instanceof MigrationError) return "Its condition has no translation.";
   if (dependsOnChange(guard) || frame.body.unit.dependsOnSteps(guard))
     return "Its condition uses the result of a task.";
+  if (testsCheckMode(frame)) return "Its condition tests check mode.";
   return findOptInName(frame) ? "It has the tag never." : undefined;
 }
 

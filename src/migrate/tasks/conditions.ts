@@ -3,9 +3,10 @@
 import { type Expr, literal, literalValue, object, reference } from "../expression/expr.ts";
 import { and, not } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
-import { type Frame, findKeyword } from "../frame.ts";
+import { type Frame, findKeyword, withVariables } from "../frame.ts";
 import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import type { YamlNode } from "../project/yaml-node.ts";
+import { bind } from "../variables/binding.ts";
 import { evaluateConstant } from "../variables/constant-values.ts";
 import { convertConditions, requireValue } from "../variables/convert-value.ts";
 import { createScope } from "../variables/variable-scope.ts";
@@ -51,6 +52,13 @@ export function isNeverRun(frame: Frame, loopVariable: string | undefined): bool
     return !(value instanceof MigrationError) && literalValue(value) === false;
   });
 }
+
+/** Checks whether the condition of a task depends on `ansible_check_mode`, so that a plan must not run the task. */
+export const testsCheckMode = (frame: Frame): boolean =>
+  frame.testsCheckMode === true ||
+  (frame.conditions.some(isNode) &&
+    computeRunCondition(frame).source !==
+      computeRunCondition(withVariables(frame, { ansible_check_mode: bind(literal(true)) })).source);
 
 /** Returns the value of a keyword that the task or one of its parents sets. */
 export function convertKeyword(frame: Frame, name: string): Expr | undefined {

@@ -106,9 +106,11 @@ export function expandLoop(frame: Frame, task: Task): LoopFrames | undefined {
     return {
       ...inner,
       parameters: [...inner.parameters, extended],
-      differences: control.has("pause")
-        ? [...frame.differences, ["ignored-keyword", "It is loop_control.pause."]]
-        : frame.differences,
+      differences: [
+        ...frame.differences,
+        ...(control.has("pause") ? [["ignored-keyword", "It is loop_control.pause."] as const] : []),
+        ...(keyword === "with_fileglob" ? [["fixed-file-list"] as const] : []),
+      ],
     };
   };
   const { items } = loop;

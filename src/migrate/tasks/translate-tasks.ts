@@ -26,6 +26,7 @@ import {
   notifyHandlers,
   resolveNotifications,
 } from "../steps/add-member.ts";
+import { copyKeywords, enterManualTask } from "../steps/copy-keywords.ts";
 import { getResultName, listUsedResults } from "../steps/results.ts";
 import { translateModuleTask } from "../steps/translate-module-task.ts";
 import { bind, undefinedBinding } from "../variables/binding.ts";
@@ -40,6 +41,7 @@ import {
   convertFlag,
   isNeverRun,
   skippedResult,
+  testsCheckMode,
 } from "./conditions.ts";
 import { countTask } from "./count-task.ts";
 import { describeValue, flushHandlers } from "./handlers.ts";
@@ -76,10 +78,16 @@ export function translateTasks(frame: Frame, nodes: readonly YamlNode[]): void {
 }
 
 function abandonTask(frame: Frame, node: YamlNode, reason: string): void {
-  const member = addManualTask(frame, node, reason);
+  const task = attempt(() => parseTask(node));
+  const inner = enterManualTask(frame, node);
+  // The marker has no loop, so no keyword can use an item.
+  const items = task instanceof MigrationError || !findLoopKeyword(task) ? [] : [getLoopVariable(task)];
+  const parameters = [rejectVariables(items, () => ""), ...inner.parameters];
+  const member = addManualTask(frame, node, reason, (marker) =>
+    copyKeywords({ ...inner, parameters }, marker),
+  );
   for (const part of markTasks(frame, [node], "manual", `It is part of the manual task at ${locate(node)}.`))
     frame.body.facts.unshift(assignManualValues(frame, part, member));
-  const task = attempt(() => parseTask(node));
   if (task instanceof MigrationError) return;
   attempt(() =>
     notifyHandlers(
@@ -252,6 +260,7 @@ function enterInclude(frame: Frame, task: Task, outer: Frame, ignoresLoop: boole
       vars: isStatic ? one.vars : outer.vars,
       parameters: isStatic ? one.parameters : [getEntries(task.keywords.get("vars")), ...one.parameters],
       conditions: isStatic ? one.conditions : [computeNamedRunCondition(one, nameTask(task.node))],
+      testsCheckMode: isStatic ? one.testsCheckMode === true : testsCheckMode(one),
       keywords: [own, ...outer.keywords],
       differences:
         one.loop === outer.loop

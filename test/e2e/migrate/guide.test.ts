@@ -4,7 +4,7 @@
  */
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findTestProgram } from "../../engines/programs.ts";
 import { followPage } from "../../integration/cli/follow-page.ts";
@@ -13,7 +13,7 @@ import { type Snapshot, takeSnapshot } from "../../stories/oracle/snapshot.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { run } from "../../support/lab/run.ts";
-import { conn3x } from "../conn3x.ts";
+import { conn3xWithEnvironment } from "../conn3x.ts";
 
 const ansiblePlaybook = findTestProgram("ansible-playbook");
 
@@ -65,11 +65,24 @@ describeLab("the guide for Ansible users", { timeout: 600_000 }, () => {
         return stdout;
       }
       async function runConn3x(args: readonly string[]): Promise<string> {
-        const { status, output } = await conn3x(directory, ...args);
+        const Path = [dirname(ansiblePlaybook!), process.env.PATH].join(delimiter);
+        const environment = { PATH: Path, ANSIBLE_HOME: join(home, ".ansible"), ANSIBLE_PIPELINING: "1" };
+        const { status, output } = await conn3xWithEnvironment(directory, args, environment);
         expect(status, output).toBe(0);
         // These are the settings that a user has in ~/.ssh.
         if (args[0] === "migrate")
-          writeFileSync(join(directory, "conn3x/login.tf"), `provider "conn3x" {\nssh {\n${ssh}\n}\n}\n`);
+          writeFileSync(
+            join(directory, args.at(-1)!, "login.tf"),
+            `provider "conn3x" {\nssh {\n${ssh}\n}\n}\n`,
+          );
+        // The kept role runs its command again, as any run of Ansible does.
+        if (args.join(" ").startsWith("-chdir=kept apply")) {
+          const { snapshot, history } = await inspectHost();
+          const log = "/var/log/shop-installed";
+          expect({ ...snapshot, [log]: 0 }).toEqual({ ...afterAnsible!.snapshot, [log]: 0 });
+          expect(history).toContain(afterAnsible!.history.replace(/.*\n/, ""));
+          await host.must(`sed -i 1!d ${log}`);
+        }
         return output;
       }
       const inspectHost = async () => ({

@@ -855,7 +855,7 @@ async function migrateSite(files: Readonly<Record<string, string>>) {
   const rows = [...read("MIGRATION.md").matchAll(/^\| \S+:\d+ \| (.*?) \|(.*)/gm)];
   const listTasks = (text: string) =>
     rows.filter(([, , rest]) => rest!.includes(text)).map(([, name]) => name);
-  return { read, listTasks };
+  return { run, read, listTasks };
 }
 
 test("names the differences in key order, flattening and tags, and the handler that hides another", async () => {
@@ -953,4 +953,103 @@ test("makes a task manual if it uses the variable of a role that only some hosts
 `,
   });
   expect(listTasks("manual")).toEqual(["after"]);
+});
+
+test("a manual step keeps the keywords of its task and its block, or fails validation without them", async () => {
+  const { read, run } = await migrateSite({
+    hosts: "a stage=test\nb stage=live\n",
+    "site.yml": `
+- hosts: all
+  tasks:
+    - when: stage == 'test'
+      become: true
+      become_user: postgres
+      environment: { PGPORT: "5433" }
+      block:
+        - { name: wipe, acme.db.wipe: {}, delegate_to: b, run_once: true }
+        - { name: each, acme.db.drop: {}, loop: [1, 2], when: item > 1 }
+`,
+  });
+  const [, wipe, each] = read("main.circuit.hcl").replace(/#.*/g, "").replace(/\s+/g, " ").split(' step "');
+  for (const text of ['== "test"', 'become_user = "postgres"', 'PGPORT = "5433"'])
+    for (const step of [wipe, each]) expect(step).toContain(text);
+  expect(wipe).toContain('run_once = true run_on = "b"');
+  expect(each).toContain("local.manual_each_when");
+  const { diagnostics } = JSON.parse((await run("-chdir=conn3x", "validate", "-json")).stdout);
+  expect(new Set(diagnostics.map(({ code }: { code: string }) => code))).toEqual(new Set(["manual-task"]));
+});
+
+test("a command that check mode skips does not run in the plan", async () => {
+  const read = (name: string) =>
+    `{ name: ${name}, command: /bin/${name}, changed_when: false, register: ${name}`;
+  const use = (name: string) => `{ copy: { dest: /${name}, content: "{{ ${name}.stdout }}" } }`;
+  const { listTasks } = await migrateSite({
+    "included.yml": `- ${read("included")} }\n- ${use("included")}\n`,
+    "roles/one/tasks/main.yml": `- ${read("inrole")} }\n- ${use("inrole")}\n`,
+    "site.yml": `
+- hosts: all
+  vars: { dry: "{{ ansible_check_mode }}" }
+  roles: [{ role: one, when: not ansible_check_mode }]
+  tasks:
+    - ${read("plain")} }
+    - ${read("direct")}, when: not ansible_check_mode }
+    - ${read("indirect")}, when: not dry }
+    - { include_tasks: included.yml, when: not ansible_check_mode }
+${["plain", "direct", "indirect"].map((name) => `    - ${use(name)}`).join("\n")}
+`,
+  });
+  expect(listTasks("runs-in-plan")).toEqual(["plain"]);
+  expect(listTasks("runs-once").toSorted()).toEqual(["direct", "included", "indirect", "inrole"]);
+});
+
+test("reports a list of files and a path that the migration has fixed", async () => {
+  const { listTasks } = await migrateSite({
+    "files/a.conf": "",
+    "site.yml": `
+- hosts: all
+  tasks:
+    - { name: glob, copy: { src: "{{ item }}", dest: /etc/ }, with_fileglob: "*.conf" }
+    - { name: path, command: "{{ playbook_dir }}/build", delegate_to: localhost }
+    - { name: source, copy: { src: "{{ playbook_dir }}/files/a.conf", dest: /b } }
+`,
+  });
+  expect([listTasks("fixed-file-list"), listTasks("controller-path")]).toEqual([["glob"], ["path"]]);
+});
+
+test("a step on the controller does not log in as remote_user", async () => {
+  const task = (name: string) => `{ shell: "touch ${join(workspace, name)}", delegate_to: localhost }`;
+  const { run } = await migrateSite({
+    hosts: "a ansible_host=127.0.0.1 ansible_port=1\n",
+    "roles/one/tasks/main.yml": `- ${task("from-role")}\n`,
+    "site.yml": `
+- { hosts: all, remote_user: nobody, roles: [one], tasks: [${task("from-play")}] }
+- { hosts: localhost, remote_user: nobody, tasks: [{ shell: "true" }] }
+`,
+  });
+  const { status, stdout, stderr } = await run("-chdir=conn3x", "apply", "-auto-approve");
+  expect(status, stdout + stderr).toBe(0);
+  expect(["from-role", "from-play"].filter((name) => !existsSync(join(workspace, name)))).toEqual([]);
+});
+
+test("suggests -keep-roles, which turns a role into an ansible step with the play's variables", async () => {
+  const { run, read, cwd } = createProject({
+    "roles/odd/tasks/main.yml": "- acme.tools.copy: { dest: '{{ path }}' }\n",
+    "roles/odd/vars/main.yml": "own: 1\n",
+    "site.yml": `
+- hosts: all
+  vars: { path: /a, own: 2 }
+  roles:
+    - { role: odd, become: true, tags: [odd], when: "inventory_hostname != 'a'" }
+    - acme.installed
+`,
+  });
+  await run("migrate", "ansible", "site.yml");
+  expect(read("MIGRATION.md")).toContain("run the migration with -keep-roles odd.");
+  rmSync(join(cwd, "conn3x"), { recursive: true });
+  expect((await run("migrate", "ansible", "site.yml", "-keep-roles", "odd,acme.installed")).status).toBe(0);
+  const circuit = read("main.circuit.hcl").replace(/\s+/g, " ");
+  expect(circuit).toMatch(
+    /when = host.name != "a" ansible { role = "..\/roles\/odd" vars = { path = \S+ } }/,
+  );
+  expect(circuit).toContain('ansible { role = "acme.installed"');
 });

@@ -27,6 +27,7 @@ async function translate(tasks: readonly string[]) {
     path,
     out,
     plays: "circuits",
+    keptRoles: [],
     evaluate: createHclEvaluator(),
     validate: validateOutput,
   });
