@@ -129,7 +129,7 @@ describeLab("kinds", () => {
       const first = await made("directory", settings);
       await host().must("cd /srv/dir && mv in moved && ln -s moved in");
       const unseen = await driver("directory").apply(first, undefined);
-      expect(problem(unseen)).toContain("was kept");
+      expect(problem(unseen)).toContain("still had other content");
       const seen = await driver("directory").read(first);
       expect(toPlain(seen.state)).toBeNull();
       expect(problem(await apply("directory", settings))).toContain("is a symbolic link");

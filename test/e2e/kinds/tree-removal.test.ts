@@ -10,7 +10,7 @@ describeLab("removal of a tree", () => {
   const { sh, settled, remove } = setUpSoftwareTests();
 
   test.each([
-    { on_remove: null, left: "edited", message: /was kept/ },
+    { on_remove: null, left: "edited", message: /copied still had other content/ },
     { on_remove: "delete", left: "", message: /^$/ },
   ])("on_remove = $on_remove leaves the modified files '$left'", async ({ on_remove, left, message }) => {
     const source = mkdtempSync(join(tmpdir(), "conn3x-tree-"));

@@ -140,7 +140,7 @@ chmod +x /usr/local/bin/sync`);
   });
 
   test.each([
-    { on_remove: null, left: "edited", message: /was kept/ },
+    { on_remove: null, left: "edited", message: /still had other content/ },
     { on_remove: "delete", left: "", message: /^$/ },
   ])("a removal with on_remove = $on_remove leaves the modified files '$left'", async (row) => {
     await sh(

@@ -269,7 +269,7 @@ git config filter.spy.clean 'sh /srv/spy'; echo '* filter=spy' >.git/info/attrib
   const keepsCheckout = async ([, prepare]: readonly [string, string]) => {
     const { stored, run } = await checkOut();
     await run(prepare);
-    expect(await remove("git", stored)).toContain("was kept");
+    expect(await remove("git", stored)).toContain("still had other content");
     await run("test -d .git");
   };
 

@@ -111,7 +111,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     await converge("git", { ...code, drift: { mode: "warn" } }, stored);
     expect(await fails("git", code, stored)).toMatch(/hotfix\s+This commit was made on the host/);
     const reverted = await converge("git", { ...code, local_changes: "discard" }, stored);
-    expect(await remove("git", reverted)).toContain("was kept");
+    expect(await remove("git", reverted)).toContain("still had other content");
     expect(await sh("cat /opt/edited/version /opt/edited/untracked")).toBe("3\nmine");
   });
 
@@ -123,7 +123,7 @@ for n in 1 2 3; do echo $n >version; git add .; git commit -qm $n; git tag -am $
     const stored = await made("git", code);
     await commit(code.path, "hotfix");
     await sh("git -C /opt/tagged tag hotfix");
-    expect(await remove("git", await converge("git", code, stored))).toContain("was kept");
+    expect(await remove("git", await converge("git", code, stored))).toContain("still had other content");
     expect(await sh("git -C /opt/tagged show hotfix:version")).toBe("hotfix");
   });
 

@@ -49,7 +49,7 @@ git add .; git commit -qm 1; tar -cf /srv/app.tar --mtime=2020-01-01 etc other`)
       await sh(`echo mine >>${file}`);
       await commit("sed -i s/b=1/b=2/ etc/*");
       expect(await fails("git", code, stored)).toContain("app 1.conf");
-      expect(await remove("git", stored)).toContain("was kept");
+      expect(await remove("git", stored)).toContain("still had other content");
       expect(await read()).toBe("a=2 b=1 mine");
     },
   );

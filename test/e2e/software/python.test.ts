@@ -82,7 +82,7 @@ printf '%s\\r\\n' '-r lists/base.txt # shared' '--constraint=/srv/pins.txt' '# -
     const fourth = await converge("python_environment", fromFile, third);
     expect(await sh("/opt/venv/bin/python -Bm shop_lib")).toBe("1.0");
     await sh("cd /opt/venv; su plain -c 'mkdir share; touch bin/serve lib/app.py share/data .gitignore'");
-    expect(await remove("python_environment", fourth)).toContain("was kept");
+    expect(await remove("python_environment", fourth)).toContain("still had other content");
     expect(await sh("cd /opt/venv; echo .[!.]* * */*")).toBe(
       ".gitignore bin lib notes share bin/serve lib/app.py share/data",
     );

@@ -315,7 +315,7 @@ describeLab("storage kinds", () => {
       );
       const grown = await settled("lvm", larger, made);
       expect(await sizes()).toBe("all 188.00m half 400.00m odd 12.00m\n");
-      expect(problem(await driver("lvm").apply(grown, undefined))).toContain("was kept");
+      expect(problem(await driver("lvm").apply(grown, undefined))).toContain("still had other content");
       expect(await sizes()).toBe("all 188.00m\n");
     });
 
