@@ -52,7 +52,7 @@ export { getResourceIdentity } from "./import/resource-identity.ts";
 export { formatIdentityImportId, parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
-export { outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";
+export { isStateVersionError, upgradeState } from "./stored/upgrade-state.ts";
 
 // The checks of a whole plan.
 export { type Change, mergeRealNames } from "./review/change.ts";

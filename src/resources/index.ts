@@ -110,12 +110,16 @@ function withIdSensitivity<K extends Kind>(kind: K): K {
 const addVerification = (kind: Kind): Kind =>
   kind.role === "action" ? withVerification(kind, [waitForActionKind, commandActionKind]) : kind;
 
-/** Development builds wrote the schema versions 0 and 1. No kind upgrades them, so their states are refused. */
-const firstReleasedVersion = 2;
+/**
+ * The schema version of all built-in kinds. They share one, because they also share blocks, the format of their private
+ * data and their records on hosts. Raise it with the first change to any of these after a release, so that earlier
+ * releases refuse the state instead of dropping what they do not know.
+ */
+const stateVersion = 3;
 
-const withReleasedVersion = (kind: Kind): Kind => ({
+const withStateVersion = (kind: Kind): Kind => ({
   ...kind,
-  schema: { ...kind.schema, version: Math.max(kind.schema.version, firstReleasedVersion) },
+  schema: { ...kind.schema, version: stateVersion },
 });
 
 /**
@@ -240,9 +244,7 @@ export const findCategory = (type: string): string | undefined =>
 
 const registered = new LazyMap<string, Kind>();
 for (const [name, getKind] of Object.values(categories).flatMap((members) => Object.entries(members)))
-  registered.define(`conn3x_${name}`, () =>
-    withReleasedVersion(withIdSensitivity(addVerification(getKind()))),
-  );
+  registered.define(`conn3x_${name}`, () => withStateVersion(withIdSensitivity(addVerification(getKind()))));
 
 /** All built-in and plug-in resource types, keyed by type name (such as `conn3x_file`). */
 export const kinds: ReadonlyMap<string, Kind> = registered;

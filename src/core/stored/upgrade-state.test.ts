@@ -5,7 +5,7 @@ import { isFromPlugin, kinds } from "../../resources/index.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { createStateUpgrader } from "./state-upgrader.ts";
-import { outdatedStateError, upgradeState } from "./upgrade-state.ts";
+import { upgradeState } from "./upgrade-state.ts";
 
 const upgraded = (type: string, stored: object) => {
   const { schema } = kinds.get(type)!;
@@ -16,7 +16,7 @@ const upgraded = (type: string, stored: object) => {
 test.each([0, 1])("refuses schema version %i of every built-in kind", (version) => {
   for (const kind of [...kinds.values()].filter((one) => !isFromPlugin(one)))
     expect(upgradeState(kind.type, kind.schema, version, "{}")).toEqual({
-      diagnostics: [outdatedStateError],
+      diagnostics: [expect.objectContaining({ code: "outdated-state" })],
     });
 });
 

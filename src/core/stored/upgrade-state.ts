@@ -18,9 +18,13 @@ import { findBlockError } from "../validate/validate-values.ts";
 
 type StoredObjectUpgradeResult = { readonly value?: Value; readonly diagnostics: readonly Diagnostic[] };
 
+/** Development builds wrote the schema versions 0 and 1. */
+const oldestReadableVersion = 2;
+
 /**
- * Upgrades a resource's state to the current schema. Another schema version is an error.
- * New settings become null, and removed settings are dropped.
+ * Upgrades a resource's state to the current schema. A later version of a built-in kind only adds attributes and blocks
+ * (docs/compatibility.md), so one migration serves all versions: a missing setting becomes null, which means its
+ * default. Settings that a plug-in has removed are dropped.
  * @param version the schema version recorded in the state
  * @param text the resource's state as JSON
  */
@@ -30,13 +34,8 @@ export function upgradeState(
   version: number,
   text: string,
 ): StoredObjectUpgradeResult {
-  if (version > schema.version) {
-    return invalidObjectResult(
-      type,
-      `It was written by a newer version of Conn3x (schema version ${version}; this version supports up to ${schema.version}). Upgrade Conn3x.`,
-    );
-  }
-  if (version < schema.version) return { diagnostics: [outdatedStateError] };
+  if (version > schema.version) return { diagnostics: [newerStateError] };
+  if (version < Math.min(schema.version, oldestReadableVersion)) return { diagnostics: [outdatedStateError] };
   let json: Json;
   try {
     json = parseRetainedJson(text);
@@ -48,14 +47,23 @@ export function upgradeState(
   return decodeStoredObject(type, schema, json);
 }
 
-/** The error is the same for all instances of a state, so that an engine can report it once. */
-export const outdatedStateError = errorDiagnostic(
+const newerStateError = errorDiagnostic(
+  "newer-state",
+  "State from a newer version of Conn3x",
+  "A newer version of Conn3x has written the state, and this version would lose the settings that it does not know. Upgrade Conn3x on this machine.",
+);
+
+const outdatedStateError = errorDiagnostic(
   "outdated-state",
   "Unsupported state from a development build",
   'The state was written by a development build of Conn3x, whose format this version cannot read. Remove the Conn3x resources from the state with "state rm", or start with an empty state. Their objects stay on the hosts. Then run "conn3x apply -adopt" to manage them again.',
 );
 
-/** Decodes and validates a stored object that already has the current schema version. */
+/** Checks whether an error is about the whole state. It is the same for all instances, so an engine can report it once. */
+export const isStateVersionError = (diagnostic: Diagnostic): boolean =>
+  diagnostic === newerStateError || diagnostic === outdatedStateError;
+
+/** Decodes and validates a stored object of a readable schema version. */
 function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): StoredObjectUpgradeResult {
   const read = fromJson(normalizeSettings(schema, current), schemaType(schema));
   if ("value" in read) return validateStoredObject(type, schema, read.value);

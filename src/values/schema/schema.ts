@@ -276,7 +276,7 @@ export interface ResourceSchema extends BlockSchema {
   readonly paths?: readonly string[];
   /** The checksum of the plugin program that declared the schema. A saved plan is valid only for that exact program. */
   readonly checksum?: string;
-  /** The version of the state format. Objects of an older version are refused. */
+  /** The version of the state format. Objects of an older version are upgraded, and those of a newer one are refused. */
   readonly version: number;
 }
 

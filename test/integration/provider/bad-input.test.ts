@@ -219,7 +219,7 @@ describe("a stored object", () => {
   };
 
   it("is rejected if it has a newer schema version, is malformed or has the wrong type", async () => {
-    expect(await upgrade(99, "{}")).toContain("newer version of Conn3x (schema version 99");
+    expect(await upgrade(99, "{}")).toContain("Upgrade Conn3x on this machine");
     expect(await upgrade(2, "{")).toContain("It is not valid JSON");
     expect(await upgrade(2, "[]")).toContain("It is not a JSON object");
     expect(await upgrade(2, '{"content": ["a"]}')).toContain("content");

@@ -177,6 +177,8 @@ export async function readPlanJson(
   const json = status === 0 ? parseJsonOutput(stdout, selectPlanFields(mode)) : undefined;
   if (hasSupportedFormatVersion(json)) return { json };
   const { product, path } = engine.program;
+  if (/schema version \d+ for conn3x_/.test(stripErrorFormatting(stderr).replace(/\s+/g, " ")))
+    return { problems: [stateUpgradeError(product)] };
   const how = status === 0 ? "did not print a plan in a supported format" : `exited with status ${status}`;
   return {
     problems: [
@@ -188,6 +190,14 @@ export async function readPlanJson(
     ],
   };
 }
+
+/** An engine upgrades only the targeted instances, and cannot print a plan whose state has others of an older version. */
+const stateUpgradeError = (product: string): Diagnostic =>
+  errorDiagnostic(
+    "state-upgrade-required",
+    "The state must be upgraded first",
+    `An earlier version of Conn3x has written the state, and ${product} cannot upgrade it in a run for only some hosts or steps, such as a batch of a rollout. Run "conn3x apply -refresh-only" once with the same engine and no selection. That changes nothing on the hosts. Then repeat this command.`,
+  );
 
 /** The properties of a plan that the engine's JSON output does not include. */
 export interface PlanMetadata {
