@@ -64,6 +64,10 @@ export const fixedSet = findTestFiles([
   "test/e2e/attacks/paths/users-directory",
   "test/e2e/attacks/validate",
 
+  // Upgrades
+  "test/integration/cli/frozen-releases",
+  "test/e2e/engines/frozen-releases",
+
   // Updates of dependencies
   "test/integration/cli/loaded-code",
   "test/integration/ssh/ssh2-patches",

@@ -1,0 +1,104 @@
+/**
+ * Continues the work of earlier releases on the hosts that they have left. In each, the handler `queue` is pending in the
+ * state, and a run was killed after it had repaired the file of the handler `shop`.
+ */
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { beforeAll, expect, test } from "vitest";
+import {
+  listFrozenReleases,
+  listPlannedChanges,
+  unpackRelease,
+} from "../../compatibility/frozen-releases.ts";
+import { prepareWebHost } from "../../compatibility/prepare-hosts.ts";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { conn3x } from "../conn3x.ts";
+
+/** The last development build with schema version 2. It kept the old versions of files in another format. */
+const developmentBuild = "968b6da04";
+
+const pendingChanges = [
+  'create conn3x_command_action.web__queue["web1"]',
+  'replace conn3x_command_action.web__shop["web1"]',
+  'update conn3x_file.web__shop["web1"]',
+];
+
+/** Removes the circuit whose host is not archived from the configuration and the state. */
+function removeDatabaseCircuit(directory: string): void {
+  rmSync(join(directory, "db.circuit.hcl"));
+  const file = join(directory, "terraform.tfstate");
+  const state = JSON.parse(readFileSync(file, "utf8"));
+  const resources = state.resources.filter(({ name }: { readonly name: string }) => !name.startsWith("db_"));
+  writeFileSync(file, JSON.stringify({ ...state, resources }));
+}
+
+describeLab.each(listFrozenReleases())("release %s", (release) => {
+  const lab = labHosts(1);
+  let directory: string;
+  const must = (script: string, input?: Buffer) => lab.hosts[0].must(script, input);
+  async function run(expectedStatus: number, ...args: readonly string[]): Promise<string> {
+    const { status, output } = await conn3x(directory, ...args);
+    expect(status, output).toBe(expectedStatus);
+    return output;
+  }
+
+  beforeAll(async () => {
+    const [host] = lab.hosts;
+    directory = unpackRelease(
+      release,
+      `HostName ${host.address}\n${readFileSync(lab.lab.sshConfigFile, "utf8")}`,
+    );
+    removeDatabaseCircuit(directory);
+    await prepareWebHost(host);
+    await must("tar -xzpf - -C /", readFileSync(join(directory, "web1.tar.gz")));
+    await host.reboot();
+    return () => rmSync(directory, { recursive: true, force: true });
+  });
+
+  const plan = async (...args: readonly string[]) =>
+    listPlannedChanges(await run(0, "plan", "-json", ...args));
+
+  test("the embedded engine plans only the two pending handlers", async () => {
+    expect(await plan()).toEqual(pendingChanges);
+  });
+
+  for (const { name, program } of findEngines())
+    test(`${name} plans only the two pending handlers`, async () => {
+      expect(await plan(`-engine=${program}`)).toEqual(pendingChanges);
+    });
+
+  test.runIf(release === developmentBuild)(
+    "a partial run of OpenTofu advises a refresh, which upgrades the state",
+    async () => {
+      const engine = `-engine=${findEngines()[0]!.program}`;
+      expect(await run(1, "plan", engine, "-step=shop")).toContain("The state must be upgraded first");
+      await run(0, "apply", "-refresh-only", "-auto-approve", engine);
+      await run(0, "plan", engine, "-step=shop");
+      expect(await plan()).toEqual(pendingChanges);
+    },
+  );
+
+  test.skipIf(release === developmentBuild)(
+    "a failed handler restores the file that the release has saved",
+    async () => {
+      await must("echo false >/run/hook");
+      await run(1, "apply", "-auto-approve");
+      expect(await must("cat /srv/shop/etc/shop.conf")).toBe("edited\n");
+    },
+  );
+
+  test("an apply runs only the pending handlers", async () => {
+    await must("echo true >/run/hook; : >/run/actions");
+    await run(0, "apply", "-auto-approve");
+    expect(await must("cat /run/actions")).toBe("shop\nqueue\n");
+    await run(0, "plan", "-detailed-exitcode");
+  });
+
+  test("a destroy removes the objects and the records that the release has created", async () => {
+    await run(0, "destroy", "-auto-approve");
+    expect(
+      await must("find /srv/shop /etc/cron.d/cleanup /var/lib/conn3x* ! -type d 2>/dev/null; true"),
+    ).toBe("");
+  });
+});
