@@ -333,7 +333,7 @@ export {
 } from "./reads/define-read.ts";
 export { defineRecordsQuery } from "./reads/records-query.ts";
 
-export { includesKey } from "../../model/key.ts";
+export { containsKey, includesKey } from "../../model/key.ts";
 export { allAccounts, availablePackages, reachAccount, reachConfiguration, reachPackages } from "./reach.ts";
 export { claimWritingGroup, needTrustedPath } from "./paths/need-trusted-path.ts";
 export { needUserAndHome } from "./accounts/settings.ts";
@@ -373,5 +373,6 @@ export {
   type RuleMatchSettings,
   withPositions,
 } from "./firewall/rule.ts";
+export { mayBlockPort, storedRulesFiles } from "./firewall/stored-rules.ts";
 export type { RoleRequest, RoleResult } from "../../host/shell/role-request.ts";
 export { describeRoleFailure, parseRoleResult } from "./ansible-role.ts";

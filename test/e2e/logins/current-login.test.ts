@@ -80,6 +80,18 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     expect(await planProblems(kind, settings)).toEqual([]);
   });
 
+  test.each([
+    ["policy accept;", []],
+    ["policy drop;\ntcp dport 22 accept", []],
+    ["policy drop;\n# tcp dport 22 accept", [lockout]],
+  ])("a plan that starts nftables checks the stored rules %j", async (rules, expected) => {
+    await sh(`command -v nft || apt-get install -y --no-install-recommends nftables
+echo 'table inet filter { chain input { type filter hook input priority 0; ${rules}
+}; }' >/etc/nftables.conf; nft -cf /etc/nftables.conf`);
+    expect(await planProblems("service", { name: "nftables", running: true })).toMatchObject(expected);
+    expect(await planProblems("service", { name: "nftables", running: false })).toEqual([]);
+  });
+
   test("a plan warns about a tree that makes root the owner of .ssh", async () => {
     const source = mkdtempSync(join(tmpdir(), "dotfiles-"));
     onTestFinished(() => rmSync(source, { recursive: true }));

@@ -2,7 +2,7 @@
  * @module Guards the files that take effect at the next boot or reload, and that no program can validate completely. The
  * plan warns about changes to them, but an apply cannot test them.
  */
-import { parseConnection, script } from "../../framework/index.ts";
+import { mayBlockPort, parseConnection, script, storedRulesFiles } from "../../framework/index.ts";
 import { type Guard, hasChanged } from "./guard.ts";
 
 /** Matches comments, empty lines, and the settings of GRUB that only affect how its menu is shown. */
@@ -59,28 +59,7 @@ const dropbearGuard = watchFiles(
   ["/etc/dropbear", "/etc/default/dropbear", "/etc/conf.d/dropbear"],
 );
 
-const rulesetFiles = [
-  "/etc/nftables.conf",
-  "/etc/sysconfig/nftables.conf",
-  "/etc/iptables/rules.v4",
-  "/etc/iptables/rules.v6",
-  "/etc/sysconfig/iptables",
-];
-
-/** Matches a rule that is limited to invalid packets, to another protocol, or to a list of single ports. */
-const limitedRule =
-  /state invalid |(?<!! )(?:-p |^\s*)(?:udp|icmp)|(?<!! --)dports? (?:\d+(?:,\d+)*|\{[\d, ]+\}) /i;
-
-/** Checks whether firewall rules drop packets without accepting the SSH port first. The check is approximate. */
-function mayBlockPort(rules: readonly string[], port: number): boolean {
-  const names = new RegExp(`dports?\\b.*\\b(?:${port}${port === 22 ? "|ssh" : ""})\\b`);
-  const denies = (line: string) =>
-    !/hook forward|FORWARD/.test(line) &&
-    line.split(";").some((rule) => /\b(?:drop|reject)\b/i.test(rule) && !limitedRule.test(rule));
-  const decisive = rules.find((rule) => names.test(rule));
-  if (decisive === undefined) return rules.some(denies);
-  return !/\baccept\b/i.test(decisive) || /\bsaddr\b|\biif|\s-[si]\s/.test(decisive);
-}
+const rulesetFiles = [...storedRulesFiles.keys()];
 
 const firewallGuard: Guard = {
   subject: "the stored firewall rules",

@@ -1,4 +1,4 @@
-/** @module Reads the properties of a service that only its error messages need. */
+/** @module Reads the properties of a service that only its errors and warnings need. */
 
 import {
   type CommandResponse,
@@ -12,6 +12,7 @@ import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";
 import { isDown } from "./start-failure-reason.ts";
+import { parseStoredRules, queryStoredRules, storedRulesSection } from "./stored-rules.ts";
 import { probeInScope } from "./user-scope.ts";
 
 interface ErrorDetailsRequest {
@@ -24,7 +25,7 @@ interface ErrorDetailsRequest {
 /**
  * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
  * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before an alias is disabled or
- * masked, it checks whether the alias is a link in `/etc`.
+ * masked, it checks whether the alias is a link in `/etc`. Before a firewall is started, it reads the stored rules.
  */
 export const errorDetails = {
   buildProbe: (request: ErrorDetailsRequest) => probeInScope(request.facts.user, selectProbe(request)),
@@ -36,6 +37,8 @@ export const errorDetails = {
     readonly facts: ServiceFacts;
   }): ServiceFacts {
     const text = response.stdout.toString("utf8");
+    if (text.includes(storedRulesSection))
+      return { ...facts, storedRules: parseStoredRules(response.stdout) };
     // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
     if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
     if (text.startsWith("alias\n")) return { ...facts, isLocalAlias: true };
@@ -51,6 +54,8 @@ function selectProbe({ facts, settings, purpose }: ErrorDetailsRequest): Probe |
     return script && { type: "script", script, hidesResponse: true };
   }
   if (!isPlanRead(purpose) && purpose !== "act") return undefined;
+  const rules = isPlanRead(purpose) && queryStoredRules(settings, facts);
+  if (rules) return rules;
   const disables = settings.enabled === false && enabled;
   const masks = settings.masked === true && !facts.masked;
   if ((disables || masks) && isAlias(settings.name, facts)) {

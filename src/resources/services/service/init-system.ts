@@ -69,6 +69,8 @@ export interface ServiceFacts {
    * the service stopped right after starting, to explain the failure.
    */
   readonly lastRun?: string;
+  /** The rules that a firewall service loads, by file. They are read only for a plan that starts or enables the service. */
+  readonly storedRules?: ReadonlyMap<string, readonly string[]>;
 }
 
 /** The facts that let a script skip queries. They were read immediately before the script runs. */

@@ -10,6 +10,7 @@ import {
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import type { DesiredServiceState } from "./operations.ts";
+import { warnOfStoredRules } from "./stored-rules.ts";
 
 const opensshServer = /^sshd?(?:\.service|\.socket)?$/;
 
@@ -39,8 +40,8 @@ const essentialServices = [
 ];
 
 /**
- * Warns about a possible lockout if a step stops, disables or masks a service that logins need. There is no warning if
- * Conn3x does not connect over SSH, or if the service is already stopped and disabled.
+ * Warns about a possible lockout if a step stops, disables or masks a service that logins need, or starts a firewall.
+ * There is no warning if Conn3x does not connect over SSH, or if the service is already in that state.
  */
 export function findServiceLockout(
   planned: DesiredServiceState,
@@ -48,7 +49,8 @@ export function findServiceLockout(
   context?: PlanContext,
 ): readonly Diagnostic[] {
   const service = essentialServices.find(({ pattern }) => pattern.test(facts.id ?? planned.name));
-  if (context?.login === undefined || service === undefined || facts.user) return [];
+  if (context?.login === undefined || facts.user) return [];
+  if (service === undefined) return warnOfStoredRules(planned, facts, context);
   const changes = {
     running: planned.running === false && facts.running,
     enabled: planned.enabled === false && facts.enabled,

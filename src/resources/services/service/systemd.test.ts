@@ -31,7 +31,7 @@ describe("restart", () => {
     writeFileSync(join(root, "shown"), shown.map((line) => `${line}\n`).join(""));
     const systemctl = `#!/bin/sh
 if [ "$1" != show ]; then
-  echo "$*" >>${root}/calls
+  printf '%s\\n' "$*" >>${root}/calls
   [ "$1" != ${failing} ] || exit 1
   exit 0
 fi

@@ -101,14 +101,17 @@ esac`;
     },
   );
 
-  test("queries systemd once while the main process is alive, and again after it exits", () => {
-    expect(runAction("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, queries: 1 });
-    const gone = `${up} MainPID=${spawnSync("true").pid}`;
-    expect(runAction("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({
-      status: 1,
-      queries: 2,
-    });
-  });
+  test.runIf(process.platform === "linux")(
+    "queries systemd once while the main process is alive, and again after it exits",
+    () => {
+      expect(runAction("restart", [`${up} MainPID=${process.pid}`])).toMatchObject({ status: 0, queries: 1 });
+      const gone = `${up} MainPID=${spawnSync("true").pid}`;
+      expect(runAction("restart", [gone, "Type=simple ActiveState=failed"])).toMatchObject({
+        status: 1,
+        queries: 2,
+      });
+    },
+  );
 
   test.each([
     ["fails", "Type=simple Result=exit-code ActiveState=failed SubState=failed"],
