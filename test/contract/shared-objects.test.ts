@@ -199,6 +199,17 @@ test("writes an adopted line again if the same run removed it for a step with an
 });
 
 test.each([
+  ["line", 'line = "a = 1"'],
+  ["ini", 'section = "s"\nkey = "a"\nvalue = "1"'],
+])("a file step replaces a %s step that has created the file", async (kind, settings) => {
+  await apply(step("a", kind, `path = "${at("f")}"\n${settings}\ncreate = true`));
+  await apply(file("b", "f"));
+  expect(readFileSync(at("f"), "utf8")).toBe("text");
+  await apply("");
+  expect(existsSync(at("f"))).toBe(false);
+});
+
+test.each([
   ["line", 'regexp = "^k="\nstate = "absent"', ""],
   ["replace", 'regexp = "k=1"\nreplacement = "k=2"', "k=2\n"],
 ])("repeats a later %s step after replace has written its text again", async (kind, settings, content) => {

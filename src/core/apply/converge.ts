@@ -3,7 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Claim } from "../../model/claim.ts";
 import { listDirectories, ownObject } from "../../model/created-keys.ts";
-import { getProperty, includesKey, type Key } from "../../model/key.ts";
+import { includesKey, type Key } from "../../model/key.ts";
 import type { FileWrites, ReadResult } from "../../resources/framework/fact-query.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import { withDefaults, withoutUndefined } from "../../resources/framework/hook-requests.ts";
@@ -206,16 +206,15 @@ const listKeptObjects = (work: DecodedStep): readonly Key[] =>
     : (work.request.kept ?? []);
 
 /**
- * Checks whether the step manages an entry, such as an authorized key, in a file that another change has already
- * edited during this run. That edit may have deleted the entry, so the step must be allowed to create it rather than
- * fail because there is nothing to adopt. The check also matches a few resource types that do not edit files, such as
- * `alternatives`.
+ * Checks whether the step writes a file, or an entry such as an authorized key in a file, that another change has
+ * already edited during this run. That edit may have deleted the entry or the emptied file, so the step must be allowed
+ * to create it rather than fail because there is nothing to adopt. The check also matches a few resource types that do
+ * not edit files, such as `alternatives`.
  */
 export function isPartOfChangedFile(work: DecodedStep): boolean {
   const key = work.kind.removal?.dataLoss ? undefined : lockKey(work, work.desired);
-  const isPart = (claim: Claim) =>
-    claim.role === "creates-if-missing" || (claim.edit && !getProperty(claim.key));
-  if (key === undefined || !work.listClaims().some(isPart)) return false;
+  const writesFile = ({ role, edit }: Claim) => role === "creates-if-missing" || edit !== undefined;
+  if (key === undefined || !work.listClaims().some(writesFile)) return false;
   return getHostRecord(work).instances.some(({ stage, prior, planned, kind }) => {
     const changed = stage === "applied" ? planned : stage === "deleted" ? prior : undefined;
     return changed !== undefined && lockKey({ ...work, kind }, plainObject(changed)) === key;
