@@ -35,6 +35,7 @@ export async function performRole(
   const message = hidesOutput && failure.task ? hiddenMessage : failure.message;
   const detail = [
     sanitizeText(describeRoleFailure({ ...failure, message })),
+    ...(failure.task === "Gathering Facts" ? [pythonAdvice] : []),
     ...(changed.length === 0 || request.forcesHandlers ? [] : [handlerAdvice]),
   ];
   throw new InstanceFailure(errorDiagnostic("ansible-role-failed", "Ansible role failed", detail.join("\n")));
@@ -42,6 +43,9 @@ export async function performRole(
 
 const hiddenMessage =
   "The message is hidden, because a setting of the step is sensitive. To see it, pass secrets in secret_vars.";
+
+const pythonAdvice =
+  "Ansible needs Python on the host. If it is missing, install python3 with a package step before this step.";
 
 const handlerAdvice =
   "Earlier tasks have changed the host, and the role's own handlers may not have run. The next run will not notify them again, so check the role's services. With force_handlers = true, they also run after a failure.";

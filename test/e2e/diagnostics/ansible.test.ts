@@ -16,7 +16,7 @@ describeLab("diagnostic codes of Ansible roles", () => {
     files: withTask("fail: { msg: refused }, when: ansible_check_mode"),
     earlier: 'role = "a"; check = true',
     settings: 'role = "a"; check = true',
-    detail: "refused",
+    detail: "To see its message",
   });
   triggers("ansible", "setting-changed-on-host", {
     files: withTask("debug: {}, changed_when: true"),

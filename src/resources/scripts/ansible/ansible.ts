@@ -178,7 +178,13 @@ function checkLogin({ context }: CheckRequest<AnsibleSettings, RoleFacts>): read
 
 function warnOfFailedCheck({ checked }: RoleFacts): readonly Diagnostic[] {
   if (checked?.failure === undefined) return [];
-  const detail = `${describeRoleFailure(checked.failure)}\nIf the role does not support check mode, remove check = true.`;
+  // A task's message may quote a sensitive variable, whose stored value is no longer known to be sensitive.
+  const { task, message } = checked.failure;
+  const failure = {
+    ...checked.failure,
+    message: task === undefined ? message : "To see its message, run the role with ansible-playbook --check.",
+  };
+  const detail = `${describeRoleFailure(failure)}\nIf the role does not support check mode, remove check = true.`;
   return [warningAt("check", "ansible-check-failed", "Failed to check the role for drift", detail)];
 }
 

@@ -342,7 +342,6 @@ describe("in a shell", () => {
         { unless: "exit 3", only_if: "(exit 4)" },
         { unless: 3, onlyIf: 4 },
       ],
-      ["treats a syntax error as a failure", { unless: "fi", only_if: "true" }, { unless: 2, onlyIf: 0 }],
       ["ignores the output of a guard", { unless: 'echo "conn3x-unless 7"' }, { unless: 0 }],
     ])("guards: %s", (_, settings, facts) => {
       expect(
@@ -351,6 +350,15 @@ describe("in a shell", () => {
           facts: {},
         }),
       ).toEqual(facts);
+    });
+
+    // The Bash 3.2 of macOS reports a syntax error with another exit status.
+    test.runIf(process.platform === "linux")("guards: treats a syntax error as a failure", () => {
+      const { stdout } = run(guardScript({ unless: "fi", only_if: "true" }));
+      expect(commandKind.read.followUp?.parse({ response: commandResponse(0, stdout), facts: {} })).toEqual({
+        unless: 2,
+        onlyIf: 0,
+      });
     });
 
     test("throws if the shell is killed before the guards finish", () => {
