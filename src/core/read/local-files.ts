@@ -18,6 +18,7 @@ import { getFields } from "../../values/nested-values.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { hashFile } from "./hash-file.ts";
+import { loadRunner } from "./query-role.ts";
 import { describeSourceError, type LocalTreeScans, scanDirectory } from "./scan-local-directory.ts";
 
 /** The local files of an object that refers to none. */
@@ -63,7 +64,7 @@ const volatileNames = [".git", "__pycache__", ".galaxy_install_info"];
 
 /** Combines the inputs into one tree. Their positions replace their paths, so that it is the same in every checkout. */
 async function scanInputs(type: InputType, value: string): Promise<LocalTree> {
-  const paths = await (await import("../../host/ansible/run-role.ts")).inputListers[type](value);
+  const paths = await (await loadRunner()).inputListers[type](value);
   if (typeof paths === "string") return { problem: paths };
   const entries = new Map<string, LocalEntry>();
   for (const [i, path] of paths.entries()) {

@@ -59,11 +59,11 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (kind.read.query.ownChannel !== undefined) return undefined;
   // Do not merge a sensitive step into a shared transaction, because the other steps' error messages could leak its
   // values.
-  const isMerged = kind.execution!.batch!.merge !== undefined;
-  if (isMerged && hasUndeclaredSecrets(kind.schema, request)) return undefined;
+  const isTransaction = kind.execution!.batch!.merge !== undefined;
+  if (isTransaction && hasUndeclaredSecrets(kind.schema, request)) return undefined;
   // A step that moves to another object must roll back the new one if it cannot remove the old one.
   const [oldId, newId] = [request.prior, request.planned].map((one) => getFields(one)?.get("id")?.data);
-  if (isMerged && oldId && oldId !== newId) return undefined;
+  if (isTransaction && oldId && oldId !== newId) return undefined;
   try {
     const step = decodeStep(context, kind, request);
     return hasMoved(step) || isOnlyRecorded(step) ? undefined : step;
