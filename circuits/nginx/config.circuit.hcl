@@ -116,7 +116,9 @@ ${local.reject_handshake~}
 %{endif~}
     access_log /var/log/nginx/${name}.access.log;
     client_max_body_size ${site.max_body_size};
+%{if local.directives["site ${name}"] != ""~}
     ${indent(4, local.directives["site ${name}"])}
+%{endif~}
 %{if site.root != null~}
     root "${site.root}";
     location ~ /\.(?!well-known/) {
