@@ -12,6 +12,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { rm, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { buildCli, buildProgram, buildProvider, bundleOptions } from "./bundle.mjs";
 import { buildFleetClient, buildWorker } from "./bundle-fleet.mjs";
@@ -49,7 +50,7 @@ const testing = {
   },
 };
 
-const root = new URL("..", import.meta.url).pathname;
+const root = fileURLToPath(new URL("..", import.meta.url));
 process.chdir(root);
 await rm("dist", { recursive: true, force: true });
 const provider = await recordPackages(() =>
@@ -101,7 +102,7 @@ async function buildLibraries() {
 
 /** Writes the type declarations of the libraries' exports and of every type that they reference. */
 async function emitTypes() {
-  const program = new URL("../node_modules/typescript/bin/tsc", import.meta.url).pathname;
+  const program = fileURLToPath(new URL("../node_modules/typescript/bin/tsc", import.meta.url));
   const child = spawn(process.execPath, [program, "-p", "scripts/types.json"], { stdio: "inherit" });
   const [status] = await once(child, "close");
   if (status !== 0) throw new Error("Failed to generate the type declarations of the libraries.");

@@ -1,10 +1,12 @@
 /** `npm run docs`: writes docs/reference and the types of `conn3x/constructs` from the definitions of kinds, circuits and commands. */
+
 import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { fileURLToPath } from "node:url";
 import { codesModule, diagnosticsPage, findDiagnosticCodes } from "./diagnostic-codes.mjs";
 import { loadReference } from "./reference.mjs";
 
-const root = new URL("..", import.meta.url).pathname;
+const root = fileURLToPath(new URL("..", import.meta.url));
 const target = join(root, "docs/reference");
 const { referencePages, constructKinds, constructCircuits, explanationLinks } = await loadReference(
   "pages",

@@ -1,4 +1,4 @@
-# Runs .ci/run, which defines all checks and tests. This file only provides a Debian system for it.
+# Provides a Debian system for .ci/run, which defines all checks and tests, and repeats the README's commands on macOS.
 name: CI
 
 on:
@@ -72,3 +72,21 @@ jobs:
         env:
           CONN3X_TEST_SEED: ${{ inputs.seed }}
         run: .ci/run ${{ inputs.selection }}
+
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 24
+
+      - name: "README: the demo"
+        run: npm ci && npm run demo
+
+      - name: "README: the unit tests"
+        run: npm ci && npm test

@@ -11,7 +11,7 @@ test("describes a system error without repeating the path", () => {
   }
 });
 
-test.each([
+test.runIf(process.platform === "linux").each([
   ["/dev/full", "no space left on device. Free some disk space and try again."],
   ["/proc/version", /(permission denied|operation not permitted|input\/output error)\. /],
 ])("appends advice to the error from writing to %s", (path, text) => {

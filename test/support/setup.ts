@@ -2,6 +2,7 @@
  * @module Runs before each test file. Files share a process, so this resets the global state that the previous file may have left.
  */
 
+import { realpathSync } from "node:fs";
 import fc from "fast-check";
 import { afterAll, expect, vi } from "vitest";
 import { CompactEntries } from "../../src/values/compact-entries.ts";
@@ -12,6 +13,9 @@ import { testSeed } from "./seed.ts";
 // Otherwise, secrets registered by one test file would be masked in the messages of the next.
 clearSecretRegistry();
 vi.useRealTimers();
+
+// On macOS, the temporary directory is behind a symbolic link, but tests compare its paths with resolved paths.
+if (process.env.TMPDIR) process.env.TMPDIR = realpathSync(process.env.TMPDIR);
 
 const environment = { ...process.env };
 const directory = process.cwd();

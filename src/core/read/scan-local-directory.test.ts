@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { randomBytes } from "node:crypto";
+import { createHash, randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -55,13 +54,13 @@ test("scans a source once for all hosts of a plan, and again after an apply or f
   expect(await plan("web2")).toEqual(["a", "b", "c"]);
 });
 
-test("hashes small and large files as sha256sum does", async () => {
+test("computes the SHA-256 hash of small and large files", async () => {
   const source = mkdtempSync(join(tmpdir(), "conn3x-scan-"));
   onTestFinished(() => rmSync(source, { recursive: true }));
   const expected = [32_767, 0, 1, 32_768, 32_769, 600_000].map((size, i) => {
     const [input, executable] = [randomBytes(size), i % 2 === 0];
     writeFileSync(join(source, String(i)), input, { mode: executable ? 0o700 : 0o600 });
-    const sha256 = execFileSync("sha256sum", { input, encoding: "utf8" }).slice(0, 64);
+    const sha256 = createHash("sha256").update(input).digest("hex");
     return [String(i), { type: "file", sha256, executable }] as const;
   });
   const config = fromPlain({ path: "/srv/site", source }, schemaType(treeKind.schema));

@@ -91,9 +91,12 @@ test("takes over the lock of a process that has exited", async () => {
   expect(await canTakeOverLock({ ...(await readProcessIdentity(process.pid)), pid })).toBe(true);
 });
 
-test("takes over the lock of a process whose PID has been reused", async () => {
-  expect(await canTakeOverLock({ ...(await readProcessIdentity(process.pid)), started: "1" })).toBe(true);
-});
+test.runIf(process.platform === "linux")(
+  "takes over the lock of a process whose PID has been reused",
+  async () => {
+    expect(await canTakeOverLock({ ...(await readProcessIdentity(process.pid)), started: "1" })).toBe(true);
+  },
+);
 
 test("takes over a lock from before the last reboot", async () => {
   const machineId = (await readProcessIdentity(process.pid)).machineId;

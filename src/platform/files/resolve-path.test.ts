@@ -15,7 +15,20 @@ beforeAll(() => {
   return () => rmSync(base, { recursive: true });
 });
 
-test.each(["a/b/new", "deep/../new", "chain/b", "dangling", "absolute/deep/", "missing/../deep/./x"])(
+const targets = {
+  "a/b/new": "a/b/new",
+  "deep/../new": "a/new",
+  "chain/b": "a/b",
+  dangling: "../missing/file",
+  "absolute/deep/": "a/b",
+  "missing/../deep/./x": "a/b/x",
+};
+
+test.each(Object.entries(targets))("resolves %s to %s", (name, target) => {
+  expect(resolvePath(`${base}/${name}`).target).toBe(join(base, target));
+});
+
+test.runIf(process.platform === "linux").each(Object.keys(targets))(
   "resolves %s as realpath -m does",
   (name) => {
     const path = `${base}/${name}`;

@@ -41,7 +41,6 @@ test("removes the directories of exited processes and keeps all others", async (
   const here = await readProcessIdentity(process.pid);
   const { pid } = spawnSync("true");
   const killed = createLeftover("conn3x-run-killed", { ...here, pid });
-  const later = createLeftover("conn3x-run-later", { ...here, started: "1" });
   const others = [
     createLeftover("conn3x-run-running", here),
     createLeftover("conn3x-run-elsewhere", { ...here, pid, namespace: "pid:[1]" }),
@@ -50,9 +49,19 @@ test("removes the directories of exited processes and keeps all others", async (
   ];
   const running = await makeRunDirectory([parent]);
   await makeRunDirectory([parent]);
-  expect([killed, later].filter(existsSync)).toEqual([]);
+  expect(existsSync(killed)).toBe(false);
   expect([...others, running.path].filter(existsSync)).toEqual([...others, running.path]);
 });
+
+test.runIf(process.platform === "linux")(
+  "removes the directory of a process whose PID has been reused",
+  async () => {
+    const here = await readProcessIdentity(process.pid);
+    const reused = createLeftover("conn3x-run-reused", { ...here, started: "1" });
+    await makeRunDirectory([parent]);
+    expect(existsSync(reused)).toBe(false);
+  },
+);
 
 test("removes a directory without an owner file only after an hour", async () => {
   const now = Date.now() / 1000;

@@ -25,7 +25,7 @@ esac
 ${originalPath} exec ${tool} "$@"
 `;
 
-test.each([
+test.runIf(process.platform === "linux").each([
   ["rm from uutils", "rm", "*' -rf '*", "echo 'rm 0.0.30'", removeWithContents],
   ["rm from a newer uutils", "rm", "*' -rf '*", "echo 'rm (uutils coreutils) 0.2.2'", removeWithContents],
   ["find from BusyBox", "find", "*' -depth '*' -delete '", "false", purge],

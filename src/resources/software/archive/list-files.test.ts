@@ -8,7 +8,7 @@ import { testObject } from "../../framework/testing/test-object.ts";
 import { archiveKind } from "./archive.ts";
 import { listArchiveFiles } from "./list-files.ts";
 
-test.each([
+test.runIf(process.platform === "linux").each([
   ["0755", "app.conf\n"],
   ["0777", ""],
 ])("lists an archive with a checksum in a directory with mode %s as %j", (mode, output) => {

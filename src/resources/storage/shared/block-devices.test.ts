@@ -19,7 +19,7 @@ test.each([
   expect(parseDevice(sections, "/dev/a")).toMatchObject(device);
 });
 
-test.each([
+test.runIf(process.platform === "linux").each([
   ["accepts a device without signatures", "/dev/zero", "return 2", true],
   ["accepts an empty partition", "/dev/zero", "echo PART_ENTRY_TYPE=0fc6", true],
   ["rejects a device with a signature", "/dev/zero", "echo TYPE=xfs", false],
