@@ -1,4 +1,4 @@
-# Builds the release, tests the provider on every platform, and creates a draft release for a tag. See docs/dev/release.md.
+# Runs the gate, builds the release, tests it on every platform, and creates a draft release for a tag. See docs/dev/release.md.
 name: Release
 
 on:
@@ -14,6 +14,9 @@ defaults:
     shell: bash
 
 jobs:
+  gate:
+    uses: ./.github/workflows/ci.yml
+
   build:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
@@ -28,11 +31,12 @@ jobs:
           node-version: 24
           check-latest: true
 
-      - name: Compare the tag with the version
+      - name: Compare the tag with the version, and check that the release is frozen
         if: github.ref_type == 'tag'
         run: |
           expected="v$(jq -r .version package.json)"
           [ "$GITHUB_REF_NAME" = "$expected" ] || { echo "The tag must be $expected, as in package.json."; exit 1; }
+          [ -d "test/compatibility/releases/${expected#v}" ] || { echo "Run npm run freeze -- ${expected#v}, and commit the result."; exit 1; }
 
       - name: Download Node.js for every platform
         working-directory: ${{ runner.temp }}
@@ -100,15 +104,17 @@ jobs:
           terraform_version: 1.11.4
           terraform_wrapper: false
 
-      - name: Install and run the provider
-        run: |
-          scripts/release/smoke-test.sh tofu release
-          scripts/release/smoke-test.sh terraform release
+      - name: Install an SSH server
+        if: runner.os == 'Linux'
+        run: sudo apt-get update && sudo apt-get install -y --no-install-recommends openssh-server
+
+      - name: Apply a circuit with the command and the provider
+        run: scripts/release/smoke-test.sh release tofu terraform
 
   # This job has the signing key, so it runs no code from the repository or its dependencies.
   publish:
     if: github.ref_type == 'tag'
-    needs: test
+    needs: [gate, test]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

@@ -63,6 +63,15 @@ describeLab("a release on a controller", () => {
     },
   );
 
+  test("passes the smoke test of the release workflow", async () => {
+    const script = join(import.meta.dirname, "../../scripts/release/smoke-test.sh");
+    const { stdout } = await promisify(execFile)(script, [
+      directory,
+      ...findEngines().map(({ program }) => program),
+    ]);
+    expect(stdout).toContain("The smoke test has passed.");
+  }, 300_000);
+
   test("the single-file executable detects corruption, survives concurrent first starts, and applies a circuit", async () => {
     expect(await there("head -c 99999 conn3x > cut; ! sh cut version 2>&1")).toContain("Verify its checksum");
     expect(await there("ls -A ~/.cache/conn3x")).toBe("");

@@ -1,5 +1,5 @@
 /** Installs the released provider from a loopback registry with the real engines, and runs it without Node.js on the PATH. */
-import { execFile, execFileSync, spawnSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import {
   mkdirSync,
@@ -10,9 +10,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from "node:fs";
-import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { promisify } from "node:util";
 import AdmZip from "adm-zip";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
@@ -178,13 +176,5 @@ resource "conn3x_file" "note" {
     await succeed(workspace, "apply", "-auto-approve");
     expect(readFileSync(join(workspace.directory, "note"), "utf8")).toBe("compiled");
     await succeed(workspace, "plan", "-detailed-exitcode");
-  });
-
-  test("passes the smoke test of the release workflow", async () => {
-    const script = join(import.meta.dirname, "../../../scripts/release/smoke-test.sh");
-    const env = { PATH: process.env.PATH, HOME: mkdtempSync(join(tmpdir(), "conn3x-home-")) };
-    onTestFinished(() => rmSync(env.HOME, { recursive: true }));
-    const { stdout } = await promisify(execFile)(script, [engine.program, release], { env });
-    expect(stdout).toContain("Apply complete! Resources: 1 added");
   });
 });
