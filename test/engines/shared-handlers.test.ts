@@ -92,6 +92,16 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 900_000 }, (_, engine)
     },
   );
 
+  test("a rollout of the engine renames a step and updates it in each batch", async () => {
+    const apply = setUp("driven");
+    const rollout = "rollout { batch = 1 }";
+    await apply(fleet({ a: 1, b: 1 }, rollout));
+    const moved = `${rollout}\nmoved {\nfrom = step.member\nto = step.entry\n}`;
+    const renamed = fleet({ a: 2, b: 2 }, moved).replace('step "member"', 'step "entry"');
+    expect(await apply(renamed)).toEqual(["reloada2b1", "reloada2b2"]);
+    expect(await apply(renamed)).toEqual([]);
+  });
+
   test("keeps targets with the same name in different circuits apart", async () => {
     const apply = setUp("embedded");
     const regions = (version: number) => `

@@ -7,13 +7,15 @@ import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import { withLateReads } from "../../apply/retry-failed-reads.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
-import { withoutReads } from "../../event.ts";
+import { type EventSink, withoutReads } from "../../event.ts";
 import { withMaintenanceOutcome } from "../../maintenance/maintenance-outcome.ts";
 import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import { isTargeted, withEmptyTargets } from "../plan/targets.ts";
 import { withApprovedOnboarding } from "../plan/with-onboarding.ts";
+import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import type { EngineSession } from "../program/engine-session.ts";
+import { computeApplyOutcome } from "./apply-outcome.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
@@ -38,6 +40,8 @@ export async function applyRollout(
   const { log } = attached;
   const path = file("batch");
   log.approved.register(plan.changes);
+  const unrecorded = plan.changes.some(({ movedFrom }) => movedFrom) && (await recordMoves(session, options));
+  if (unrecorded) return computeApplyOutcome(plan, [], unrecorded);
   const outcome = await applyInStages({
     plan,
     stages,
@@ -74,4 +78,24 @@ export async function applyRollout(
     plan,
     log.retryRead,
   );
+}
+
+/**
+ * Records the `moved` blocks in the state with a refresh, because an engine refuses a plan whose targets omit a moved
+ * instance.
+ *
+ * @returns the result of the command that has failed, or undefined
+ */
+async function recordMoves(
+  session: EngineSession,
+  options: ExternalRunOptions,
+): Promise<StreamedCommandResult | undefined> {
+  const path = session.file("moves");
+  const reportErrors: EventSink = (event) => {
+    if (event.kind === "diagnostic" && event.diagnostic.severity === "error") options.events(event);
+  };
+  const planOptions = { mode: "refresh-only", refresh: true, replace: [], targets: undefined } as const;
+  const planned = await runEnginePlan(session.engine, path, planOptions, options, reportErrors);
+  const result = planned.status === 0 ? await runEngineApply(session, path, options, reportErrors) : planned;
+  return result.status === 0 ? undefined : result;
 }

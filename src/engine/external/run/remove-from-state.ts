@@ -18,7 +18,7 @@ export async function removeFromState(
   { lockTimeout, statePath }: { readonly lockTimeout: number; readonly statePath?: string | undefined },
   changes: readonly PlannedChange[],
 ): Promise<Diagnostic | undefined> {
-  const addresses = changes.map(({ address, movedFrom }) => movedFrom ?? address);
+  const addresses = changes.map(({ address }) => address);
   const options = [
     `-lock-timeout=${lockTimeout}ms`,
     // Each command would otherwise leave a backup of the state in the working directory.
