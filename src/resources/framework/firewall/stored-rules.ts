@@ -4,9 +4,12 @@
 export const storedRulesFiles: ReadonlyMap<string, readonly string[]> = new Map([
   ["/etc/nftables.conf", ["nftables"]],
   ["/etc/sysconfig/nftables.conf", ["nftables"]],
+  ["/etc/nftables.nft", ["nftables"]],
+  ["/etc/iptables/rules-save", ["iptables"]],
   ["/etc/iptables/rules.v4", ["netfilter-persistent", "iptables"]],
   ["/etc/iptables/rules.v6", ["netfilter-persistent", "ip6tables"]],
   ["/etc/sysconfig/iptables", ["iptables"]],
+  ["/etc/sysconfig/ip6tables", ["ip6tables"]],
 ]);
 
 /** Matches a rule that is limited to invalid packets, to another protocol, or to a list of single ports. */

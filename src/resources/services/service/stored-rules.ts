@@ -49,7 +49,7 @@ export function warnOfStoredRules(
   const setting = findStartingSetting(planned, facts);
   if (!setting || login === undefined) return [];
   const isWritten = (path: string) =>
-    plannedClaims?.("path").some(({ key, role }) => role !== "needs" && containsKey(pathKey(path), key));
+    plannedClaims?.("path").some(({ key, edit }) => edit !== undefined && containsKey(pathKey(path), key));
   return [...(facts.storedRules ?? [])]
     .filter(([path, rules]) => mayBlockPort(rules, login.port) && !isWritten(path))
     .map(([path]) =>
