@@ -7,7 +7,12 @@ release=$(cd "$1" && pwd)
 shift
 engines=$(for engine; do command -v "$engine" || exit; done)
 work=$(cd "$(mktemp -d)" && pwd -P)
-trap '[ ! -s "$work/sshd.pid" ] || kill "$(cat "$work/sshd.pid")"; rm -rf "$work"' EXIT
+clean_up() {
+  [ $? -eq 0 ] || [ ! -e "$work/sshd.log" ] || cat "$work/sshd.log" >&2
+  [ ! -s "$work/sshd.pid" ] || kill "$(cat "$work/sshd.pid")"
+  rm -rf "$work"
+}
+trap clean_up EXIT
 cd "$work"
 export XDG_CACHE_HOME="$work/cache" TF_CLI_CONFIG_FILE=/dev/null CHECKPOINT_DISABLE=1
 
@@ -17,7 +22,7 @@ for key in host_key user_key; do ssh-keygen -q -t ed25519 -N '' -f $key; done
 /usr/sbin/sshd -f /dev/null -E "$work/sshd.log" -h "$work/host_key" -o "ListenAddress 127.0.0.1:$port" \
   -o "AuthorizedKeysFile $work/user_key.pub" -o "PidFile $work/sshd.pid" -o 'StrictModes no'
 for _ in 1 2 3 4 5 6 7 8 9 10; do [ -s sshd.pid ] || sleep 1; done
-[ -s sshd.pid ] || { cat sshd.log >&2 && exit 1; }
+[ -s sshd.pid ]
 
 # The release has an executable only for the platform that has built it. The others use the npm package.
 platform=$(uname -sm | sed 's/Linux /linux-/; s/Darwin /darwin-/; s/x86_64/x64/; s/aarch64/arm64/')

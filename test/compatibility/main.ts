@@ -1,5 +1,5 @@
 /**
- * @module The `npm run freeze` command, which saves what a release leaves behind for the tests of later releases.
+ * @module The `npm run freeze` command, which saves a release's state and host files for the tests of later releases.
  *
  * Usage: npm run freeze -- RELEASE [CLI]
  * `CLI` is the `dist/conn3x.cjs` of another checkout. Without it, the command also saves this checkout's interfaces.

@@ -8,7 +8,7 @@ const install = "DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install
 
 const readScript = (path: string): string => readFileSync(join(compatibilityDirectory, "..", path), "utf8");
 
-/** Prepares the host of the circuit `web`. The archive of a release contains only what has changed after this. */
+/** Prepares the host of the circuit `web`. The archive of a release contains only the files that change later. */
 export const prepareWebHost = (host: LabHost): Promise<string> =>
   host.must(`set -e
 ${install} nftables
