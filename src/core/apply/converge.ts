@@ -194,7 +194,7 @@ export async function decideOperations(
     throw new InstanceFailure(outdatedOnboardingError(kind, desired));
   // Check whether an existing object may be adopted only if the create would change the host. Otherwise the object
   // already matches the configuration.
-  if (plansAdoption(request.decision) && work.isCreate && operations.length > 0 && !isPartOfChangedFile(work))
+  if (plansAdoption(request.decision) && work.isCreate && operations.length > 0 && !writesChangedFile(work))
     assertAdoptable(kind, desired, found);
   return { found, desired, operations, changing };
 }
@@ -211,7 +211,7 @@ const listKeptObjects = (work: DecodedStep): readonly Key[] =>
  * to create it rather than fail because there is nothing to adopt. The check also matches a few resource types that do
  * not edit files, such as `alternatives`.
  */
-export function isPartOfChangedFile(work: DecodedStep): boolean {
+export function writesChangedFile(work: DecodedStep): boolean {
   const key = work.kind.removal?.dataLoss ? undefined : lockKey(work, work.desired);
   const writesFile = ({ role, edit }: Claim) => role === "creates-if-missing" || edit !== undefined;
   if (key === undefined || !work.listClaims().some(writesFile)) return false;

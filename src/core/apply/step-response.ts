@@ -21,7 +21,7 @@ import { encodePrivate } from "../stored/private-data.ts";
 import { hashAppliedSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { resolveId } from "./apply-response.ts";
-import { type ConvergeResult, isPartOfChangedFile } from "./converge.ts";
+import { type ConvergeResult, writesChangedFile } from "./converge.ts";
 import { asCreate, type DecodedStep } from "./decoded-step.ts";
 import { listExplicitSettings } from "./resource-hook-inputs.ts";
 import type { StartedStep } from "./started-step.ts";
@@ -89,7 +89,7 @@ function recordServiceStart(step: StartedStep, { facts: after }: ConvergeResult)
 async function recordIndirectChange(step: DecodedStep): Promise<void> {
   const { context, session } = step;
   const mayBeChanged = step.isCreate
-    ? isPartOfChangedFile(step)
+    ? writesChangedFile(step)
     : context.writes.changeCount(getHostIdentity(session)) > 0;
   const record = mayBeChanged ? step.changeRecord.begin() : undefined;
   if (record === undefined) return;
