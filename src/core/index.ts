@@ -52,7 +52,8 @@ export { getResourceIdentity } from "./import/resource-identity.ts";
 export { formatIdentityImportId, parseCircuitImportId, parseHostlessImportId } from "./import/import-id.ts";
 export { describeImportIdentity } from "./import/import-resource.ts";
 export { decodePrivate, lastApplied } from "./stored/private-data.ts";
-export { isStateVersionError, upgradeState } from "./stored/upgrade-state.ts";
+export { newerStateError, outdatedStateError, upgradeState } from "./stored/upgrade-state.ts";
+export { stateVersion } from "../resources/index.ts";
 
 // The checks of a whole plan.
 export { type Change, mergeRealNames } from "./review/change.ts";

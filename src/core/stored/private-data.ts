@@ -1,7 +1,8 @@
 /**
  * @module Encodes the provider's private data, which is saved in the state with each resource instance.
  * The plugin protocol only passes the refreshed state to a plan, so this data is needed to distinguish configuration
- * changes from drift. The instance's schema version also covers this format. Temporary data that a plan passes to the apply is in `planned-private-data.ts`.
+ * changes from drift. The schema version of the built-in kinds also covers this format.
+ * Temporary data that a plan passes to the apply is in `planned-private-data.ts`.
  */
 
 import { ownObject } from "../../model/created-keys.ts";

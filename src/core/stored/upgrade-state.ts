@@ -34,7 +34,7 @@ export function upgradeState(
   version: number,
   text: string,
 ): StoredObjectUpgradeResult {
-  if (version > schema.version) return { diagnostics: [newerStateError] };
+  if (version > schema.version) return { diagnostics: [newerStateError(version, schema.version)] };
   if (version < Math.min(schema.version, oldestReadableVersion)) return { diagnostics: [outdatedStateError] };
   let json: Json;
   try {
@@ -47,21 +47,20 @@ export function upgradeState(
   return decodeStoredObject(type, schema, json);
 }
 
-const newerStateError = errorDiagnostic(
-  "newer-state",
-  "State from a newer version of Conn3x",
-  "A newer version of Conn3x has written the state, and this version would lose the settings that it does not know. Upgrade Conn3x on this machine.",
-);
+/** Returns the error for a state whose schema version is higher than the supported one. */
+export const newerStateError = (found: number, supported: number): Diagnostic =>
+  errorDiagnostic(
+    "newer-state",
+    "State from a newer version of Conn3x",
+    `The state has schema version ${found}, but this version of Conn3x supports only up to ${supported}. Upgrade Conn3x on this machine.`,
+  );
 
-const outdatedStateError = errorDiagnostic(
+/** The error is the same for all instances of a state, so that an engine can report it once. */
+export const outdatedStateError = errorDiagnostic(
   "outdated-state",
   "Unsupported state from a development build",
   'The state was written by a development build of Conn3x, whose format this version cannot read. Remove the Conn3x resources from the state with "state rm", or start with an empty state. Their objects stay on the hosts. Then run "conn3x apply -adopt" to manage them again.',
 );
-
-/** Checks whether an error is about the whole state. It is the same for all instances, so an engine can report it once. */
-export const isStateVersionError = (diagnostic: Diagnostic): boolean =>
-  diagnostic === newerStateError || diagnostic === outdatedStateError;
 
 /** Decodes and validates a stored object of a readable schema version. */
 function decodeStoredObject(type: string, schema: ResourceSchema, current: Json): StoredObjectUpgradeResult {

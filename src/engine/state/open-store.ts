@@ -1,7 +1,9 @@
 /** @module Opens a state for reading and writing. */
+
 import { qualifyProviderSource } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { once } from "../../values/memoize.ts";
+import { checkSchemaVersions } from "./check-schema-versions.ts";
 import { checkObsoleteErroredState } from "./errored-state.ts";
 import { toBackend } from "./file-backend.ts";
 import {
@@ -56,6 +58,8 @@ async function open(
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };
+  const newer = checkSchemaVersions(file);
+  if (newer !== undefined) return { problem: newer };
   // A plan normally does not need the hash, which takes a quarter of the time to open a large state.
   const getHash = once(() => backend.computeHash(content));
   const state = new MutableState(

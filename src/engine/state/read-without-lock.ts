@@ -1,5 +1,7 @@
 /** @module Reads a state without locking or writing it. */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { checkSchemaVersions } from "./check-schema-versions.ts";
 import { toBackend } from "./file-backend.ts";
 import { applyEntries, corruptJournalError, readJournal } from "./journal/journal.ts";
 import { readState } from "./read-state.ts";
@@ -30,6 +32,8 @@ export async function readStateWithJournal(
     if (emptied !== undefined) return { problem: emptied };
     const { state: file, problem } = readState(text ?? "", backend.name);
     if (problem !== undefined) return { problem };
+    const newer = checkSchemaVersions(file);
+    if (newer !== undefined) return { problem: newer };
     const journal = await backend.journal.read();
     if (journal === undefined) return { file };
     const read = readJournal(journal, backend.computeHash(text));

@@ -72,7 +72,7 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
     "a partial run of OpenTofu advises a refresh, which upgrades the state",
     async () => {
       const engine = `-engine=${findEngines()[0]!.program}`;
-      expect(await run(1, "plan", engine, "-step=shop")).toContain("The state must be upgraded first");
+      expect(await run(1, "plan", engine, "-step=shop")).toContain("State upgrade required");
       await run(0, "apply", "-refresh-only", "-auto-approve", engine);
       await run(0, "plan", engine, "-step=shop");
       expect(await plan()).toEqual(pendingChanges);

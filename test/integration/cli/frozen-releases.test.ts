@@ -47,16 +47,20 @@ test("the configuration for the next release has every kind", async () => {
   );
 });
 
-test.each(["plan", "apply -auto-approve", "destroy -auto-approve", "drift"])(
-  "%s refuses the state of a later release with one error, and leaves it unchanged",
-  async (command) => {
-    const directory = openRelease(listFrozenReleases()[0]!);
-    const file = join(directory, "terraform.tfstate");
-    const state = readFileSync(file, "utf8").replace(/"schema_version": ?[1-9]\d*/g, '"schema_version":999');
-    writeFileSync(file, state);
-    const { status, stderr } = await program.run(command.split(" "), { cwd: directory });
-    expect(status).toBe(1);
-    expect(stderr.match(/Error: .*/g)).toEqual(["Error: State from a newer version of Conn3x"]);
-    expect(readFileSync(file, "utf8")).toBe(state);
-  },
-);
+test.each([
+  "plan",
+  "apply -auto-approve",
+  "destroy -auto-approve",
+  "drift",
+  "show -json",
+  "state rm conn3x_file.web__shop",
+])("%s refuses the state of a later release with one error, and leaves it unchanged", async (command) => {
+  const directory = openRelease(listFrozenReleases()[0]!);
+  const file = join(directory, "terraform.tfstate");
+  const state = readFileSync(file, "utf8").replace(/"schema_version": ?[1-9]\d*/g, '"schema_version":999');
+  writeFileSync(file, state);
+  const { status, stderr } = await program.run(command.split(" "), { cwd: directory });
+  expect(status).toBe(1);
+  expect(stderr.match(/Error: .*/g)).toEqual(["Error: State from a newer version of Conn3x"]);
+  expect(readFileSync(file, "utf8")).toBe(state);
+});

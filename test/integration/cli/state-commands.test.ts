@@ -4,6 +4,7 @@ import { createHash } from "node:crypto";
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { stateVersion } from "../../../src/core/index.ts";
 import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleReusedProgram, type Program } from "../../support/program.ts";
 import { openSite, type Site } from "./site.ts";
@@ -188,7 +189,7 @@ describe("show -json", () => {
       name: "web__page",
       index: "web1",
       provider_name: "registry.opentofu.org/conn3x/conn3x",
-      schema_version: 2,
+      schema_version: stateVersion,
       values: { mode: "0640", content: "hello\n" },
       depends_on: ["conn3x_directory.web__site"],
     });

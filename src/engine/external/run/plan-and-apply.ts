@@ -195,7 +195,7 @@ export async function readPlanJson(
 const stateUpgradeError = (product: string): Diagnostic =>
   errorDiagnostic(
     "state-upgrade-required",
-    "The state must be upgraded first",
+    "State upgrade required",
     `An earlier version of Conn3x has written the state, and ${product} cannot upgrade it in a run for only some hosts or steps, such as a batch of a rollout. Run "conn3x apply -refresh-only" once with the same engine and no selection. That changes nothing on the hosts. Then repeat this command.`,
   );
 

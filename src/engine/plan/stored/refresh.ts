@@ -6,9 +6,9 @@
 import {
   type DriftDescriptionsByAttribute,
   decodePrivate,
-  isStateVersionError,
   lastApplied,
   omitClaimedWarnings,
+  outdatedStateError,
   type Provider,
   type ReadResponse,
   type RealNames,
@@ -211,7 +211,7 @@ export function loadStoredInstance(
   const upgraded = provider.upgradeState(type.name, stored.schemaVersion, stored.attributes);
   for (const diagnostic of upgraded.diagnostics)
     problems.report(
-      isStateVersionError(diagnostic) ? diagnostic : { address: subject.address, ...diagnostic },
+      diagnostic === outdatedStateError ? diagnostic : { address: subject.address, ...diagnostic },
     );
   if (upgraded.value === undefined) return undefined;
   const object = internLogin(upgraded.value, subject.host, share);
