@@ -121,7 +121,7 @@ describeLab("shared circuits", { timeout: 300_000 }, () => {
     writeFiles(directory, { "conn3x.lock.json": lock.replace(/sha256:\w+/, `sha256:${"0".repeat(64)}`) });
     const stale = await plain.run(["plan", "-no-color"]);
     expect(stale.stderr.replace(/\s+/g, " ")).toContain(
-      "in .conn3x/modules/site/base does not match conn3x.lock.json",
+      "in conn3x_circuits/web__site/conn3x_circuits/local/_parent/base does not match conn3x.lock.json",
     );
   });
 });

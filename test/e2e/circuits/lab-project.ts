@@ -33,12 +33,9 @@ export function createLabProject(
     const outcome = await conn3x(directory, ...args);
     expect(outcome.status, outcome.output).toBe(status);
     const titles = [...outcome.output.matchAll(/^Warning: (.*)/gm)].map(([, title]) => title!);
-    expect
-      .soft(
-        titles.filter((title) => warnings?.includes(title) === false),
-        outcome.output,
-      )
-      .toEqual([]);
+    const unexpected = titles.filter((title) => warnings?.includes(title) === false);
+    // A soft assertion throws outside a test, even if it holds.
+    if (unexpected.length > 0) expect.soft(unexpected, outcome.output).toEqual([]);
     return outcome.output;
   }
   const ssh = `private_key_file = "${lab.keyFile}"\nknown_hosts_file = "${lab.knownHostsFile}"`;

@@ -296,8 +296,7 @@ describeLab("system errors on the controller", () => {
       );
       const { status, output } = await run(["plan"]);
       expect(status).toBe(0);
-      expect(output).toMatch(/^Plan: \w+, \w+, \w+ and \w+ were not read\./m);
-      expect(output).not.toMatch(/^Plan: .*web1/m);
+      expect(output).toContain("Plan: endless, nowhere, short and stubborn were not read. 5 of 5 hosts");
       expect(listLeftoverFiles()).toEqual([]);
     },
   );

@@ -142,7 +142,10 @@ echo PASSWORD=theirs >production.env && chown deploy: production.env && chmod 64
       configure({ ...services, web: { ...services.web, ...broken } }, "HUSH-3");
       expect(await run("apply -auto-approve", 1)).toContain("(exit status 4)");
       expect(await inside("web", "cat /run/secrets/password")).toBe("HUSH-2");
-      expect(await must("cat /srv/docker/conn3x-failure.log")).toMatch(/unhealthy|exited|non running/);
+      // Docker's error depends on whether "web" exits before, while or after "side" joins its network.
+      expect(await must("cat /srv/docker/conn3x-failure.log")).toMatch(
+        /unhealthy|exited|non running|ns\/net/,
+      );
     }
     configure(services, "HUSH-2");
     expect(await apply()).toEqual([]);
