@@ -10,6 +10,7 @@ export const contract: KindContract = {
     [{ name: "a b" }, "name"],
     [{ action: "stop" }, "action"],
     [{ user_scope: "a b" }, "user_scope"],
+    [{ timeout: 0 }, "timeout"],
   ],
   life: [
     {
