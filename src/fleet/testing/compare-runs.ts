@@ -194,6 +194,18 @@ function withoutTotals(result: RunResult): RunResult {
   return { ...result, plan: { ...result.plan!, coverage: { ...coverage, hosts, steps } } };
 }
 
+/**
+ * With `-limit`, an unopened shard cannot show that its `run_once` step is up to date, so a sharded run may also warn
+ * where a single process does not. `docs/guides/large-fleets.md` states this.
+ */
+const withoutCautiousWarnings = (sharded: RunResult, single: RunResult): RunResult => ({
+  ...sharded,
+  diagnostics: sharded.diagnostics.filter(
+    ({ summary }) =>
+      !summary.endsWith("which is not selected") || single.diagnostics.some((one) => one.summary === summary),
+  ),
+});
+
 /** Returns a round that applies the whole configuration without faults. */
 export const healthy = (v: Round["v"]): Round => ({
   v,
@@ -232,7 +244,10 @@ export async function compareRuns(one: Story): Promise<readonly RunResult[]> {
     hasRemoved ||= next.removedHosts.length + next.omitted.length > 0;
     const describe = (result: RunResult) =>
       describeResult(hasRemoved && next.options.selection?.limit ? withoutTotals(result) : result);
-    expect({ ...describe(actual), ...takeChanges(sharded, one) }, `round ${i}`).toEqual({
+    expect(
+      { ...describe(withoutCautiousWarnings(actual, expected)), ...takeChanges(sharded, one) },
+      `round ${i}`,
+    ).toEqual({
       ...describe(expected),
       ...takeChanges(single, one),
     });
