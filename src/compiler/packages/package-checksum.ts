@@ -2,6 +2,7 @@
 import { lstatSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
+import { temporaryNamePattern } from "../../platform/files/replace-file.ts";
 import { computeSha256 } from "../../values/sha256.ts";
 import { mayBeOutput } from "../outputs/generated-file-changes.ts";
 import { readHeader } from "../outputs/generated-file-header.ts";
@@ -12,6 +13,10 @@ import { generatedModulesDirectory } from "../source/module-source.ts";
 export const isPrecompiled = (names: readonly string[]): boolean =>
   names.some((name) => /\.circuit\.tf(\.json)?$/.test(name)) &&
   !names.some((name) => getSourceType(name) === "circuit");
+
+/** Checks whether a name is that of a generated file that another process is writing, or that a killed one has left. */
+const isPartialOutput = (name: string): boolean =>
+  mayBeOutput(temporaryNamePattern("(.+)").exec(name)?.[1] ?? "");
 
 /**
  * Returns `sha256:` and the hash of the lines that `sha256sum` prints for the package's files, sorted by path and
@@ -37,6 +42,10 @@ export function computePackageChecksum(
       if (entry.isDirectory())
         return visit(path, entry.name === generatedModulesDirectory ? keepsGenerated : inherited);
       if (!entry.isFile() || path.includes("\n")) return false;
+      if (isPartialOutput(entry.name)) {
+        onGenerated?.(path);
+        return true;
+      }
       const content = readRegularSync(join(directory, path));
       const isGenerated = mayBeOutput(entry.name) && readHeader(String(content)) !== undefined;
       if (keepsGenerated || !isGenerated) hashes.set(path, computeSha256(content));

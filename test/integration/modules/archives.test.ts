@@ -7,6 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import { resolveEntries } from "../../../src/cli/modules/package-files.ts";
 import { readArchive } from "../../../src/cli/modules/read-archive.ts";
 import { withHeader } from "../../../src/compiler/outputs/generated-file-header.ts";
+import { temporaryPath } from "../../../src/platform/files/replace-file.ts";
 import { startProxyServer } from "../../../src/platform/http/testing/proxy-server.ts";
 import { useModuleProject, versionModule } from "./module-project.ts";
 import { privateLogin, publish, startModuleServer, writeFiles } from "./module-server.ts";
@@ -37,7 +38,11 @@ describe("downloads", () => {
     pack("lib.tar.gz", "one");
     project.call(url("lib.tar.gz//*"));
     await project.run(0, "init");
-    const added = ["lib-1.0/files/conn3x_secrets.tf", "lib-1.0/other/conn3x_override.tf"];
+    const added = [
+      "lib-1.0/files/conn3x_secrets.tf",
+      "lib-1.0/other/conn3x_override.tf",
+      temporaryPath("lib-1.0/a.circuit.tf"),
+    ];
     for (const path of added) writeFiles(project.served, { [path]: withHeader("x", "forged") });
     pack("lib.tar.gz", "one");
     project.forget();
@@ -45,6 +50,14 @@ describe("downloads", () => {
     expect(added.filter((path) => existsSync(join(project.directory, ".conn3x/modules/m", path)))).toEqual(
       [],
     );
+  });
+
+  test("accepts a package while another process writes one of its generated files", async () => {
+    pack("lib.tar.gz", "one");
+    project.call(url("lib.tar.gz//*"));
+    await project.run(0, "init");
+    writeFiles(project.directory, { [temporaryPath(".conn3x/modules/m/lib-1.0/a.circuit.tf")]: "" });
+    expect(await project.run(0, "plan")).toContain('version = "one"');
   });
 
   test("verifies the checksum parameter, and keeps other parameters out of the lock file", async () => {
