@@ -1,8 +1,5 @@
-/**
- * Checks that the examples are valid and can be planned without a reachable host, because there is no state to refresh
- * yet.
- */
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+/** Checks that the examples are valid and can be planned without a reachable host. */
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -26,11 +23,20 @@ afterAll(() => {
  * The other examples are tested in `test/e2e/examples`, `test/e2e/constructs.test.ts` and
  * `test/engines/plugin-package.test.ts`.
  */
-test.each(["fleet", "web"])("validates and plans the %s example", async (name) => {
+test.each([
+  ["fleet", "main.circuit.hcl"],
+  ["web", "web.circuit.hcl"],
+])("validates and plans the %s example", async (name, root) => {
   const cwd = join(copies, name);
   expect(await program.run(["validate"], { cwd })).toMatchObject({ status: 0, stderr: "" });
-  const planned = await program.run(["plan", "-detailed-exitcode"], { cwd });
+  // A plan connects to its hosts, so the examples' addresses are replaced with a local port that is closed.
+  const file = join(cwd, root);
+  writeFileSync(file, readFileSync(file, "utf8").replace("ssh {", "ssh {\n port = 1"));
+  const hosts = 'hosts={ web1 = { address = "127.0.0.1", groups = ["canary"] } }';
+  const planned = await program.run(["plan", "-detailed-exitcode", "-var", hosts], { cwd });
   expect(planned).toMatchObject({ status: 2, stderr: "" });
-  expect(planned.stdout).toMatch(/^Plan: ([1-9]\d*) of \1 hosts? will change\. [1-9]\d* to create\b/m);
+  expect(planned.stdout).toMatch(
+    /^Plan: web1 was not read\. 1 of 1 host will change\. [1-9]\d* to create\b/m,
+  );
   expect(await program.run(["compile", "-check"], { cwd })).toMatchObject({ status: 1, stderr: "" });
 });
