@@ -15,10 +15,12 @@
 #   created  The directories that a restore has created again, each with its identity.
 #
 # Two configurations can have handlers with the same name. $c3x_owned lists the steps and revisions of the current one.
+# shellcheck disable=SC2030,SC2031 # c3x_hand_over runs in a subshell, so that its caller keeps $c3x_store.
 
 # A user may have moved a directory of root to a saved path, so only a file with the fingerprint $c3x_now is deleted.
 c3x_discard() { [ "$(c3x_stat_fingerprint "$1")" = "$c3x_now" ] && rm -f -- "$1"; }
 
+# Prints the type and mode, the owner, the group, the size and the modification time of a file.
 c3x_stat_fingerprint() { stat -c '%f %u %g %s %y' "$1"; }
 
 # c3x_open_store HANDLER [y]
@@ -231,7 +233,7 @@ c3x_reload_units() {
 c3x_print_returned() {
   for c3x_entry in $(c3x_list_own_entries gone); do
     c3x_entry=$c3x_store/$c3x_entry c3x_now=missing
-    ! c3x_is_fingerprint "$c3x_entry.before" && c3x_read_entry "$c3x_entry.restored" && [ "$c3x_now" != missing ] || continue
+    { ! c3x_is_fingerprint "$c3x_entry.before" && c3x_read_entry "$c3x_entry.restored" && [ "$c3x_now" != missing ]; } || continue
     if c3x_is_fingerprint "$c3x_entry.before"; then c3x_outcome=returned; else c3x_outcome=changed; fi
     printf '%s %s\n' "$c3x_outcome" "$c3x_path"
   done
@@ -242,7 +244,7 @@ c3x_print_returned() {
 # Saves and deletes returned files, unless they have changed.
 c3x_repeat_removals() {
   for c3x_returned; do
-    c3x_read_entry "$c3x_store/$c3x_returned.restored" && c3x_is_fingerprint "$c3x_store/$c3x_returned.before" || continue
+    { c3x_read_entry "$c3x_store/$c3x_returned.restored" && c3x_is_fingerprint "$c3x_store/$c3x_returned.before"; } || continue
     c3x_step=$(cd "$c3x_store" && grep -lx "$c3x_returned" -- *.gone) || continue
     c3x_step=${c3x_step#*.}
     c3x_checked=$c3x_now
@@ -263,8 +265,8 @@ c3x_hand_over() (
   c3x_source=$c3x_store
   for c3x_old in "$c3x_source"/saved.*; do
     c3x_store=$c3x_source c3x_step=${c3x_old#"$c3x_source"/saved.}
-    [ -f "$c3x_old" ] && c3x_is_own "$c3x_old" || continue
-    case $c3x_old in *.gone) c3x_x=remove ;; *) c3x_x=write ;; esac
+    { [ -f "$c3x_old" ] && c3x_is_own "$c3x_old"; } || continue
+    case $c3x_old in *.gone) c3x_x="remove" ;; *) c3x_x="write" ;; esac
     c3x_open_store "$1" y && c3x_save_files "${c3x_step%%.*}" passed "$c3x_x" && cat "$c3x_old" >>"$c3x_own" || exit
     while read -r c3x_entry; do
       if [ ! -e "$c3x_source/$c3x_entry.after" ]; then :
@@ -280,10 +282,10 @@ c3x_hand_over() (
 # a kill cannot leave an entry without its copy.
 c3x_discard_store() {
   for c3x_marker in "$c3x_store"/*.*.*.*; do
-    [ -f "$c3x_marker" ] && ! c3x_is_own "$c3x_marker" || continue
+    { [ -f "$c3x_marker" ] && ! c3x_is_own "$c3x_marker"; } || continue
     case $c3x_marker in *.gone) ;; *) c3x_has_entry "$c3x_marker" path || continue ;; esac
     for c3x_entry in $(c3x_list_own_entries '*'); do rm -f "$c3x_store/$c3x_entry.path" "$c3x_store/$c3x_entry"*; done
-    for c3x_marker in "$c3x_store"/*.*.*.*; do ! c3x_is_own "$c3x_marker" || rm -f "$c3x_marker"; done
+    for c3x_x in "$c3x_store"/*.*.*.*; do ! c3x_is_own "$c3x_x" || rm -f "$c3x_x"; done
     return 0
   done
   rm -f "$c3x_store"/*.path && rm -rf "$c3x_store" && { rmdir "${c3x_store%/*}" 2>/dev/null || :; }
