@@ -75,7 +75,7 @@ describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { tim
     ["rollback", "docs/guides/rollout-and-rollback.html"],
     ["dry run", "docs/concepts/plans.html"],
     ["inventory", "docs/guides/inventory.html"],
-    ["role", "docs/guides/modules.html"],
+    ["role", "docs/guides/migrate-from-ansible.html"],
     ["vault", "docs/guides/secrets.html"],
     ["bastion", "docs/guides/bastion.html"],
     ["import", "docs/guides/import.html"],
