@@ -27,15 +27,9 @@ export const inputs: Readonly<Record<string, { readonly name: string; readonly t
 /** Empty stubs for the modules that the circuits call. */
 const modules = { "own-dependencies-of-a-first-step/network/main.tf": "" };
 
-/** A provider block with a short timeout, because the hosts of these circuits are unreachable. */
-const shortTimeoutProvider = 'provider "conn3x" {\n  ssh {\n    connect_timeout = 0.1\n  }\n}\n';
-
 export function compileCircuit(name: string): Configuration {
-  const written = readFileSync(join(fixtures, name, "main.circuit.hcl"), "utf8");
-  const text = written.replace(/(connect_timeout\s*=) \d+/g, "$1 0.1");
-  const files = [new SourceFile("main.circuit.hcl", text)];
-  if (!text.includes('provider "conn3x"')) files.push(new SourceFile("provider.tf", shortTimeoutProvider));
-  return compileFiles(files, { directory: ".", kinds });
+  const text = readFileSync(join(fixtures, name, "main.circuit.hcl"), "utf8");
+  return compileFiles([new SourceFile("main.circuit.hcl", text)], { directory: ".", kinds });
 }
 
 /** Returns the files, by path, of a configuration that calls each circuit as a module of the same name. */
@@ -43,7 +37,7 @@ export function compileAsModules(
   emit: (configuration: Configuration) => ReadonlyMap<string, string>,
 ): Readonly<Record<string, string>> {
   const files: Record<string, string> = { ...modules };
-  let root = `terraform {\n  required_providers {\n    conn3x = {\n      source = "${providerSource}"\n    }\n  }\n}\n${shortTimeoutProvider}`;
+  let root = `terraform {\n  required_providers {\n    conn3x = {\n      source = "${providerSource}"\n    }\n  }\n}\n`;
   for (const name of circuitNames) {
     const input = inputs[name];
     const given = input === undefined ? "" : `  ${input.name} = ${input.text}\n`;

@@ -26,12 +26,6 @@ const circuitsInModules = {
   sensitive = true
 }
 
-provider "conn3x" {
-  ssh {
-    connect_timeout = 0.1
-  }
-}
-
 circuit "base" {
   hosts = { h1 = "10.0.7.1" }
   ssh {

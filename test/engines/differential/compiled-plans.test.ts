@@ -10,13 +10,13 @@ import { bundleProvider } from "../../../provider/testing/bundle.ts";
 import { emitHcl } from "../../../src/compiler/emit/hcl.ts";
 import { createProvider } from "../../../src/core/create-provider.ts";
 import { startRun } from "../../../src/engine/embedded/run.ts";
-import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { unmarkDeep } from "../../../src/values/marks.ts";
 import { isPlainObject, type Plain, toPlain } from "../../../src/values/plain-data.ts";
 import { Unknown, type Value } from "../../../src/values/value.ts";
 import { circuitNames, compileAsModules, compileCircuit, inputs } from "../../differential/circuit-corpus.ts";
 import { findEngines } from "../engine.ts";
 import { barrierAddress } from "../json.ts";
+import { createOfflineSessions } from "../offline-sessions.ts";
 import { openWorkspace } from "../workspace.ts";
 
 vi.setConfig({ testTimeout: 60_000, hookTimeout: 180_000 });
@@ -44,7 +44,7 @@ function planJson(plain: Plain): unknown {
 
 async function planEmbedded(name: string): Promise<Planned> {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-plan-"));
-  const sessions = createSessionPool();
+  const sessions = createOfflineSessions();
   const provider = createProvider({ sessions });
   const input = inputs[name];
   try {
