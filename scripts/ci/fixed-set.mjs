@@ -65,7 +65,7 @@ export const fixedSet = findTestFiles([
   "test/e2e/attacks/validate",
 
   // Upgrades
-  "test/integration/cli/frozen-releases",
+  "test/engines/cli/frozen-releases",
   "test/e2e/engines/frozen-releases",
 
   // Updates of dependencies

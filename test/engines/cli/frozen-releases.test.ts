@@ -1,6 +1,6 @@
 /** Tests that this build reads the states of earlier releases, and refuses those of later ones. */
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { beforeAll, expect, onTestFinished, test } from "vitest";
 import { isFromPlugin, kinds } from "../../../src/resources/index.ts";
 import {
@@ -10,6 +10,10 @@ import {
   unpackRelease,
 } from "../../compatibility/frozen-releases.ts";
 import { bundleReusedProgram, type Program } from "../../support/program.ts";
+import { findTestProgram } from "../programs.ts";
+
+/** The plan of an `ansible` step loads its role. */
+const ansible = findTestProgram("ansible-playbook");
 
 let program: Program;
 beforeAll(async () => {
@@ -22,11 +26,16 @@ function openRelease(release: string): string {
   return directory;
 }
 
-test.each(listFrozenReleases())(
+test.skipIf(ansible === undefined).each(listFrozenReleases())(
   "the state of %s has no change other than its pending handler",
   async (release) => {
+    const cwd = openRelease(release);
     const { status, stdout } = await program.run(["plan", "-refresh=false", "-json"], {
-      cwd: openRelease(release),
+      cwd,
+      env: {
+        PATH: [dirname(ansible!), process.env.PATH].join(delimiter),
+        ANSIBLE_HOME: join(cwd, ".ansible"),
+      },
     });
     expect(status, stdout).toBe(0);
     expect(listPlannedChanges(stdout)).toEqual(['create conn3x_command_action.web__queue["web1"]']);
