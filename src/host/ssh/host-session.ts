@@ -109,7 +109,10 @@ export function createHostSession(
   /** Set when the host has sent too much data. All later requests fail with this error. */
   let fatalError: HostError | undefined;
 
-  const link = createRenewableLink(login, transport, time, server, {
+  // Work that outlasts `close` must not reconnect. Nothing would close that connection, so the process would never exit.
+  const connect: Transport["connect"] = (settings, signal) =>
+    closed ? Promise.reject(closedError()) : transport.connect(settings, signal);
+  const link = createRenewableLink(login, { connect }, time, server, {
     whenIdle: (then) => (pendingRequests === 0 ? then() : awaitingIdle.push(then)),
     channel: () => counters.channels++,
     wrapShell: (shell) => fence?.guardShell(shell) ?? shell,

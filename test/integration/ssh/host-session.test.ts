@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { raw } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
@@ -82,3 +82,12 @@ it("returns a correct result or a HostError in time for every request, despite r
   );
   await host.close();
 }, 120_000);
+
+it("opens no connection after it has been closed", async () => {
+  const connect = vi.fn(() => Promise.reject(new HostError("unreachable", "web1", "No route")));
+  const pool = createSessionPool({ transport: { connect } });
+  const session = pool.session(resolveLogin({ address: "127.0.0.1" }));
+  await pool.close();
+  await expect(session.access.logInAgain()).rejects.toMatchObject({ code: "closed" });
+  expect(connect).not.toHaveBeenCalled();
+});
