@@ -144,7 +144,7 @@ describeLab("a host with only weak algorithms", () => {
     expect(await failure({ ciphers: "none-such" })).toMatchObject({
       code: "login_settings",
       message: expect.stringContaining(
-        'ciphers for web1 does not allow any algorithm that the "ssh2" transport supports',
+        `ciphers for ${host().name} does not allow any algorithm that the "ssh2" transport supports`,
       ),
     });
   });
