@@ -29,14 +29,17 @@ test.each([
 ])("validates and plans the %s example", async (name, root) => {
   const cwd = join(copies, name);
   expect(await program.run(["validate"], { cwd })).toMatchObject({ status: 0, stderr: "" });
-  // A plan connects to its hosts, so the examples' addresses are replaced with a local port that is closed.
+  // A plan connects to its hosts, so they are moved to a closed port on loopback.
   const file = join(cwd, root);
-  writeFileSync(file, readFileSync(file, "utf8").replace("ssh {", "ssh {\n port = 1"));
-  const hosts = 'hosts={ web1 = { address = "127.0.0.1", groups = ["canary"] } }';
-  const planned = await program.run(["plan", "-detailed-exitcode", "-var", hosts], { cwd });
+  const local = readFileSync(file, "utf8")
+    .replaceAll('"10.0.', '"127.0.')
+    .replace("port = 2222", "port = 1")
+    .replace("ssh {", "ssh {\n port = 1");
+  writeFileSync(file, local);
+  const planned = await program.run(["plan", "-detailed-exitcode"], { cwd });
   expect(planned).toMatchObject({ status: 2, stderr: "" });
   expect(planned.stdout).toMatch(
-    /^Plan: web1 was not read\. 1 of 1 host will change\. [1-9]\d* to create\b/m,
+    /^Plan: .+ were not read\. ([1-9]\d*) of \1 hosts will change\. [1-9]\d* to create\b/m,
   );
   expect(await program.run(["compile", "-check"], { cwd })).toMatchObject({ status: 1, stderr: "" });
 });
