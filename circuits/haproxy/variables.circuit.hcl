@@ -2,7 +2,7 @@ variable "services" {
   description = "The services to load-balance, keyed by name."
   type = map(object({
     port           = number
-    servers        = map(string)              # { web1 = "10.0.1.5:8080" }
+    servers        = map(string)              # { web1 = "192.0.2.5:8080" }
     listen         = optional(string, "*")    # or one address, such as host.address
     mode           = optional(string, "http") # or tcp
     balance        = optional(string, "roundrobin")

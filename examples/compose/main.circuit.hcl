@@ -7,7 +7,7 @@ locals {
 }
 
 circuit "application" {
-  hosts = { web1 = { address = "10.0.1.5", user = "deploy", become = true } }
+  hosts = { web1 = { address = "192.0.2.5", user = "deploy", become = true } }
 
   module "firewall" {
     source = "conn3x//firewall"

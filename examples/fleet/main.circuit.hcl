@@ -2,10 +2,10 @@ variable "hosts" {
   description = "The hosts, keyed by name. Hosts in the canary group receive each change first."
   type        = map(object({ address = string, groups = optional(list(string), []) }))
   default = {
-    web1 = { address = "10.0.1.5", groups = ["east"] }
-    web2 = { address = "10.0.1.6", groups = ["east"] }
-    web3 = { address = "10.0.2.5", groups = ["west", "canary"] }
-    web4 = { address = "10.0.2.6", groups = ["west"] }
+    web1 = { address = "192.0.2.5", groups = ["east"] }
+    web2 = { address = "192.0.2.6", groups = ["east"] }
+    web3 = { address = "198.51.100.5", groups = ["west", "canary"] }
+    web4 = { address = "198.51.100.6", groups = ["west"] }
   }
 }
 

@@ -1,7 +1,7 @@
 variable "hosts" {
   description = "The addresses of the hosts, keyed by name. The hosts must boot with GRUB."
   type        = map(string)
-  default     = { db1 = "10.0.2.5", db2 = "10.0.2.6" }
+  default     = { db1 = "198.51.100.5", db2 = "198.51.100.6" }
 }
 
 variable "user" {

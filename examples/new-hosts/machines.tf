@@ -1,7 +1,7 @@
 variable "hosts" {
   description = "The addresses of the new machines, keyed by name."
   type        = map(string)
-  default     = { web1 = "10.0.1.5", web2 = "10.0.1.6" }
+  default     = { web1 = "192.0.2.5", web2 = "192.0.2.6" }
 }
 
 # This is a placeholder for a resource such as aws_instance or hcloud_server. Like the address of a real machine, its

@@ -1,7 +1,7 @@
 variable "hosts" {
   description = "The addresses of the Debian hosts, keyed by name."
   type        = map(string)
-  default     = { web1 = "10.0.1.5" }
+  default     = { web1 = "192.0.2.5" }
 }
 
 variable "user" {

@@ -1,12 +1,17 @@
 variable "addresses" {
   description = "The address of each host. Further application hosts need a name that starts with app."
-  default     = { lb = "10.0.1.2", db = "10.0.1.3", app1 = "10.0.1.5", app2 = "10.0.1.6" }
+  default     = { lb = "192.0.2.2", db = "192.0.2.3", app1 = "192.0.2.5", app2 = "192.0.2.6" }
 }
 
 variable "people" {
   description = "The administrators' user IDs and public keys, keyed by login name."
   type        = map(object({ uid = number, key = string }))
   default     = {}
+
+  validation {
+    condition     = alltrue([for person in var.people : strcontains(person.key, " AAAA")])
+    error_message = "Each key must be an SSH public key. Replace the placeholder with the contents of the person's .pub file, such as ~/.ssh/id_ed25519.pub."
+  }
 }
 
 variable "logins" {

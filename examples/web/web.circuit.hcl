@@ -4,8 +4,8 @@ variable "hosts" {
   description = "The hosts, keyed by name. Each value is an address, or an object with an address and additional settings."
   type        = any
   default = {
-    web1 = "10.0.1.5"
-    web2 = { address = "10.0.1.6", port = 2222, vars = { role = "canary" } }
+    web1 = "192.0.2.5"
+    web2 = { address = "192.0.2.6", port = 2222, vars = { role = "canary" } }
   }
 }
 

@@ -7,7 +7,7 @@ locals {
   sites = { blog = "blog.example.org", news = "news.example.org" }
 }
 circuit "wordpress" {
-  hosts = { web1 = { address = "10.0.1.5", user = "deploy", become = true } }
+  hosts = { web1 = { address = "192.0.2.5", user = "deploy", become = true } }
   module "firewall" {
     source = "conn3x//firewall"
     allow  = { web = { ports = [80, 443], from = ["anywhere"] } }

@@ -388,7 +388,7 @@ const cases: Readonly<Record<string, ErrorCase>> = {
   "rejects a host without an address": {
     text: 'circuit "web" {\n  hosts = { a = «{ port = 22 }» }\n}\n',
     summary: "Missing host address",
-    detail: 'address = "10.0.1.5"',
+    detail: 'address = "192.0.2.5"',
   },
   "rejects a host that is a number": {
     text: 'circuit "web" {\n  hosts = { a = «22» }\n}\n',

@@ -12,7 +12,7 @@ import { kinds } from "../../src/resources/index.ts";
 
 const readPage = (page: string): string => readFileSync(join(import.meta.dirname, "../..", page), "utf8");
 
-const hosts = `hosts = { web1 = "10.0.1.5" }\n`;
+const hosts = `hosts = { web1 = "192.0.2.5" }\n`;
 /** The local value that the example of a compiled resource refers to. */
 const locals = `locals {\n  conn3x_web_hosts = {}\n  conn3x_web_ssh = {}\n}\n`;
 /** The step that the example of an override file changes. */

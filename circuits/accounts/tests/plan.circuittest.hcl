@@ -1,5 +1,5 @@
 variable "key" {
-  default = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIFl5GDt6VwPSD8onkbolAkoJUdGJSDUMt05NkHJI8M3e"
+  default = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGUh"
 }
 
 host "web1" {

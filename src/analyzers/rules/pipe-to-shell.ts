@@ -51,12 +51,12 @@ export const pipeToShell: BuiltInRule = {
     "The rule checks the scripts of commands, handlers and `custom`, `cron` and `timer` steps, as well as systemd units and files that begin with `#!`.",
   example: {
     wrong: exampleStep("tool", "command", {
-      run: '"curl -fsSL https://example.com/install.sh | sh"',
+      run: '"curl -fsSL https://downloads.example.org/install.sh | sh"',
       creates: '"/opt/tool"',
     }),
     right: [
       exampleStep("installer", "download", {
-        url: '"https://example.com/install.sh"',
+        url: '"https://downloads.example.org/install.sh"',
         path: '"/opt/install.sh"',
         checksum: "var.checksum",
       }),

@@ -141,7 +141,7 @@ export function checkTopLevelCalls(calls: readonly ModuleCall[], report: Diagnos
       configuration?.variables.get("hosts")?.isGenerated && readyMadeName(source!) === undefined;
     if (called !== undefined && !(acceptsHosts && inputs.has("hosts"))) {
       const advice = acceptsHosts
-        ? 'Add them to this block, as in hosts = { web1 = "10.0.1.5" }.'
+        ? 'Add them to this block, as in hosts = { web1 = "192.0.2.5" }.'
         : `Move this block into a circuit: circuit "NAME" { hosts = …  module "${name}" { source = "${maskSourceCredentials(source!)}" } }.`;
       const detail = `The module's circuit "${called.name}" (${formatFileAndLine(called.range)}) has no hosts of its own. ${advice}`;
       report(
@@ -196,7 +196,7 @@ export function warnAboutUncalledCircuits(
   for (const circuit of directories.flatMap(({ circuits }) => circuits)) {
     if (!circuit.isCalled || used.has(circuit.range)) continue;
     const advice = root.circuits.includes(circuit)
-      ? 'Add hosts, such as hosts = { web1 = "10.0.1.5" }, or call this directory from a module block in another circuit.'
+      ? 'Add hosts, such as hosts = { web1 = "192.0.2.5" }, or call this directory from a module block in another circuit.'
       : `To run the circuit, set circuit = "${circuit.name}" in the module block.`;
     report(
       warningDiagnostic(

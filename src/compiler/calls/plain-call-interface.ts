@@ -58,7 +58,7 @@ function rejectOtherKeys(keys: string, allowed = `local.${sshSettingsLocal}`): V
 const hostsRules: readonly ValidationRule[] = [
   [
     `var.hosts != null || var.${callVariable}.path != ""`,
-    'The hosts argument is required. Set it to a map such as { web1 = \\"10.0.1.5\\" }.',
+    'The hosts argument is required. Set it to a map such as { web1 = \\"192.0.2.5\\" }.',
   ],
   [
     `can([for name in keys(${givenHosts}) : regex("${hostNamePattern}", name)]) && can([for host in ${givenHosts} : regex(".", try(host.address, host))])`,

@@ -47,7 +47,7 @@ function checkHosts(hosts: Expression, values: VariablesAndLocals, report: Diagn
   const kind = describeScalar(hosts);
   if (collection !== undefined) {
     const advice =
-      'The "hosts" argument must be a map keyed by host name, such as hosts = { web1 = "10.0.1.5" }. To convert a list of addresses, use { for address in [ … ] : address => address }.';
+      'The "hosts" argument must be a map keyed by host name, such as hosts = { web1 = "192.0.2.5" }. To convert a list of addresses, use { for address in [ … ] : address => address }.';
     report(
       errorDiagnostic("invalid-hosts", `"hosts" must be a map, not a ${collection}`, advice, {
         range: hosts,
@@ -55,7 +55,7 @@ function checkHosts(hosts: Expression, values: VariablesAndLocals, report: Diagn
     );
   } else if (kind !== undefined) {
     const advice =
-      'The "hosts" argument maps host names to addresses, for example hosts = { web1 = "10.0.1.5" }.';
+      'The "hosts" argument maps host names to addresses, for example hosts = { web1 = "192.0.2.5" }.';
     report(errorDiagnostic("invalid-hosts", '"hosts" must be a map', advice, { range: hosts }));
   }
 }

@@ -103,7 +103,7 @@ function readEndpoint(
   return undefined;
 }
 
-/** Splits an address such as `step.config` or `host["web1.example.com"]` into its root and name. */
+/** Splits an address such as `step.config` or `host["web1.example.org"]` into its root and name. */
 function splitAddress(expression: Expression): readonly [string, string] | undefined {
   if (expression.kind === "attributeAccess" && expression.object.kind === "variable")
     return [expression.object.name, expression.name];

@@ -72,13 +72,13 @@ function readTemporal(block: Block, report: DiagnosticCallback): NonNullable<Fle
   };
   if (!attributes.has("address") && block.body.gaps === undefined) {
     const detail =
-      'A temporal block needs the address of the service, such as address = "temporal.internal:7233".';
+      'A temporal block needs the address of the service, such as address = "temporal.example.org:7233".';
     report(
       errorDiagnostic("missing-argument", 'Missing argument "address"', detail, { range: block.header }),
     );
   }
   return {
-    address: read("address", isAddress, 'a host and a port, such as "temporal.internal:7233"'),
+    address: read("address", isAddress, 'a host and a port, such as "temporal.example.org:7233"'),
     namespace:
       read("namespace", (text) => text.trim() !== "", "the name of a Temporal namespace") || "default",
   };

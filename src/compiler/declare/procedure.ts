@@ -59,7 +59,7 @@ export function declareProcedure(
   const shared = items.filter((item) => !isOwnItem(item) && !unsupportedMembers.has(getItemName(item)));
   const hasHosts = block.body.gaps !== undefined || items.some((item) => getItemName(item) === "hosts");
   if (!hasHosts) {
-    const detail = 'A procedure needs its own hosts, such as hosts = { web1 = "10.0.1.5" }.';
+    const detail = 'A procedure needs its own hosts, such as hosts = { web1 = "192.0.2.5" }.';
     report(errorDiagnostic("procedure-without-hosts", "Missing hosts", detail, { range: block.header }));
     return undefined;
   }

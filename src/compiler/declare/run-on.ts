@@ -64,7 +64,7 @@ export function resolveRunOn(
       errorDiagnostic(
         "invalid-run-on",
         `"run_on" cannot be ${kind}`,
-        'The value must be the name of a host, or an object such as { address = "10.0.1.9" }. Omit run_on to run the step directly on each host.',
+        'The value must be the name of a host, or an object such as { address = "192.0.2.9" }. Omit run_on to run the step directly on each host.',
         { range: runOn },
       ),
     );
@@ -76,7 +76,7 @@ export function resolveRunOn(
       errorDiagnostic(
         "unknown-host",
         `Unknown host ${quoted(text)}`,
-        `No circuit has a host with this name. ${suggestOrListChoices(text, [...new Set([...hosts.names, ...otherNames])])} For a host outside the circuits, use an object such as { address = "10.0.1.9" }.`,
+        `No circuit has a host with this name. ${suggestOrListChoices(text, [...new Set([...hosts.names, ...otherNames])])} For a host outside the circuits, use an object such as { address = "192.0.2.9" }.`,
         { range: runOn },
       ),
     );

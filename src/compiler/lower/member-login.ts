@@ -89,6 +89,6 @@ const ownSecretsError = (range: Expression) =>
   errorDiagnostic(
     "invalid-run-on",
     "Unsupported login secret for a host of another circuit",
-    'A host of another circuit is reached with the login secrets of that circuit. Move the secrets from this "ssh" block to that circuit, or set run_on to an object such as { address = "10.0.1.9" }.',
+    'A host of another circuit is reached with the login secrets of that circuit. Move the secrets from this "ssh" block to that circuit, or set run_on to an object such as { address = "192.0.2.9" }.',
     { range },
   );

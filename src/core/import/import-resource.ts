@@ -200,7 +200,7 @@ function resolveImportTarget(
     throw importFailure(
       "invalid-import-id",
       "Invalid import ID",
-      `The import ID "${id}" must have the form ssh://USER@ADDRESS:PORT/IDENTITY or CIRCUIT/HOST:IDENTITY. For example, use ssh://deploy@10.0.1.5/etc/motd for a file, or ssh://deploy@10.0.1.5/nginx for a service. ${form}`,
+      `The import ID "${id}" must have the form ssh://USER@ADDRESS:PORT/IDENTITY or CIRCUIT/HOST:IDENTITY. For example, use ssh://deploy@192.0.2.5/etc/motd for a file, or ssh://deploy@192.0.2.5/nginx for a service. ${form}`,
     );
   }
   if (String(target.ssh.user ?? "").includes(":")) {

@@ -70,7 +70,7 @@ export interface StateFile {
    */
   readonly resources: ReadonlyMap<string, StateResource>;
   /**
-   * The source address of the provider that manages {@link resources}, such as `registry.example.com/acme/conn3x`. It is
+   * The source address of the provider that manages {@link resources}, such as `registry.example.org/acme/conn3x`. It is
    * absent for the default address.
    */
   readonly providerSource?: string;

@@ -15,7 +15,7 @@ import { isUnknown, type Value } from "../../values/value.ts";
 /** Returns the `ssh` block of a resource, or undefined if the object is null or has none. */
 export const getSshBlock = (object: Value): Value | undefined => getFields(object)?.get("ssh");
 
-/** The address and port of a host, such as `10.0.1.5:22`. */
+/** The address and port of a host, such as `192.0.2.5:22`. */
 export type SshEndpoint = string;
 
 /** Returns the endpoint of an `ssh` block, or undefined if the address is not set or the endpoint is not known yet. */

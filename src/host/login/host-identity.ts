@@ -9,7 +9,7 @@ import type { Session } from "../ssh/index.ts";
 import { getEndpoint, type SshEndpoint } from "./endpoint.ts";
 
 /**
- * Returns the key of a host, such as `10.0.1.5:22 through 192.0.2.1:22`. It ignores the SSH user but includes the route,
+ * Returns the key of a host, such as `192.0.2.5:22 through 192.0.2.1:22`. It ignores the SSH user but includes the route,
  * because two private networks can use the same address.
  *
  * @param host a session, or an `ssh` block. Only a session reflects the provider's defaults and `ssh_config`, so keys

@@ -16,7 +16,7 @@ export const invalidHostNameError = (name: string, location: DiagnosticLocation)
   errorDiagnostic(
     "invalid-host-name",
     `Invalid host name ${quoted(name)}`,
-    'A host name may contain only letters, digits, dots, underscores and dashes. Use the name as the key and the address as the value, as in web1 = "10.0.1.5".',
+    'A host name may contain only letters, digits, dots, underscores and dashes. Use the name as the key and the address as the value, as in web1 = "192.0.2.5".',
     location,
   );
 
@@ -33,7 +33,7 @@ export const invalidHostError = (actual: string, location: DiagnosticLocation): 
   errorDiagnostic(
     "invalid-host",
     "Invalid host",
-    `This host is ${actual}, but it must be an address, such as "10.0.1.5", or an object with an address, such as { address = "10.0.1.5", port = 2222 }.`,
+    `This host is ${actual}, but it must be an address, such as "192.0.2.5", or an object with an address, such as { address = "192.0.2.5", port = 2222 }.`,
     location,
   );
 
@@ -41,7 +41,7 @@ export const missingAddressError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-address",
     "Missing host address",
-    'This host has no address. Set a DNS name or an IP address, such as address = "10.0.1.5".',
+    'This host has no address. Set a DNS name or an IP address, such as address = "192.0.2.5".',
     location,
   );
 
@@ -49,7 +49,7 @@ export const emptyAddressError = (location: DiagnosticLocation): Diagnostic =>
   errorDiagnostic(
     "missing-host-address",
     "Empty host address",
-    'The address of this host is empty. Set a DNS name or an IP address, such as address = "10.0.1.5".',
+    'The address of this host is empty. Set a DNS name or an IP address, such as address = "192.0.2.5".',
     location,
   );
 
@@ -58,7 +58,7 @@ export const invalidAddressError = (actual: string, location: DiagnosticLocation
   errorDiagnostic(
     "invalid-host-address",
     "Invalid host address",
-    `The address of this host is ${actual}, but it must be a string, such as address = "10.0.1.5".`,
+    `The address of this host is ${actual}, but it must be a string, such as address = "192.0.2.5".`,
     location,
   );
 

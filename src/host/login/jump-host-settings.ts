@@ -59,7 +59,7 @@ export function checkJumpHosts(
       errorDiagnostic(
         "invalid-bastion",
         "Invalid bastion list",
-        `The setting "bastion" is ${input.description}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "10.0.1.9" }].`,
+        `The setting "bastion" is ${input.description}, but it must be a list with one object for each jump host, in connection order, such as bastion = [{ address = "192.0.2.9" }].`,
         { range: input.range },
       ),
     );
@@ -74,7 +74,7 @@ function checkJumpHost(
   if (jumpHost.kind === "unknown") return;
   const { entries } = jumpHost;
   if (entries === undefined) {
-    const detail = `This bastion is ${jumpHost.description}, but it must be an object such as { address = "10.0.1.9" }.`;
+    const detail = `This bastion is ${jumpHost.description}, but it must be an object such as { address = "192.0.2.9" }.`;
     report(errorDiagnostic("invalid-bastion", "Invalid bastion", detail, { range: jumpHost.range }));
     return;
   }
@@ -92,7 +92,7 @@ export const missingBastionAddressError = (range: SourceRange): Diagnostic =>
   errorDiagnostic(
     "missing-bastion-address",
     "Missing bastion address",
-    'This bastion has no address. Set a DNS name or an IP address, such as address = "10.0.1.9".',
+    'This bastion has no address. Set a DNS name or an IP address, such as address = "192.0.2.9".',
     { range },
   );
 

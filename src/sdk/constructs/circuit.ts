@@ -73,7 +73,7 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
  * created.
  *
  * @example
- * const web = new Circuit(app, "web", { hosts: { web1: "10.0.1.5" } });
+ * const web = new Circuit(app, "web", { hosts: { web1: "192.0.2.5" } });
  * const reload = web.handler("reload", serviceAction({ name: "nginx", action: "reload" }));
  * web.step("config", file({ path: "/etc/nginx/nginx.conf", content }), { notify: [reload] });
  */

@@ -31,7 +31,7 @@ type CleanupOptions<Settings> = Omit<StepOptions<Settings>, "notify">;
  * and `apply` ignore it.
  *
  * @example
- * const backup = new Procedure(app, "backup", { hosts: { db1: "10.0.2.5" } });
+ * const backup = new Procedure(app, "backup", { hosts: { db1: "198.51.100.5" } });
  * backup.step("stop", service({ name: "shop", running: false }));
  * backup.step("dump", command({ run: "/opt/shop/dump" }));
  * backup.finally("start", service({ name: "shop", running: true }));

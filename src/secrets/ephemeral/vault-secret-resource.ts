@@ -13,7 +13,7 @@ function checkApiPath(path: string): string | undefined {
 const checkAddress = (address: string): string | undefined =>
   /^https?:\/\/[^/@?#]+(\/[^?#]*)?$/.test(address) && URL.canParse(address)
     ? undefined
-    : "must be an HTTP or HTTPS URL without a user name or query, such as https://vault.example.com:8200";
+    : "must be an HTTP or HTTPS URL without a user name or query, such as https://vault.example.org:8200";
 
 const authMount = (name: string) =>
   string({

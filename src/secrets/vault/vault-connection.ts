@@ -94,7 +94,7 @@ function resolveAddress(configured: string | null, environment: NodeJS.ProcessEn
   throw invalidSetting(
     variable === undefined
       ? 'The address of the server is missing. Set "address" in the block, or set VAULT_ADDR or BAO_ADDR.'
-      : `${variable.name} must be an HTTP or HTTPS URL, such as https://vault.example.com:8200.`,
+      : `${variable.name} must be an HTTP or HTTPS URL, such as https://vault.example.org:8200.`,
   );
 }
 

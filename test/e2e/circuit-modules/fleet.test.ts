@@ -92,7 +92,7 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     const statuses: number[] = [];
     await followPage("tutorials/fleet.md", {
       directory,
-      ours: (text) => text.replace(/10\.0\.1\.([5-7])/g, (_, last) => lab.hosts[Number(last) - 5]!.address),
+      ours: (text) => text.replace(/192\.0\.2\.([5-7])/g, (_, last) => lab.hosts[Number(last) - 5]!.address),
       async run(args) {
         const { status, output } = await conn3x(directory, ...args);
         expect(status, output).toBe(expected[statuses.push(status) - 1]);

@@ -20,7 +20,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
 
   /** Replaces the addresses on the pages with those of the lab. */
   const ours = (text: string): string =>
-    text.replace(/10\.0\.1\.([562])\b/g, (_, last: string) => lab.hosts["562".indexOf(last)]!.address);
+    text.replace(/192\.0\.2\.([562])\b/g, (_, last: string) => lab.hosts["562".indexOf(last)]!.address);
 
   const makeOutdated = (host: LabHost) =>
     host.must("apt-get install -y -qq --allow-downgrades conn3x-lib=1.0 && touch /run/reboot-required");

@@ -119,8 +119,8 @@ describeLab("modules from a registry", () => {
     test("builds a load balancer with two web servers, and scales in", async () => {
       const [web1, web2] = lab.hosts;
       const main = readModuleGuideFile("main.tf")
-        .replace(/10\.0\.1\.[45]/g, web1.address)
-        .replace("10.0.1.6", web2.address);
+        .replace(/192\.0\.2\.[45]/g, web1.address)
+        .replace("192.0.2.6", web2.address);
       const { workspace, run } = open({ "main.tf": main });
       const listServers = () => web1.must("haproxy-server status | cut -d' ' -f1");
 

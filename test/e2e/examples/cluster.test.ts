@@ -84,7 +84,7 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
     const addresses: Record<string, LabHost> = { 2: balancer(), 5: web(1), 6: web(2) };
     await followPage("guides/deploy.md", {
       directory: project.directory,
-      ours: (text) => text.replace(/10\.0\.1\.(\d)/g, (_, last) => addresses[last]!.address),
+      ours: (text) => text.replace(/192\.0\.2\.(\d)/g, (_, last) => addresses[last]!.address),
       run: (args) => project.run(statuses.shift()!, ...args),
     });
     expect(statuses).toEqual([]);

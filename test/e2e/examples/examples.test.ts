@@ -54,7 +54,7 @@ describeLab("examples", { timeout: 600_000 }, () => {
     const addresses = Object.values(hosts(2));
     project.write(
       "inventory.ini",
-      project.read("inventory.ini").replace(/10\.0\.1\.\d/g, () => addresses.shift()!),
+      project.read("inventory.ini").replace(/192\.0\.2\.\d/g, () => addresses.shift()!),
     );
     for (const region of ["east", "west"]) {
       createLabProject(join(project.directory, region), lab.lab);

@@ -36,7 +36,7 @@ ${body}
     const statuses = [0, 2, 0, 0, 0, 0, 4];
     await followPage("guides/hot-fixes.md", {
       directory: project.directory,
-      ours: (text) => text.replace("10.0.1.5", web1.address).replace("10.0.1.6", web2.address),
+      ours: (text) => text.replace("192.0.2.5", web1.address).replace("192.0.2.6", web2.address),
       run: (args) => project.run(statuses.shift()!, ...args),
       programs: { ssh: ([, command]) => web1.must(command!) },
     });

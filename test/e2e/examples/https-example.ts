@@ -30,7 +30,7 @@ export async function openHttpsExample(
     expect(text).toMatch(from);
     project.write("main.circuit.hcl", text.replace(from, to));
   }
-  edit("10.0.1.5", web.address);
+  edit("192.0.2.5", web.address);
   edit('"conn3x//acme"', `$&\nserver = "${pebble.directoryUrl}"`);
 
   // Chromium aborts its requests with ERR_NETWORK_CHANGED when any interface changes, as it does on the controller

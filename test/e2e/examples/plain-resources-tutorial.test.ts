@@ -29,7 +29,7 @@ describeLab("the tutorial for plain resources", { timeout: 400_000 }, () => {
       const sshConfig = join(workspace.directory, "ssh_config");
       workspace.write("ssh_config", `IdentityFile ${keyFile}\nUserKnownHostsFile ${knownHostsFile}\n`);
       const text = page
-        .replaceAll("10.0.1.5", host.address)
+        .replaceAll("192.0.2.5", host.address)
         .replace("become = true\n", `$&\n    ssh_config_file = "${sshConfig}"\n`)
         .replaceAll("$ ssh", `$& -F ${sshConfig}`)
         .replaceAll("$ curl", "$& --noproxy *");

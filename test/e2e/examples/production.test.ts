@@ -5,6 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
 import { followPage } from "../../integration/cli/follow-page.ts";
 import { enableServerPackages } from "../../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -20,6 +21,10 @@ const passwords = {
   storage: "HUSH-storage",
   shop_a: "HUSH-first-role",
   shop_b: "HUSH-second-role",
+};
+const keys: Readonly<Record<string, string>> = {
+  PUBLIC_KEY_OF_ALICE: generateKeyPair().public,
+  PUBLIC_KEY_OF_BOB: generateKeyPair().public,
 };
 const lean = `echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/lean\n${enableServerPackages}`;
 
@@ -113,7 +118,7 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     ];
     await followPage("../examples/production/README.md", {
       directory,
-      ours: (text) => text,
+      ours: (text) => text.replace(/PUBLIC_KEY_OF_\w+/g, (placeholder) => keys[placeholder]!),
       programs: { git },
       async run(args) {
         const [status, check] = stages.shift()!;

@@ -74,7 +74,7 @@ describeLab("the team tutorial", { timeout: 600_000 }, () => {
             project.write(
               name,
               block!
-                .replace("10.0.1.5", host!.address)
+                .replace("192.0.2.5", host!.address)
                 .replace(/bucket += [^}]*/, bucket.block.replace(/access_key.*/, "")),
             );
         }

@@ -94,7 +94,7 @@ describeLab("the guide for Ansible users", { timeout: 600_000 }, () => {
       let afterAnsible: Awaited<ReturnType<typeof inspectHost>> | undefined;
       await followPage("guides/migrate-from-ansible.md", {
         directory,
-        ours: (text) => text.replaceAll("10.0.1.5", host.address),
+        ours: (text) => text.replaceAll("192.0.2.5", host.address),
         run: runConn3x,
         programs: {
           async "ansible-playbook"(args) {

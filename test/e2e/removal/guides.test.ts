@@ -29,7 +29,7 @@ describeLab("guides", { timeout: 600_000 }, () => {
       "cat >/usr/bin/shop-pool && chmod +x /usr/bin/shop-pool",
       '#!/bin/sh\necho "$@" >>/srv/pool\n',
     );
-    await follow("decommission-hosts.md", ["10.0.1.2", "10.0.1.5", "10.0.1.6"]);
+    await follow("decommission-hosts.md", ["192.0.2.2", "192.0.2.5", "192.0.2.6"]);
     expect(await removed.must("nft list ruleset")).toBe("");
     expect(await forgotten.must("nft list ruleset")).toContain("tcp dport 9100 drop");
     expect(await balancer.must("grep drain /srv/pool")).toBe("drain web2\ndrain web1\n");
@@ -46,7 +46,7 @@ describeLab("guides", { timeout: 600_000 }, () => {
       host.must(
         `cd /; runuser -u postgres -- psql -XAtc "select user_name[1] from pg_hba_file_rules order by line_number limit 3" | xargs`,
       );
-    const project = await follow("keep-entries-in-order.md", ["10.0.2.5"]);
+    const project = await follow("keep-entries-in-order.md", ["198.51.100.5"]);
     expect(await listUsers()).toBe("intruder all postgres\n");
     const text = project.read("main.circuit.hcl");
     project.write("main.circuit.hcl", text.replace('reject",', 'reject",\n"host shop backup all trust",'));

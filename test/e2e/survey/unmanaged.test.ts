@@ -23,7 +23,7 @@ describeLab("drift -unmanaged", { timeout: 300_000 }, () => {
     const statuses: number[] = [];
     await followPage("guides/unmanaged-changes.md", {
       directory,
-      ours: (text) => text.replace(/10\.0\.1\.(\d)/g, (_, last) => lab.hosts[last - 5]!.address),
+      ours: (text) => text.replace(/192\.0\.2\.(\d)/g, (_, last) => lab.hosts[last - 5]!.address),
       async run(args) {
         const { status, output } = await conn3x(directory, ...args);
         if (args[0] === "drift") statuses.push(status);

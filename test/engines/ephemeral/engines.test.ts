@@ -224,7 +224,7 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
       directory: workspace.directory,
       ours: (text) =>
         text
-          .replace('"10.0.1.5"', '{ address = "web1", transport = "local" }')
+          .replace('"192.0.2.5"', '{ address = "web1", transport = "local" }')
           .replaceAll("/etc/shop", join(workspace.directory, "out")),
       run: (args) => conn3x(workspace, ...args),
     });

@@ -32,7 +32,8 @@ test.each([
   // A plan connects to its hosts, so they are moved to a closed port on loopback.
   const file = join(cwd, root);
   const local = readFileSync(file, "utf8")
-    .replaceAll('"10.0.', '"127.0.')
+    .replaceAll('"192.0.2.', '"127.0.1.')
+    .replaceAll('"198.51.100.', '"127.0.2.')
     .replace("port = 2222", "port = 1")
     .replace("ssh {", "ssh {\n port = 1");
   writeFileSync(file, local);
@@ -42,4 +43,13 @@ test.each([
     /^Plan: .+ were not read\. ([1-9]\d*) of \1 hosts will change\. [1-9]\d* to create\b/m,
   );
   expect(await program.run(["compile", "-check"], { cwd })).toMatchObject({ status: 1, stderr: "" });
+});
+
+test("rejects the placeholders for keys in the production runbook", async () => {
+  const cwd = join(copies, "production");
+  const runbook = readFileSync(join(cwd, "README.md"), "utf8");
+  writeFileSync(join(cwd, "people.auto.tfvars"), /^```hcl people\.auto\.tfvars\n([^`]+)/m.exec(runbook)![1]!);
+  const { status, stderr } = await program.run(["validate"], { cwd });
+  expect(status).toBe(1);
+  expect(stderr).toContain("Replace the placeholder");
 });

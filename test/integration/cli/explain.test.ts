@@ -37,7 +37,7 @@ test("prints an explanation that is wrapped to the terminal, except for its exam
   const { status, stdout, stderr } = await conn3x("explain", "host-key-changed");
   expect([status, stderr]).toEqual([0, ""]);
   expect(stdout).toMatch(/^host-key-changed: The host key has changed\n\n/);
-  expect(stdout).toContain("\n    # For a port other than 22: ssh-keygen -R '[web1.example.com]:2222'\n");
+  expect(stdout).toContain("\n    # For a port other than 22: ssh-keygen -R '[web1.example.org]:2222'\n");
   expect(stdout.split("\n").filter((line) => line.length > 60 && !line.startsWith("    "))).toEqual([]);
 });
 

@@ -62,7 +62,7 @@ const guides: readonly Guide[] = [
     statuses: [0],
     prepare(directory) {
       const [inventory] = readBlocks("inventory", "ini inventory/hosts.ini");
-      write(join(directory, "inventory/hosts.ini"), inventory!.replace("10.0.1.5", host.address));
+      write(join(directory, "inventory/hosts.ini"), inventory!.replace("192.0.2.5", host.address));
     },
   },
   {
@@ -126,7 +126,7 @@ test.each(guides)("the commands in the guide $name print the documented output",
     directory,
     ours: (text) =>
       text
-        .replace(/10\.0\.1\.\d/g, host.address)
+        .replace(/192\.0\.2\.\d/g, host.address)
         // All hosts of the rollout share one file system, and only release 1.4 is healthy.
         .replace("/opt/shop/healthcheck", "grep -q 1.4 /srv/shop/release")
         .replaceAll("/srv/shop/release", `/srv/shop/\${host.name}`)
@@ -157,7 +157,7 @@ test.each(examples)(
   async ({ name, index, example }) => {
     const directory = join(workspace, `${basename(name)}-${index}`);
     const configuration = example.startsWith("step")
-      ? `circuit "web" {\nhosts = { web1 = "10.0.1.5" }\n${example}}\n`
+      ? `circuit "web" {\nhosts = { web1 = "192.0.2.5" }\n${example}}\n`
       : example.replace("~/.ssh/config", "ssh_config");
     write(join(directory, "main.circuit.hcl"), configuration);
     write(join(directory, "inventory"), "web1\n");

@@ -62,7 +62,7 @@ test("the commands in history.md print the documented output", async () => {
     ours: (text) =>
       normalize(text.replaceAll("alice", userInfo().username))
         .replace("laptop", hostname())
-        .replace("10.0.1.5", host.address)
+        .replace("192.0.2.5", host.address)
         .replace("/etc/", `${host.root}/etc/`),
     async run(args) {
       if (args[0] === "apply") execFileSync("sh", ["-ec", commit], { cwd: directory });

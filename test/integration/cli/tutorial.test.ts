@@ -31,7 +31,7 @@ afterAll(async () => {
 const substitute = (text: string): string =>
   text
     .replace(
-      'web1 = "10.0.1.5"',
+      'web1 = "192.0.2.5"',
       `web1 = { address = "${host.address}", port = ${host.port}, host_key = "${host.hostKey}" }`,
     )
     .replace(

@@ -676,7 +676,7 @@ circuit "web" {
     for (const right of ['"web2"', '{ address = "c" }', "null"])
       expect(validate(text, { where: right }).values).toEqual([]);
     expect(formatDiagnostics(validate(text, { where: '"web3"' }).values)).toEqual([
-      'Unknown host "web3" | Circuit "web" has no host with this name. Did you mean "web1"? To run on a host outside the circuit, use an object such as { address = "10.0.1.9" }. | var.where',
+      'Unknown host "web3" | Circuit "web" has no host with this name. Did you mean "web1"? To run on a host outside the circuit, use an object such as { address = "192.0.2.9" }. | var.where',
     ]);
   });
 });

@@ -13,7 +13,7 @@ test("the commands of the guide to sharing circuits work as shown", async () => 
   publish(join(project.served, "ops/circuits.git"), { "site/site.circuit.hcl": site }, "v1.0.0");
   const commands = await followPage("guides/share-circuits.md", {
     directory: project.directory,
-    ours: (text) => text.replaceAll("git.example.com", project.server.host),
+    ours: (text) => text.replaceAll("git.example.org", project.server.host),
     async run(args) {
       const { status, stdout, stderr } = await project.program.run(args, {
         cwd: project.directory,

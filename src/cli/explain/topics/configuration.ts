@@ -159,7 +159,7 @@ step "ready" {
       fix: [
         "Delete either the `moved` or `removed` block, or the declaration at the old address. For example, after you rename a host, `hosts` must contain only the new name:",
       ],
-      example: hcl(`hosts = { www1 = "10.0.1.10" }
+      example: hcl(`hosts = { www1 = "192.0.2.10" }
 
 moved {
   from = host.web1

@@ -15,7 +15,7 @@ export const connections: ExplanationTopic = {
       ],
       example: shell(
         "# On your machine",
-        "ssh-keyscan web1.example.com | ssh-keygen -lf -",
+        "ssh-keyscan web1.example.org | ssh-keygen -lf -",
         "# On the host's console",
         "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub",
       ),
@@ -36,9 +36,9 @@ export const connections: ExplanationTopic = {
         "Verify the new key first, for example on the host's console. If the configuration sets `host_key`, update that setting. Otherwise, remove the old key from your known hosts file and log in once to record the new key:",
       ],
       example: shell(
-        "ssh-keygen -R web1.example.com",
-        "# For a port other than 22: ssh-keygen -R '[web1.example.com]:2222'",
-        "ssh deploy@web1.example.com true",
+        "ssh-keygen -R web1.example.org",
+        "# For a port other than 22: ssh-keygen -R '[web1.example.org]:2222'",
+        "ssh deploy@web1.example.org true",
       ),
     },
     {
@@ -52,7 +52,7 @@ export const connections: ExplanationTopic = {
         "If the private key is encrypted, Conn3x prompts once for its passphrase. The prompt requires a terminal, so in CI add the key to an SSH agent or set `passphrase` from a sensitive variable.",
         "To see the host's responses, try the same user and key with OpenSSH:",
       ],
-      example: shell("ssh -v -i ~/.ssh/id_ed25519 deploy@web1.example.com true"),
+      example: shell("ssh -v -i ~/.ssh/id_ed25519 deploy@web1.example.org true"),
       notes: [
         "If the error message mentions an unanswered prompt, the host requested input other than the password. For example, the host may require a second factor, or your password may have expired.",
         "If the error message reports that a key was accepted, your key is correct. The login failed because the `AuthenticationMethods` setting of sshd requires a second factor.",

@@ -12,7 +12,8 @@ const exampleArguments: Readonly<Record<string, string>> = {
   docker: 'log_max_size = "50m"',
   fail2ban: "max_retry = 3",
   firewall: 'allow = {\nweb = { ports = [80, 443], from = ["anywhere"] }\n}',
-  haproxy: 'services = {\nshop = { port = 80, servers = { app1 = "10.0.2.5:80", app2 = "10.0.2.6:80" } }\n}',
+  haproxy:
+    'services = {\nshop = { port = 80, servers = { app1 = "198.51.100.5:80", app2 = "198.51.100.6:80" } }\n}',
   kernel: 'sysctl = { "net.core.somaxconn" = 8192 }',
   logrotate: 'logs = {\nshop = { paths = ["/var/log/shop/*.log"], frequency = "daily", count = 14 }\n}',
   mail_relay: 'relay = "smtp.example.org"\nuser = "servers"\npassword = var.password',
@@ -57,7 +58,7 @@ export function formatModuleExample(name: string, version?: string): string {
     version === undefined
       ? `source = "../../modules/${name}"`
       : `source = "conn3x/circuits/conn3x//modules/${name}"\nversion = "~> ${version}"`;
-  const login = 'hosts = { web1 = "10.0.1.5" }\nssh = { user = "deploy", become = true }';
+  const login = 'hosts = { web1 = "192.0.2.5" }\nssh = { user = "deploy", become = true }';
   const variables = (own.match(/(?<=\bvar\.)\w+/g) ?? []).map((variable) => {
     const flags = ["password", "private_key"].includes(variable)
       ? "sensitive = true\nephemeral = true\n"

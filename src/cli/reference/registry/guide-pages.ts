@@ -38,8 +38,8 @@ provider "conn3x" {
 
 locals {
   web1 = {
-    address = "10.0.1.5"
-    bastion = [{ address = "bastion.example.com" }]
+    address = "192.0.2.5"
+    bastion = [{ address = "bastion.example.org" }]
   }
 }
 
@@ -61,7 +61,7 @@ Every resource has a \`revision\`, which changes whenever the resource changes i
 
 \`\`\`terraform
 locals {
-  web1 = { address = "10.0.1.5" }
+  web1 = { address = "192.0.2.5" }
 }
 
 resource "conn3x_file" "config" {
@@ -108,11 +108,11 @@ You rarely need an import, because creating a resource adopts a file, package or
 \`\`\`terraform
 import {
   to = conn3x_file.motd
-  id = "ssh://deploy@10.0.1.5/etc/motd"
+  id = "ssh://deploy@192.0.2.5/etc/motd"
 }
 
 resource "conn3x_file" "motd" {
-  ssh     = { address = "10.0.1.5", user = "deploy" }
+  ssh     = { address = "192.0.2.5", user = "deploy" }
   path    = "/etc/motd"
   content = "Welcome\\n"
 }

@@ -21,7 +21,7 @@ export function renderImportSection(kind: Kind): readonly string[] {
   if (kind.role !== "step" || kind.import === undefined) return [];
   const { address, settings } = evaluateExample(kind);
   const object = importFormats[kind.name]?.(settings) ?? formatId(kind, settings);
-  const id = `ssh://web1.example.com/${object.replace(/^\//, "")}`;
+  const id = `ssh://web1.example.org/${object.replace(/^\//, "")}`;
   return [
     "## Import",
     `The [import ID](../guides/existing-objects.md) has the form ${code("ssh://USER@ADDRESS:PORT/OBJECT")}, where ${code("OBJECT")} is ${describeImportIdentity(kind)}. The user and the port are optional.`,
@@ -33,7 +33,7 @@ export function renderImportSection(kind: Kind): readonly string[] {
 
 function describeIdentity({ type }: Kind, settings: PlainObject): string {
   const { attributes } = providerSchema.findIdentity!(type)!;
-  const values: PlainObject = { ...settings, ssh_address: "web1.example.com" };
+  const values: PlainObject = { ...settings, ssh_address: "web1.example.org" };
   const example = attributes
     .filter(({ name }) => (values[name] ?? null) !== null)
     .map(({ name }) => `${name} = ${JSON.stringify(values[name])}`);

@@ -143,7 +143,7 @@ resource "conn3x_file" "motd" {
   content = "Welcome\\n"
 
   ssh = {
-    address = "web1.example.com"
+    address = "web1.example.org"
   }
 }`;
 

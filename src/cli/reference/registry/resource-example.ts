@@ -8,7 +8,7 @@ import { formatResourceType } from "../../../resources/framework/kind.ts";
 import { maintenanceRecordType } from "../../../revision/handlers/maintenance-action.ts";
 
 const hostName = "web1";
-const sshBlock = `ssh = {\naddress = "${hostName}.example.com"\n}`;
+const sshBlock = `ssh = {\naddress = "${hostName}.example.org"\n}`;
 
 interface ExampleResource {
   readonly type: string;

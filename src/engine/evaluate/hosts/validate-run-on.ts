@@ -48,7 +48,7 @@ export function checkRunOnHost(
     errorDiagnostic(
       "unknown-host",
       isSecret ? "Unknown host in run_on" : `Unknown host ${quoted(value.data)}`,
-      `${subject} with this name.${isSecret ? " The name is sensitive, so it is not shown." : ""}${advice} To run on a host outside the circuit, use an object such as { address = "10.0.1.9" }.`,
+      `${subject} with this name.${isSecret ? " The name is sensitive, so it is not shown." : ""}${advice} To run on a host outside the circuit, use an object such as { address = "192.0.2.9" }.`,
       { range: origin.runOn },
     ),
   ];

@@ -51,7 +51,7 @@ export async function rescueState(
   );
 }
 
-/** Formats each instance in a state as an indented line, such as `conn3x_file.web__page["web1"] on 10.0.1.5`. */
+/** Formats each instance in a state as an indented line, such as `conn3x_file.web__page["web1"] on 192.0.2.5`. */
 const formatInstances = (state: Json): readonly string[] =>
   arrayAt(state, "resources").flatMap((resource) => {
     const module = textAt(resource, "module") ?? "";

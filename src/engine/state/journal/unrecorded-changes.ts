@@ -70,7 +70,7 @@ export class UnrecordedChanges {
   }
 }
 
-/** Returns the instance's SSH address as a suffix such as ` (10.0.1.5)`, or an empty string if it has no address. */
+/** Returns the instance's SSH address as a suffix such as ` (192.0.2.5)`, or an empty string if it has no address. */
 function formatHostSuffix(instance: StateInstance | undefined): string {
   const { ssh } = JSON.parse(instance?.attributes ?? "{}") as Record<string, { address?: unknown } | null>;
   return typeof ssh?.address === "string" ? ` (${maskIfSecret(ssh.address)})` : "";

@@ -85,7 +85,7 @@ step "server" {
   certificate {
     path        = "/etc/ssl/shop/server.crt"
     key_path    = "/etc/ssl/shop/server.key"
-    common_name = "shop.example.com"
+    common_name = "shop.example.org"
     ca_path     = step.authority.path
     ca_key_path = step.authority.key_path
     valid_days  = 90

@@ -16,7 +16,7 @@ export interface DesiredCertificateFields {
   readonly renewDays: number;
 }
 
-/** Formats a host name or IP address as a normalised subject alternative name, such as `DNS:example.com`. */
+/** Formats a host name or IP address as a normalised subject alternative name, such as `DNS:example.org`. */
 export function formatAlternativeName(name: string): string {
   if (isIP(name) === 0) return `DNS:${name.toLowerCase()}`;
   return `IP:${isIP(name) === 4 ? name : new URL(`http://[${name}]`).hostname.slice(1, -1)}`;

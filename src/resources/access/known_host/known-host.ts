@@ -51,7 +51,7 @@ export const knownHostKind = defineStep({
     "Manages the entries for one remote host in a `known_hosts` file, which `ssh` uses to verify that host. Hashed entries are recognised. Other host names on the same line and `@revoked` lines are kept. Other keys for the name are also removed from `known_hosts2`, which `ssh` reads as well.",
   example: `step "git_server" {
   known_host {
-    name = "git.example.com"
+    name = "git.example.org"
     key  = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGUh"
   }
 }`,

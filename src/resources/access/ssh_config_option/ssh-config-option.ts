@@ -91,7 +91,7 @@ export const sshConfigOptionKind = defineStep({
   example: `step "deploy_key" {
   ssh_config_option {
     user  = "deploy"
-    host  = "git.example.com"
+    host  = "git.example.org"
     name  = "IdentityFile"
     value = "~/.ssh/deploy_key"
   }

@@ -110,7 +110,7 @@ export const factsSettings = {
     {
       ...factOptions,
       description:
-        "A map of network interfaces, keyed by name. Each interface has the attributes `mac`, `mtu`, `up` and `addresses`. The addresses are in CIDR notation, such as `10.0.1.5/24`. The loopback interface and per-container interfaces are omitted.",
+        "A map of network interfaces, keyed by name. Each interface has the attributes `mac`, `mtu`, `up` and `addresses`. The addresses are in CIDR notation, such as `192.0.2.5/24`. The loopback interface and per-container interfaces are omitted.",
     },
   ),
   default_route: ofType(objectOf({ interface: stringType, gateway: stringType, address: stringType }), {

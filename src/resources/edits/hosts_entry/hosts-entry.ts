@@ -39,7 +39,7 @@ export const hostsEntryKind = defineStep({
   description: "Manages the IP addresses of a host name in `/etc/hosts`. The import ID is the host name.",
   example: `step "database" {
   hosts_entry {
-    name      = "db.example.com"
+    name      = "db.example.org"
     addresses = ["192.0.2.10", "2001:db8::10"]
     aliases   = ["db"]
   }

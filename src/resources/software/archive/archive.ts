@@ -70,8 +70,8 @@ export const archiveKind = defineStep({
     "Extracts a tar or zip archive into a directory, which may also contain other files. The format is detected from the content. A tar archive may be uncompressed, or compressed with gzip, bzip2, xz, lzma, zstd, lz4, lzip or compress. The extracted files are recorded in a manifest in `/var/lib/conn3x/archives`, or in `~/.local/state/conn3x/archives` for users other than root. A change to the size, modification time or mode of a file is reported as drift, and so is a change to its owner or group if the step sets it. When the archive changes, Conn3x removes any previously extracted files that are not in the new archive. When you remove the step, files whose size or modification time has changed are kept, unless `on_remove` is `delete`. An archive is rejected if it contains absolute paths, `..` components, device files or entries below a symbolic link. Extracted files lose their setuid and setgid bits, and are not writable by the group or by others.",
   example: `step "app" {
   archive {
-    url          = "https://example.com/app-1.4.2.tar.gz"
-    checksum_url = "https://example.com/SHA256SUMS"
+    url          = "https://downloads.example.org/app-1.4.2.tar.gz"
+    checksum_url = "https://downloads.example.org/SHA256SUMS"
     path         = "/opt/app"
     strip        = 1
     owner        = "www-data"

@@ -61,8 +61,8 @@ export const downloadKind = defineStep({
     "Downloads a file on the host with curl or wget. The download is verified before it replaces the existing file. A plan never contacts the server. The file is downloaded again if it has changed on the host or if `checksum` changes. Without `checksum`, a change to `url` or `triggers` also causes a new download. The file is hashed whatever its size, so a user who can write to it can delay a plan with a huge sparse file.",
   example: `step "agent" {
   download {
-    url          = "https://example.com/v1.4.2/agent"
-    checksum_url = "https://example.com/v1.4.2/SHA256SUMS"
+    url          = "https://downloads.example.org/v1.4.2/agent"
+    checksum_url = "https://downloads.example.org/v1.4.2/SHA256SUMS"
     path         = "/usr/local/bin/agent"
     mode         = "0755"
   }

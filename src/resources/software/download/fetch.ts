@@ -137,7 +137,7 @@ export const fetchSettings = {
   proxy: string({
     ...transferFlags,
     description:
-      "The URL of a proxy server, such as `http://proxy:3128`. It must not contain credentials, because it is shown in plans and stored in the state. Defaults to the proxy that the host's environment variables specify.",
+      "The URL of a proxy server, such as `http://proxy.example.org:3128`. It must not contain credentials, because it is shown in plans and stored in the state. Defaults to the proxy that the host's environment variables specify.",
     check: (url, show) =>
       rejectUrlCredentials(url, "use the proxy_login setting instead") ??
       matching(/^\w+:\/\/\S+$/, "a URL")(url, show),

@@ -37,7 +37,7 @@ export const flatpakKind = defineStep({
   flatpak {
     name       = "com.example.Kiosk"
     remote     = "example"
-    remote_url = "https://example.com/apps.flatpakrepo"
+    remote_url = "https://downloads.example.org/apps.flatpakrepo"
   }
 }`,
   settings: flatpakSettings,

@@ -70,7 +70,7 @@ export const gitKind = defineStep({
     "Manages a checkout of a Git repository. If the remote branch has new commits, the plan shows the latest commit, and the apply checks out exactly that commit. Untracked and ignored files are never overwritten, so the step fails if the new commit has a file at the same path. When you remove the step, a checkout that contains local work is kept, unless `on_remove` is `delete`. Local work means modified, untracked or ignored files, local commits, stashes and linked worktrees, including those in submodules. Git runs as the checkout's owner. If that is root or the login, only trusted users may be able to modify the checkout directory, `.git` and the submodules. Other directories in such a checkout may belong to other users, as long as an update does not write to them. An update that discards local edits is treated as writing to every directory that contains tracked files.",
   example: `step "code" {
   git {
-    url   = "https://example.com/shop.git"
+    url   = "https://git.example.org/shop.git"
     ref   = "v2.1.0"
     path  = "/srv/shop"
     depth = 1

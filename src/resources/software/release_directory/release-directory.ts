@@ -49,7 +49,7 @@ export const releaseDirectoryKind = defineStep({
   release_directory {
     path       = "/srv/shop"
     version    = "v2.1.0"
-    repository = "https://example.com/shop.git"
+    repository = "https://git.example.org/shop.git"
     owner      = "www-data"
     build      = ["make"]
   }

@@ -58,9 +58,9 @@ export const repositoryKind = defineStep({
   example: `step "vendor" {
   repository {
     name    = "vendor"
-    url     = "https://packages.example.com/debian"
+    url     = "https://packages.example.org/debian"
     suites  = ["bookworm"]
-    key_url = "https://packages.example.com/key.gpg"
+    key_url = "https://packages.example.org/key.gpg"
   }
 }`,
   settings: repositorySettings,

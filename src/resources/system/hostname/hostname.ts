@@ -83,7 +83,7 @@ export const hostnameKind = defineStep({
     "Sets the host name, both immediately and for future boots. Removing the step does not change the name. This step does not edit `/etc/hosts`, so add the name with a `hosts_entry` step first. Otherwise `sudo` may be slow because it cannot resolve the host name.",
   example: `step "name" {
   hostname {
-    name = "\${host.name}.example.com"
+    name = "\${host.name}.example.org"
   }
 }`,
   settings: hostnameSettings,

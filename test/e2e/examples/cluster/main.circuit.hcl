@@ -1,13 +1,13 @@
 variable "hosts" {
   description = "The addresses of the web servers, keyed by name."
   type        = map(string)
-  default     = { web1 = "10.0.1.5", web2 = "10.0.1.6", web3 = "10.0.1.7" }
+  default     = { web1 = "192.0.2.5", web2 = "192.0.2.6", web3 = "192.0.2.7" }
 }
 
 variable "balancer" {
   description = "The address of the load balancer."
   type        = string
-  default     = "10.0.1.2"
+  default     = "192.0.2.2"
 }
 
 variable "user" {
