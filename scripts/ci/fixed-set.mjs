@@ -6,6 +6,7 @@ export const fixedSet = findTestFiles([
   "test/integration/repo",
   "test/integration/compiler/circuits",
   "test/integration/cli/exit-codes",
+  "test/e2e/lab/offline",
 
   // The contract of the kinds. `jobs.mjs` adds the life cycle of each kind on a lab host.
   "test/contract/kinds",

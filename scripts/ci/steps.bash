@@ -42,7 +42,7 @@ require() { step "$@" || finish; }
 
 includes_fixed_set() { ci includes-fixed-set; }
 
-run_selected_tests() { ci run {lock}>&-; }
+run_selected_tests() { scripts/ci/offline.sh node scripts/ci/main.mjs run "${selection[@]}" {lock}>&-; }
 
 finish() {
   printf '\n== summary (at %d:%02d)\n' $((SECONDS / 60)) $((SECONDS % 60))
@@ -52,6 +52,9 @@ finish() {
 
 # as_new_user COMMAND…: runs a command as the ordinary user, without the programs that only CI has.
 as_new_user() { PATH=$machine_path scripts/ci/as-user.sh "$@"; }
+
+# as_offline_user COMMAND…: the same without a network. npm installs from the cache that an earlier `npm ci` has filled.
+as_offline_user() { npm_config_offline=true PATH=$machine_path scripts/ci/offline.sh scripts/ci/as-user.sh "$@"; }
 
 # Gives the ordinary user a copy of the work tree, including its uncommitted changes.
 prepare_user() {

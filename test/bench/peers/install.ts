@@ -5,6 +5,7 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { online } from "../../support/lab/online.ts";
 import { must } from "../../support/lab/run.ts";
 import { ansible } from "./ansible.ts";
 import { pyinfra } from "./pyinfra.ts";
@@ -50,13 +51,15 @@ export async function installPeer(name: string): Promise<{ readonly tool?: Tool;
   try {
     if (!existsSync(complete)) {
       await must([process.env.PYTHON || "python3", "-m", "venv", "--clear", directory]);
-      await must([
-        join(directory, "bin/pip"),
-        "install",
-        "--quiet",
-        "--disable-pip-version-check",
-        ...peer.requirements,
-      ]);
+      await must(
+        online([
+          join(directory, "bin/pip"),
+          "install",
+          "--quiet",
+          "--disable-pip-version-check",
+          ...peer.requirements,
+        ]),
+      );
       writeFileSync(complete, "");
     }
     const python = (await must([join(directory, "bin/python"), "--version"])).trim();

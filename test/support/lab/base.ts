@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import { baseFiles, finishScript } from "./base-files.ts";
 import { withLock } from "./lock.ts";
 import { unmountAll } from "./mounts.ts";
+import { online } from "./online.ts";
 import { LabError, must, run } from "./run.ts";
 
 /** The code name of a Debian release for which the lab has an image. */
@@ -148,17 +149,19 @@ async function build(
   finish: string,
 ): Promise<void> {
   const mirror = await configuredMirror();
-  await must([
-    "debootstrap",
-    "--variant=minbase",
-    `--include=${packages.join(",")}`,
-    `--cache-dir=${debs}`,
-    suite,
-    directory,
-    ...(mirror === undefined ? [] : [mirror]),
-  ]);
+  await must(
+    online([
+      "debootstrap",
+      "--variant=minbase",
+      `--include=${packages.join(",")}`,
+      `--cache-dir=${debs}`,
+      suite,
+      directory,
+      ...(mirror === undefined ? [] : [mirror]),
+    ]),
+  );
   for (const file of baseFiles) await putFile(directory, file.path, file.content, file.mode);
-  await must(["chroot", directory, "/bin/sh", "-s"], { input: finish });
+  await must(online(["chroot", directory, "/bin/sh", "-s"]), { input: finish });
 }
 
 async function putFile(root: string, path: string, content: string, mode: number): Promise<void> {

@@ -13,7 +13,7 @@ import { withLock } from "./lock.ts";
 import { type HostRecord, hostCgroupPath, hostDirectory, makeDisk, ready, startMachine } from "./machine.ts";
 import { unmountAll } from "./mounts.ts";
 import { checkoutDirectory, type LabNames, labNames } from "./names.ts";
-import { hostAddress, makeBridge, removeLinks } from "./network.ts";
+import { hostAddress, listLinks, makeBridge, removeLinks } from "./network.ts";
 import { isSupervised, killHosts } from "./processes.ts";
 import { defaultProfile, hostProfiles, type ProfileName } from "./profiles.ts";
 import { LabError, must } from "./run.ts";
@@ -82,7 +82,8 @@ export async function openLab(options: LabOptions = {}): Promise<Lab> {
   const names = resolveLabNames(options);
   const base = await ensureBase(options);
   return withLock(names.lock, async () => {
-    const standing = readLab(names.directory);
+    // The bridge of a killed test run has disappeared with the run's network namespace.
+    const standing = (await listLinks()).includes(names.bridge) ? readLab(names.directory) : undefined;
     const record = standing ?? (await makeLab(names, base));
     return lab({ ...record, base }, options.log);
   });

@@ -1,5 +1,4 @@
 /** @module Manages the private bridge between the controller and the lab's hosts, and injects network faults. */
-import { readdirSync } from "node:fs";
 import { withLock } from "./lock.ts";
 import { type LabNames, labsDirectory, subnetPrefix, vethName } from "./names.ts";
 import { LabError, must, run } from "./run.ts";
@@ -50,9 +49,15 @@ export function makeBridge(names: LabNames): Promise<string> {
   });
 }
 
+/** Returns the names of the interfaces in this network namespace. `/sys/class/net` would list those of the machine. */
+export async function listLinks(): Promise<readonly string[]> {
+  const links = JSON.parse(await must(["ip", "-json", "link", "show"])) as { ifname: string }[];
+  return links.map(({ ifname }) => ifname);
+}
+
 /** Removes the bridge and any leftover veth interfaces of the lab's hosts. */
 export async function removeLinks(names: LabNames): Promise<void> {
-  const ours = readdirSync("/sys/class/net").filter(
+  const ours = (await listLinks()).filter(
     (link) => link === names.bridge || link.startsWith(vethName(names, 0).slice(0, -1)),
   );
   // Errors are ignored, because the link of a host that has just stopped may already have been removed.

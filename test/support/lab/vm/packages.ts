@@ -1,6 +1,7 @@
 /** @module The first layer of the virtual machine: a directory with an unconfigured Debian 13 system. */
 import { join } from "node:path";
 import { configuredMirror } from "../base.ts";
+import { online } from "../online.ts";
 import { must } from "../run.ts";
 import { ensureLayer, type Log } from "./cached-layer.ts";
 
@@ -37,7 +38,7 @@ export async function ensurePackages(log: Log): Promise<string> {
   const build = async (directory: string): Promise<void> => {
     const mirror = (await configuredMirror()) ?? "http://deb.debian.org/debian";
     const source = `deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror} ${suite} main`;
-    await must(["mmdebstrap", ...options, suite, join(directory, "root"), source]);
+    await must(online(["mmdebstrap", ...options, suite, join(directory, "root"), source]));
   };
   return join(await ensureLayer({ name: "packages", definition: { suite, options }, build }, log), "root");
 }
