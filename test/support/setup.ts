@@ -4,9 +4,10 @@
 
 import { realpathSync } from "node:fs";
 import fc from "fast-check";
-import { afterAll, expect, vi } from "vitest";
+import { afterAll, afterEach, expect, vi } from "vitest";
 import { CompactEntries } from "../../src/values/compact-entries.ts";
 import { clearSecretRegistry } from "../../src/values/secrets/secret-registry.ts";
+import { failOnRefusedConnections } from "./network-guard/network-guard.ts";
 import { stopReusedProcesses } from "./reused-cli.ts";
 import { testSeed } from "./seed.ts";
 
@@ -26,7 +27,9 @@ afterAll(() => {
   for (const name of Object.keys(process.env)) if (!(name in environment)) delete process.env[name];
   Object.assign(process.env, environment);
   process.chdir(directory);
+  failOnRefusedConnections();
 });
+afterEach(failOnRefusedConnections);
 
 fc.configureGlobal({ seed: testSeed });
 
