@@ -40,6 +40,8 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+          # The gate searches the last 50 commits for reworded messages.
+          fetch-depth: 51
 
       - name: Prepare the container
         run: |

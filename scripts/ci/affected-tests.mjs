@@ -1,6 +1,7 @@
 /** @module Finds the test files that a change is most likely to break. */
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
+import { testCode } from "./removed-phrases.mjs";
 import { findTestFiles, isIn, listSources, readSource, root, testFiles } from "./test-files.mjs";
 import { testsByFolder } from "./tests-by-folder.mjs";
 
@@ -24,9 +25,9 @@ export function findAffectedTests(paths) {
 let imports;
 
 /** Adds the test code that imports or bundles one of the paths. Imports through the product are not followed, because they reach every test. */
-function addImporters(paths) {
+export function addImporters(paths) {
   imports ??= listSources(["src", "provider", "test"])
-    .filter((file) => /^test\/|\/testing\/|\.test[.-]/.test(file))
+    .filter((file) => testCode.test(file))
     .flatMap((file) =>
       [...readSource(file).matchAll(/"((?:\.\.?|test|provider)\/[^"]+\.\w+)"/g)].map(([, target]) => [
         file,

@@ -3,6 +3,7 @@ import { spawnSync } from "node:child_process";
 import { parseArgs } from "node:util";
 import { findAffectedTests } from "./affected-tests.mjs";
 import { estimateSeconds } from "./durations.mjs";
+import { findOutdatedWording, listDiffs } from "./removed-phrases.mjs";
 import { isIn, tiers } from "./test-files.mjs";
 
 const usage = "Usage: npm run test:changed -- [--since COMMIT] [--list]";
@@ -14,6 +15,7 @@ if (help) {
 const files = findAffectedTests([
   ...listPaths("diff", "--name-only", "--no-renames", "--merge-base", since, "--"),
   ...listPaths("ls-files", "--others", "--exclude-standard"),
+  ...findOutdatedWording(listDiffs(`${since}..`)),
 ]);
 const minutes = Math.ceil(estimateSeconds(files) / 60);
 process.stdout.write(files.map((file) => `${file}\n`).join(""));
@@ -22,7 +24,7 @@ if (files.length === 0)
   process.stdout.write("To include committed changes, pass an earlier commit, such as --since HEAD~1.\n");
 else if (!list) {
   if (files.some((file) => !isIn(file, [...tiers.unit, ...tiers.integration]))) run("npm", "run", "build");
-  run("npx", "vitest", "run", ...files);
+  run("scripts/ci/offline.sh", "npx", "vitest", "run", ...files);
 }
 
 function readOptions() {

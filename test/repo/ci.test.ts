@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { findAffectedTests } from "../../scripts/ci/affected-tests.mjs";
 import { listJobs } from "../../scripts/ci/jobs.mjs";
+import { findOutdatedWording } from "../../scripts/ci/removed-phrases.mjs";
 import { readResults } from "../../scripts/ci/results.mjs";
 import { parseSelection } from "../../scripts/ci/selection.mjs";
 import { listSlices } from "../../scripts/ci/slices.mjs";
@@ -31,8 +32,17 @@ describe("the selection", () => {
   test("adds the slice of the commit ID to the fixed set", () => {
     for (const number of numbers)
       expect(parseSelection([], (number - 1).toString(16).padStart(8, "0"))).toEqual(
-        select("--fixed", `--slice=${number}`),
+        select("--fixed", `--slice=${number}`, "--reworded"),
       );
+  });
+
+  test.each([
+    ["reworded", "-  `${id} is lying on the shelf.`\n+  `${id} has been shelved.`", true],
+    ["moved", "-  `${id} is lying on the shelf.`\n+    warn(`${id} is lying on the shelf.`)", false],
+    ["removed from a comment", "-  // It is lying on the shelf.", false],
+  ])("decides whether a phrase that is %s selects its test", (_, diff, isSelected) => {
+    // This file expects the phrase "is lying".
+    expect(findOutdatedWording([diff])).toEqual(isSelected ? ["test/repo/ci.test.ts"] : []);
   });
 
   test.each(["--slice=0", "--slice=999", "--slice=3-2", "--slice=x", "--slice=", "--al", "test/missing"])(
