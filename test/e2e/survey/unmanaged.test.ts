@@ -29,7 +29,7 @@ describeLab("drift -unmanaged", { timeout: 300_000 }, () => {
         if (args[0] === "drift") statuses.push(status);
         return output;
       },
-      programs: { ssh: ([name, ...words]) => lab.hosts[Number(name!.at(-1)) - 1]!.must(words.join(" ")) },
+      programs: { ssh: ([name, ...words]) => lab.hosts[Number(name!.at(3)) - 1]!.must(words.join(" ")) },
     });
     expect(statuses).toEqual([2, 0, 0, 2, 0, 2]);
   });
