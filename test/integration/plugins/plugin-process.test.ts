@@ -142,7 +142,9 @@ test("gives a plug-in only its declared variables and a private directory, and c
     Object.keys(env)
       .filter((name) => !/^(CONN3X_PLUGIN|__CF)_/.test(name))
       .sort(),
-  ).toEqual(["PATH", "REGION", "TMPDIR"]);
+  ).toEqual(["NODE_OPTIONS", "PATH", "REGION", "TMPDIR"]);
+  // The tests' network guard adds itself to every environment.
+  expect(env.NODE_OPTIONS).toMatch(/^--require "[^"]+refuse-connections\.cjs"$/);
   expect(statSync(env.TMPDIR).mode & 0o777).toBe(0o700);
   expect(isRunning(helper)).toBe(true);
   await plugin.close();

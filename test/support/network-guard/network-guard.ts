@@ -2,9 +2,8 @@
  * @module Loads `refuse-connections.cjs` into the test process and into each Node.js process below it, and reads the
  * attempts that they record. Importing this module installs the guard.
  */
-import childProcess from "node:child_process";
 import { chmodSync, copyFileSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
-import { createRequire, syncBuiltinESMExports } from "node:module";
+import { createRequire } from "node:module";
 import { join } from "node:path";
 
 // Each worker has its own copy and log. Both are public, because some tests run a program as another user.
@@ -20,34 +19,10 @@ for (const [path, mode] of [
   chmodSync(path, mode);
 createRequire(import.meta.url)(preload);
 
-const option = `--require ${JSON.stringify(preload)}`;
-const addOption = (options = ""): string =>
-  options.includes(option) ? options : `${option} ${options}`.trim();
-process.env.NODE_OPTIONS = addOption(process.env.NODE_OPTIONS);
-
-// Most tests give a program its own environment, which would drop the option.
-type Spawn = (this: unknown, options: { envPairs: string[] }) => unknown;
-const prototype = childProcess.ChildProcess.prototype as unknown as { spawn: Spawn };
-const { spawn } = prototype;
-prototype.spawn = function (options) {
-  const name = "NODE_OPTIONS=";
-  const given = options.envPairs.find((pair) => pair.startsWith(name));
-  const others = options.envPairs.filter((pair) => pair !== given);
-  return spawn.call(this, { ...options, envPairs: [...others, name + addOption(given?.slice(name.length))] });
-};
-for (const name of ["spawnSync", "execFileSync", "execSync"] as const) {
-  const original = childProcess[name] as (...args: unknown[]) => never;
-  childProcess[name] = (...args: unknown[]) =>
-    original(
-      ...args.map((argument) => {
-        const { env } = Object(argument) as { env?: NodeJS.ProcessEnv };
-        return env
-          ? { ...Object(argument), env: { ...env, NODE_OPTIONS: addOption(env.NODE_OPTIONS) } }
-          : argument;
-      }),
-    );
-}
-syncBuiltinESMExports();
+// A proxy on loopback would relay any connection, and npm's search for its own updates would fail a test.
+for (const name of Object.keys(process.env))
+  if (/^(?:https?|all)_proxy$/i.test(name)) delete process.env[name];
+process.env.npm_config_update_notifier = "false";
 
 /** Returns the refused connections since the previous call, each as `HOST:PORT`. */
 export function takeRefusedConnections(): string[] {
