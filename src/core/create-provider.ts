@@ -20,6 +20,7 @@ import { createCachedResults } from "./caching/cached-results.ts";
 import { validateOnce } from "./caching/cached-validation.ts";
 import { createWriteGate } from "./change/write-gate.ts";
 import { createKeyedMutex } from "./concurrency.ts";
+import { applyOnCurrentHost, planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
 import { createRestartTracker } from "./handlers/restart-tracker.ts";
@@ -35,7 +36,6 @@ import { recordPeer } from "./objects/object-peers.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
-import { applyInstance, planInstance } from "./plan-and-apply.ts";
 import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./provider-settings.ts";
@@ -186,7 +186,7 @@ export function createProvider({
     };
     return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
-  const applyAlone = (request: ApplyRequest) => applyInstance(context, request);
+  const applyAlone = (request: ApplyRequest) => applyOnCurrentHost(context, request);
   const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
@@ -242,7 +242,7 @@ export function createProvider({
         ...secrets.register(schema, request.config, request.sensitivePaths),
         ...secrets.register(schema, request.prior),
       ];
-      const planned = maskSecrets(await planInstance(context, request), requestSecrets);
+      const planned = maskSecrets(await planOnCurrentHost(context, request), requestSecrets);
       const besides = planned.decision.besides?.map(secrets.createTextMask(requestSecrets));
       const response = besides ? { ...planned, decision: { ...planned.decision, besides } } : planned;
       if (response.deferredErrors === undefined && response.removalErrors === undefined) return response;

@@ -22,7 +22,6 @@ import { hideValues, isObservable, showValues } from "../../values/schema/schema
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import { assertAdoptable, assertPlannedRecipient, plansAdoption } from "../adoption/verify-adopted-object.ts";
 import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
-import { performGuarded } from "../guards/perform-guarded.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { mayStillBeRunning } from "../operations/partial-failure.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
@@ -36,6 +35,7 @@ import type { EditedFileRecords } from "../stored/edited-file-records.ts";
 import { createdObject, decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { lockKey } from "./apply-lock.ts";
+import { changeObject } from "./change-object.ts";
 import type { DecodedStep } from "./decoded-step.ts";
 import { findPrefetched } from "./prefetch-directory.ts";
 import { repeatOnConflict } from "./repeat-on-conflict.ts";
@@ -285,7 +285,7 @@ async function performAndRead(
   writes: FileWrites<unknown> | undefined,
 ): Promise<{ readonly responses: readonly CommandResponse[]; readonly after: ReadResult<unknown> }> {
   let early: Promise<ReadResult<unknown>> | undefined;
-  const responses = await performGuarded(work, desired, operations, (ordered) => {
+  const responses = await changeObject(work, desired, operations, (ordered) => {
     // A read on a separate SSH channel could overtake the queued operations.
     if (work.kind.read.query.ownChannel !== undefined) return;
     early = readAfterApply({ ...work, session: ordered }, desired, writes);

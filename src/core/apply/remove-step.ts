@@ -25,7 +25,7 @@ import { settle } from "../concurrency.ts";
 import { checkUnmount, wasUnmounted } from "../covers/unmount-in-place.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
-import { findChangeToProtect, findDeclaredChange, performGuarded } from "../guards/perform-guarded.ts";
+import { findChangeToProtect, findDeclaredChange } from "../guards/change-to-protect.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -49,6 +49,7 @@ import { hasSecretForm, withRecoveredSecrets } from "../stored/write-only-settin
 import { plainObject } from "../terraform-value-conversion.ts";
 import { withStepLocks } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
+import { changeObject } from "./change-object.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { repeatOnConflict } from "./repeat-on-conflict.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-inputs.ts";
@@ -216,12 +217,10 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
     cleanup && hasDirectories && (await findChangeToProtect(scope, prior, operations)) === undefined
       ? appendCleanup(operations, cleanup)
       : undefined;
-  const responses = await performGuarded(scope, prior, combined ?? operations).catch(
-    async (error: unknown) => {
-      await recordLeftVersions(scope, error);
-      throw error;
-    },
-  );
+  const responses = await changeObject(scope, prior, combined ?? operations).catch(async (error: unknown) => {
+    await recordLeftVersions(scope, error);
+    throw error;
+  });
   await recordLeftVersions(scope);
   if (kind.program !== undefined)
     verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));

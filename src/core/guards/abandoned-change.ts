@@ -10,9 +10,9 @@ import {
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
+import { findDeclaredChange } from "./change-to-protect.ts";
 import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
 import { mayChangeOwnLogin } from "./kind-safeguards.ts";
-import { findDeclaredChange } from "./perform-guarded.ts";
 import { withRollbackLock } from "./protect-change.ts";
 import { querySections } from "./query-sections.ts";
 

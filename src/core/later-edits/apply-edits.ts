@@ -11,11 +11,11 @@ import {
 } from "../../resources/framework/later-edits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { changeObject } from "../apply/change-object.ts";
 import { type ConvergeResult, outdatedOnboardingError } from "../apply/converge.ts";
 import type { DecodedStep } from "../apply/decoded-step.ts";
 import { repeatOnConflict } from "../apply/repeat-on-conflict.ts";
 import { settle } from "../concurrency.ts";
-import { performGuarded } from "../guards/perform-guarded.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
@@ -123,7 +123,7 @@ async function applyEdit(work: DecodedStep, edit: LaterEdit, ifMissing?: "skip")
     getDeliveries(context, session).restored.add(edit.path);
   // The delivering step only restores content. A step that sets metadata must remove it, so it must not adopt it.
   if (amends !== "content") getDeliveries(context, session).original.set(getEditKey(kind, object), found);
-  await performGuarded({ ...work, kind }, object, operations);
+  await changeObject({ ...work, kind }, object, operations);
 }
 
 function explainFailure(

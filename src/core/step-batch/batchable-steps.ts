@@ -9,9 +9,9 @@ import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";
 import { hasMoved } from "../apply/moved-instance.ts";
 import { type StartedStep, startStep } from "../apply/started-step.ts";
 import { hasPendingRollback, mayBeUnconfirmed } from "../guards/abandoned-change.ts";
+import { findChangeToProtect, findDeclaredChange } from "../guards/change-to-protect.ts";
 import type { GuardedChange } from "../guards/find-guarded-change.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
-import { findChangeToProtect, findDeclaredChange } from "../guards/perform-guarded.ts";
 import { isFullySaved } from "../guards/protect-change.ts";
 
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";

@@ -35,7 +35,7 @@ import type { WorkspaceList } from "../state/backend/workspace-operations.ts";
 import type { StateMove } from "../state/instance-edits.ts";
 import type { StateCommand } from "./program/engine-commands.ts";
 import type { EngineSessionOptions } from "./program/engine-session.ts";
-import type { ExternalRunOptions } from "./run/plan-and-apply.ts";
+import type { ExternalRunOptions } from "./run/run-engine.ts";
 
 /**
  * Creates an {@link Engine} that runs OpenTofu or Terraform. The executable is not checked here. Each operation locates

@@ -10,8 +10,8 @@ import type { PlanInspectionResult, Project } from "../../engine.ts";
 import { hasSupportedFormatVersion } from "../../json/plan-values.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
-import { convertEnginePlan, type PlanMetadata, readPlanJson } from "../run/plan-and-apply.ts";
 import { isEmbeddedPlan } from "../run/plan-file.ts";
+import { convertEnginePlan, type PlanMetadata, readPlanJson } from "../run/run-engine.ts";
 import { reviewSavedPlan } from "./review-engine-plan.ts";
 import { loadKnownConfiguration } from "./static-configuration.ts";
 

@@ -10,7 +10,7 @@ import { createOverlapTest } from "../../../diagnostics/range-overlap.ts";
 import type { SourceRange } from "../../../diagnostics/source.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { validateConfiguration } from "../../inspect/validate.ts";
-import type { ExternalRunOptions } from "../run/plan-and-apply.ts";
+import type { ExternalRunOptions } from "../run/run-engine.ts";
 import { isSameError } from "./same-error.ts";
 
 /**

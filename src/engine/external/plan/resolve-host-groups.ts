@@ -8,7 +8,7 @@ import { getInventory, Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { RunFilterOptions } from "../../select/selection-options.ts";
 import type { EngineCommandRunner } from "../program/engine-command-runner.ts";
-import type { SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
+import type { SharedEngineCommandSettings } from "../run/run-engine.ts";
 
 /** The groups of each host, keyed by the name of the `circuit` block and then by host name. */
 type HostGroups = Readonly<Record<string, Readonly<Record<string, readonly string[]>>>>;

@@ -17,7 +17,7 @@ import {
   readPlanJson,
   runEnginePlan,
   type SharedEngineCommandSettings,
-} from "../run/plan-and-apply.ts";
+} from "../run/run-engine.ts";
 import { createSubjectResolver } from "./instance-identities.ts";
 import { loadEngineInventory } from "./resolve-host-groups.ts";
 import type { StaticallyKnownConfiguration } from "./static-configuration.ts";

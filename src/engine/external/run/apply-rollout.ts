@@ -16,15 +16,15 @@ import { withApprovedOnboarding } from "../plan/with-onboarding.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
+import { removeFromState } from "./remove-from-state.ts";
+import type { RolloutStage } from "./rollout.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
   readPlanJson,
   runEngineApply,
   runEnginePlan,
-} from "./plan-and-apply.ts";
-import { removeFromState } from "./remove-from-state.ts";
-import type { RolloutStage } from "./rollout.ts";
+} from "./run-engine.ts";
 import { applyInStages } from "./staged-apply.ts";
 
 /** Applies an approved plan one host batch at a time, using OpenTofu or Terraform. */

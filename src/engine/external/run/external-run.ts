@@ -43,16 +43,16 @@ import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
 import { warnAboutRemovedHosts } from "../state/removed-hosts.ts";
 import { keepRetainedObjects, withoutForgottenHosts } from "../state/retained-instances.ts";
 import { applyRollout } from "./apply-rollout.ts";
+import { saveEnginePlan } from "./plan-file.ts";
+import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
+import { splitIntoStages } from "./rollout.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
   type PlanMetadata,
   readPlanJson,
   runEnginePlan,
-} from "./plan-and-apply.ts";
-import { saveEnginePlan } from "./plan-file.ts";
-import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
-import { splitIntoStages } from "./rollout.ts";
+} from "./run-engine.ts";
 
 /**
  * Starts a run: writes the generated OpenTofu configuration, starts the provider and runs `plan`. Problems with the

@@ -12,7 +12,7 @@ import { isZip, readZipEntry, withZipEntry } from "../../../platform/files/zip.t
 import type { Plan } from "../../plan.ts";
 import { planVersionError } from "../../saved/saved-plan.ts";
 import type { SavedSideChannelData } from "../provider/provider-side-channel.ts";
-import type { PlanMetadata } from "./plan-and-apply.ts";
+import type { PlanMetadata } from "./run-engine.ts";
 
 const entryName = "conn3x.json";
 const version = 3;

@@ -14,7 +14,7 @@ import type { Plan } from "../../plan.ts";
 import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
-import { type ExternalRunOptions, runEngineApply } from "./plan-and-apply.ts";
+import { type ExternalRunOptions, runEngineApply } from "./run-engine.ts";
 
 /**
  * Creates a run that applies the whole plan with a single invocation of the engine.

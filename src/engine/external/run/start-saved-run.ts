@@ -13,14 +13,9 @@ import { withOnboarding } from "../plan/with-onboarding.ts";
 import { openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { keepRetainedObjects } from "../state/retained-instances.ts";
-import {
-  convertEnginePlan,
-  type ExternalRunOptions,
-  type PlanMetadata,
-  readPlanJson,
-} from "./plan-and-apply.ts";
 import { readEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
+import { convertEnginePlan, type ExternalRunOptions, type PlanMetadata, readPlanJson } from "./run-engine.ts";
 
 /**
  * Opens a saved plan and returns a run that applies it. The run has no plan if the file is invalid or belongs to another

@@ -4,7 +4,7 @@ import type { VariableInput } from "../../evaluate/variables/input-value.ts";
 import { runOnTerminal } from "../program/engine-process.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
-import type { SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
+import type { SharedEngineCommandSettings } from "../run/run-engine.ts";
 
 export interface ExternalConsoleOptions
   extends EngineSessionOptions,

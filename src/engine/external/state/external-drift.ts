@@ -30,7 +30,7 @@ import type { EngineExecutable } from "../program/engine-executable.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { compileFiles } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import { runEnginePlan, type SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
+import { runEnginePlan, type SharedEngineCommandSettings } from "../run/run-engine.ts";
 import { findJournal, readStateText } from "./external-state.ts";
 import {
   createMoveResolver,

@@ -15,7 +15,7 @@ import type { EngineExecutable } from "../program/engine-executable.ts";
 import { type EngineSessionOptions, openSession } from "../program/engine-session.ts";
 import { createPrepareStep } from "../program/prepare-working-directory.ts";
 import { createProviderLog, type ProviderSideChannel } from "../provider/provider-side-channel.ts";
-import type { SharedEngineCommandSettings } from "../run/plan-and-apply.ts";
+import type { SharedEngineCommandSettings } from "../run/run-engine.ts";
 import { createImportSource } from "./import-ssh-settings.ts";
 
 export interface ExternalImportOptions

@@ -21,7 +21,7 @@ import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "./store
 import type { PrivateData } from "./stored/private-data.ts";
 
 /** Plans an instance against the machine that its configuration names. */
-export function planInstance(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
+export function planOnCurrentHost(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
   const checking = planOnConfiguredMachine(context, request);
   const planning =
     getFields(request.config)?.get("when")?.data === false
@@ -99,7 +99,10 @@ async function planWithCorrection(context: ProviderContext, request: PlanRequest
 }
 
 /** Applies an instance with the corrections of its plan. A removal logs in with the current file paths. */
-export async function applyInstance(context: ProviderContext, request: ApplyRequest): Promise<ApplyResponse> {
+export async function applyOnCurrentHost(
+  context: ProviderContext,
+  request: ApplyRequest,
+): Promise<ApplyResponse> {
   const { type, prior, planned, plannedPrivate } = request;
   if (isNull(prior) && context.engine !== "embedded") context.walk.removals.recordCreated(type, planned);
   if (isNull(prior)) return applyResource(context, request);

@@ -1,0 +1,43 @@
+import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { changeHost } from "../change/change-host.ts";
+import type { HostChange } from "../change/host-change.ts";
+import { findChangeToProtect } from "../guards/change-to-protect.ts";
+import type { GuardedStep } from "../guards/find-guarded-change.ts";
+import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
+import { protectChange } from "../guards/protect-change.ts";
+import type { HostWriter } from "../operations/host-writer.ts";
+import { performOperations } from "../operations/perform-operations.ts";
+import { saveOldVersions } from "../restore/save-old-versions.ts";
+
+/**
+ * Changes a step's object by performing its operations. The old files are saved first if a handler may restore them, and
+ * a change to a guarded object is protected by an automatic rollback.
+ *
+ * @throws InstanceFailure if the host has changed since the plan, an operation fails or the change was rolled back
+ */
+export async function changeObject(
+  step: GuardedStep & HostChange,
+  object: PlainObject,
+  operations: readonly Operation[],
+  onLastQueued?: Parameters<typeof performOperations>[3],
+): Promise<readonly CommandResponse[]> {
+  if (operations.length === 0) return [];
+  const { context, session, progress } = step;
+  const modify = async (writer: HostWriter) => {
+    await saveOldVersions(step, object, operations);
+    const change = step.isProtected ? undefined : await findChangeToProtect(step, object, operations);
+    if (change === undefined)
+      return performOperations(writer, operations, progress, onLastQueued).finally(() => {
+        if (operations.some((one) => one.do === "trial")) forgetGuardedPaths(context, session);
+      });
+    // A refusal at the end reports a part that cannot be changed, and must not undo the parts that were changed.
+    const end = operations.findLastIndex((one) => one.do !== "refuse") + 1;
+    const changing = operations.slice(0, end).filter((one) => one.do !== "renew_logins");
+    const responses = await protectChange(step, change, () => performOperations(writer, changing, progress));
+    return [...responses, ...(await performOperations(writer, operations.slice(end), progress))];
+  };
+  // A wait that polls a user's command may have side effects.
+  const onlyWaits = operations.every((one) => one.do === "wait" && one.probe.type !== "command");
+  return changeHost([step], modify, !onlyWaits);
+}
