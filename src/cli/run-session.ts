@@ -1,6 +1,6 @@
 /**
  * @module Contains the setup that plan, apply and destroy share. It loads the configuration, prepares terminal
- * output and SSH connections, creates the plan, and cleans up afterwards.
+ * output and SSH connections, creates the plan with {@link startEngineRun}, and cleans up afterwards.
  */
 
 import type { Configuration } from "../compiler/index.ts";
@@ -148,7 +148,7 @@ async function planWithAnalyzers(
 async function planWithSessions(
   context: CommandContext<PlanningOption>,
   project: Project,
-  { saved, ...planning }: PlanSettings,
+  planning: PlanSettings,
   view: RunOutputView,
   callback: (planned: PlannedRun) => Promise<ExitCode>,
 ): Promise<ExitCode> {
@@ -170,23 +170,11 @@ async function planWithSessions(
     // A procedure's configuration omits the circuits, but its commands can print the secrets that they deployed.
     if (root !== undefined && configuration.fleet === undefined)
       maskConfiguredSecrets({ ...root, provider: connections.provider });
-    const parallelism = options.value("parallelism");
-    const keepsGoing = options.declaring<RunOption>("keep-going")?.flag("keep-going");
     let recorder: ApplyRecorder | undefined;
-    const run = await (saved ?? engine).startRun({
-      ...planning,
+    const run = await startEngineRun(context, planning, {
       project,
       connections,
-      procedureMaintenance: await openMaintenanceStore(context, project),
-      selection: getSelectionNames(options),
       fleet: getFleetOptions(options, terminal, { ...createWarningHandler(report), ...pool }),
-      refresh: options.flag("refresh"),
-      replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
-      adopts: options.declaring<PlanModeOption>("adopt")?.flag("adopt"),
-      repairsOnly: options.declaring<PlanModeOption>("drift-only")?.flag("drift-only"),
-      keepsGoing,
-      lockTimeout: getLockTimeout(options),
-      parallelism: parallelism === undefined ? undefined : Number(parallelism),
       events(event) {
         recorder?.event(event);
         events(event);
@@ -209,7 +197,7 @@ async function planWithSessions(
     };
     return withRunCleanup(run, view, () =>
       handlePlanResult(
-        keepsGoing === false ? withKeepGoingAdvice(run) : run,
+        getKeepGoing(context) === false ? withKeepGoingAdvice(run) : run,
         {
           configuration,
           view,
@@ -222,6 +210,32 @@ async function planWithSessions(
     );
   });
 }
+
+/** Calls the engine, which creates the plan or loads the saved one. The run holds the state's lock until it is closed. */
+async function startEngineRun(
+  context: CommandContext<PlanningOption>,
+  { saved, ...planning }: PlanSettings,
+  inputs: Pick<Parameters<PlanFile["startRun"]>[0], "project" | "connections" | "fleet" | "events">,
+): Promise<RunAwaitingApply> {
+  const { options, engine } = context;
+  const parallelism = options.value("parallelism");
+  return (saved ?? engine).startRun({
+    ...planning,
+    ...inputs,
+    procedureMaintenance: await openMaintenanceStore(context, inputs.project),
+    selection: getSelectionNames(options),
+    refresh: options.flag("refresh"),
+    replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
+    adopts: options.declaring<PlanModeOption>("adopt")?.flag("adopt"),
+    repairsOnly: options.declaring<PlanModeOption>("drift-only")?.flag("drift-only"),
+    keepsGoing: getKeepGoing(context),
+    lockTimeout: getLockTimeout(options),
+    parallelism: parallelism === undefined ? undefined : Number(parallelism),
+  });
+}
+
+const getKeepGoing = ({ options }: CommandContext<PlanningOption>) =>
+  options.declaring<RunOption>("keep-going")?.flag("keep-going");
 
 async function handlePlanResult(
   run: RunAwaitingApply,
