@@ -275,6 +275,15 @@ describe("public interfaces", () => {
     expect(bypassing).toEqual([]);
   });
 
+  test("the core imports only the index.ts of its restore folder", () => {
+    const isInside = (file: string) => file.startsWith("src/core/restore/");
+    // The provider's context holds these records. The index depends on that context, so it cannot export them.
+    const isPublic = (file: string) => /\/(?:index|restore-records|restore-progress)\.ts$/.test(file);
+    expect(
+      findImports(({ file, target }) => !isInside(file) && isInside(target) && !isPublic(target)),
+    ).toEqual([]);
+  });
+
   test.each(layersWithIndex)("another layer uses every name that %s exports", (layer) => {
     const index = `src/${layer}/index.ts`;
     const users = new Set(imports.flatMap(({ file, target }) => (target === index ? [file] : [])));

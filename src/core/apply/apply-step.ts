@@ -14,7 +14,7 @@ import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.t
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { saveForLaterEdits } from "../restore/save-old-versions.ts";
+import { saveForLaterEdits } from "../restore/index.ts";
 import { failureResponse } from "./apply-response.ts";
 import { converge } from "./converge.ts";
 import { asCreate, type DecodedStep, decodeStep } from "./decoded-step.ts";

@@ -8,7 +8,7 @@ import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
-import { saveOldVersions } from "../restore/save-old-versions.ts";
+import { saveOldVersions } from "../restore/index.ts";
 
 /**
  * Changes a step's object by performing its operations. The old files are saved first if a handler may restore them, and

@@ -6,7 +6,7 @@
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { takeOverDirectory } from "../ownership/hand-over.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
-import { recordLeftVersions } from "../restore/save-old-versions.ts";
+import { recordLeftVersions } from "../restore/index.ts";
 import { withStepLocks } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";

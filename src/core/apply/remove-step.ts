@@ -41,7 +41,7 @@ import { withHandOver } from "../ownership/hand-over.ts";
 import { listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
-import { recordLeftVersions } from "../restore/save-old-versions.ts";
+import { recordLeftVersions } from "../restore/index.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";

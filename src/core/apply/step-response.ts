@@ -16,7 +16,7 @@ import { findServiceStart } from "../handlers/deferred-start.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import type { ApplyResponse } from "../provider.ts";
-import { recordNewVersions } from "../restore/save-old-versions.ts";
+import { recordNewVersions } from "../restore/index.ts";
 import { encodePrivate } from "../stored/private-data.ts";
 import { hashAppliedSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";

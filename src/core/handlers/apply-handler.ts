@@ -22,9 +22,7 @@ import { isDeclaredGone } from "../host-lifecycle/forget-gone-host.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { abandonHandler, finishHandler } from "../restore/finish-handler.ts";
-import type { RestoringHandler } from "../restore/restore-records.ts";
-import { recordHandler } from "../restore/restoring-handlers.ts";
+import { abandonHandler, finishHandler, type RestoringHandler, recordHandler } from "../restore/index.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {

@@ -2,18 +2,17 @@
 
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import { markStarted } from "../../host/shell/restore/restore-store.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
+import type { ServiceRestart } from "../../resources/framework/service-restart.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import { computeShortHash } from "../../values/sha256.ts";
 import { stepPath } from "../../values/step-name.ts";
 import type { Value } from "../../values/value.ts";
 import { assertWritesAllowed } from "../apply/preflight-check.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
-import type { ChangeProgress } from "../change/host-change.ts";
+import type { ChangeProgress, HostChange } from "../change/host-change.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
@@ -22,23 +21,41 @@ import { waitForEarlierCommands } from "../operations/still-running-commands.ts"
 import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { isReverted } from "../restore/finish-handler.ts";
-import { withTimeLimit } from "../restore/recover-service.ts";
-import { restoreAfterFailure } from "../restore/restore-on-failure.ts";
-import type { RestoringHandler } from "../restore/restore-records.ts";
-import { listGroup, listServiceHandlers, sendStoreRequest } from "../restore/restoring-handlers.ts";
-import { deleteReturnedFiles } from "../restore/returned-files.ts";
+import { createHandlerRestore, type HandlerRestore, type RestoringHandler } from "../restore/index.ts";
 
 /** The part of the response of a handler whose action did not have to run. */
 export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
 
-interface ActionRun {
+interface ActionOptions {
   readonly settings: PlainObject;
   readonly login: Value | undefined;
   /** The handler's record, if it has `restore_on_failure`. */
   readonly restoring?: RestoringHandler | undefined;
   /** Whether this is a final run, which is not verified (rule C22). */
   readonly isFinal?: boolean;
+}
+
+/** One run of a handler on its host. */
+interface ActionRun extends HostChange, Required<Pick<ActionOptions, "settings" | "isFinal">> {
+  readonly kind: ActionKind;
+  readonly host: string;
+  /** The service that the action restarts or reloads. A command has none. */
+  readonly service: ServiceRestart | undefined;
+  readonly restore: HandlerRestore;
+}
+
+/** The operations of an action that is not skipped entirely. */
+interface ActionOperations {
+  readonly run: readonly Operation[];
+  /** Watches the service after `run`, while the next handler may already start. */
+  readonly watch: readonly Operation[];
+  /** Checks only that the service has not crashed. */
+  readonly probe: readonly Operation[];
+  readonly isRestart: boolean;
+  /** Whether a step has left the start of the service to this handler. */
+  readonly mustStart: boolean;
+  /** Set if only the `check` and `verify` blocks run. */
+  readonly skipReason: string | undefined;
 }
 
 const skipped = (skipReason: string): SkippedAction => ({ idle: "not_needed", skipReason });
@@ -53,101 +70,125 @@ export async function runAction(
   context: ProviderContext,
   kind: ActionKind,
   request: ApplyRequest,
-  { settings, login, restoring, isFinal = false }: ActionRun,
+  { settings, login, restoring, isFinal = false }: ActionOptions,
   progress: ChangeProgress,
 ): Promise<SkippedAction | undefined> {
   if (isSkippedInImage(kind, settings)) return skipped(imageObstacle.reason);
-  const { restarts, writes } = context;
   const session = getSession(context, login);
   const host = getHostIdentity(session);
-  assertWritesAllowed(writes.refusal(host));
-  const checks = kind.listChecks?.(settings, "check") ?? [];
-  const verification = (!isFinal && kind.listChecks?.(settings, "verify")) || [];
-  const hookRequest = toObjectRequest(kind, settings);
-  const renewal = kind.restarts?.(hookRequest);
-  const mustStart = renewal !== undefined && restarts.getDeferred(host).has(renewal.serviceKey);
-  if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
-  // The markers can name further handlers of the service.
-  if (restoring) await context.machines.getId(session);
-  // The action also loads the files that are saved for the service's other handlers.
-  const group = restoring
-    ? listGroup(context, restoring)
-    : listServiceHandlers(context, session, renewal && computeShortHash(renewal.serviceKey));
-  if (restoring) await deleteReturnedFiles(context, group, progress.note);
-  const stores = group.flatMap((one) => (one === restoring || one.progress.saving ? one.store : []));
-  const runRequest = {
-    ...hookRequest,
-    started: mustStart ? undefined : restarts.recentStart(host, renewal),
-    restoresFiles: restoring !== undefined,
-    isRestart: mustStart || renewal?.isRestart,
+  assertWritesAllowed(context.writes.refusal(host));
+  const service = kind.restarts?.(toObjectRequest(kind, settings));
+  const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;
+  const restore = createHandlerRestore(change, restoring, service);
+  const handler: ActionRun = { ...change, kind, settings, isFinal, host, service, restore };
+
+  const operations = await decideAction(handler);
+  if (!("run" in operations)) return operations;
+  const changeCount = context.writes.changeCount(host);
+  const checkActVerify = async (writer: HostWriter) => {
+    await check(handler, writer);
+    const skipReason = await act(handler, writer, operations, changeCount);
+    await verify(handler, writer, operations);
+    return skipReason;
   };
+  const skipReason = await changeHost([change], restore.onFailure(checkActVerify), service === undefined);
+  if (skipReason !== undefined) return skipped(skipReason);
+  restore.recordSuccess(
+    request.instance ? stepPath(request.instance) : `${kind.name} ${formatId(kind, settings)}`,
+  );
+  return undefined;
+}
+
+/**
+ * Decides whether the action is needed, and returns its operations once the host is ready for them. It is not needed if a
+ * later handler starts the service, if the service was just started, or if it already runs with the restored files.
+ */
+async function decideAction(handler: ActionRun): Promise<SkippedAction | ActionOperations> {
+  const { context, session, request, progress, kind, settings, isFinal, host, service, restore } = handler;
+  const { restarts } = context;
+  const mustStart = service !== undefined && restarts.getDeferred(host).has(service.serviceKey);
+  if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
+
+  // This can delete files, after which an earlier start no longer counts as recent.
+  await restore.prepare();
+  const isJustStarted = !mustStart && restarts.isRedundant(host, service, isFinal);
+  const runRequest = {
+    ...toObjectRequest(kind, settings),
+    started: mustStart ? undefined : restarts.recentStart(host, service),
+    restoresFiles: restore.isEnabled,
+    isRestart: mustStart || service?.isRestart,
+  };
+  const verification = listVerification(handler);
   // The next handler must not start before this one is known to have succeeded.
-  const mayOverlap = request.onWatching !== undefined && verification.length === 0 && !restoring;
-  let skipReason =
-    !mustStart && restarts.isRedundant(host, renewal, isFinal) ? "the service was just started" : undefined;
-  const { run, watch } = skipReason
+  const mayOverlap = request.onWatching !== undefined && verification.length === 0 && !restore.isEnabled;
+  const { run, watch } = isJustStarted
     ? { run: [], watch: [] }
     : (mayOverlap && kind.runInParts?.(runRequest)) || { run: kind.run(runRequest), watch: [] };
-  const [needsNoAction] = await Promise.all([
-    restoring && !isFinal && !mustStart && isReverted(restoring, request),
+
+  const [isReverted] = await Promise.all([
+    !isFinal && !mustStart && restore.isReverted(),
     waitForEarlierCommands(session, run, progress),
     assertSafePaths(context, session, kind.schema, settings),
   ]);
-  // The action of a service that has just started only checks that it has not crashed.
-  const probe = renewal ? kind.run({ ...runRequest, started: { ...renewal, isComplete: true } }) : [];
-  const findFault = (operations: readonly Operation[]) =>
-    performOperations(getHousekeepingWriter(session), operations, { ...progress }).then(
-      () => undefined,
-      toDiagnostic,
-    );
-  if (needsNoAction && (await findFault([...probe, ...verification])) === undefined)
+  const probe = service ? kind.run({ ...runRequest, started: { ...service, isComplete: true } }) : [];
+  if (isReverted && (await findFault(handler, [...probe, ...verification])) === undefined)
     return skipped("the service already runs with the restored files");
-
-  const changeCount = writes.changeCount(host);
-  const act = async (writer: HostWriter) => {
-    const perform = (operations: readonly Operation[]) => performOperations(writer, operations, progress);
-    // With `restore_on_failure`, the outcome of the restore gives the next step.
-    const pending = restoring ? "" : " The handler stays pending, so the next apply runs it again.";
-    try {
-      await perform(checks).catch((error: unknown) => {
-        const note = `\nThe handler's check failed, so its action did not run.${pending}`;
-        throw new InstanceFailure(appendDetail(toDiagnostic(error), note));
-      });
-      if (stores.length > 0)
-        await sendStoreRequest(
-          session,
-          "record the start of the handler",
-          markStarted({ stores }, runRequest.isRestart ?? true),
-        );
-      if (restoring) restoring.progress.outcome = "started";
-      const responses = await perform(restoring ? withTimeLimit(run) : run);
-      if (mustStart) restarts.getDeferred(host).delete(renewal.serviceKey);
-      skipReason ??= parseSkipReason(responses.at(-1));
-      if (renewal !== undefined) restarts.recordRestart(host, renewal, changeCount);
-      if (watch.length > 0) request.onWatching?.();
-      await perform(watch);
-      await perform(verification).catch(async (error: unknown) => {
-        const failure = toDiagnostic(error);
-        const crash = isConnectionFailure(failure) ? undefined : await findFault(probe);
-        const cause = crash ? `\n${crash.detail}` : "";
-        const note = `\nThe handler's action succeeded, but its verification did not.${pending}`;
-        throw new InstanceFailure(appendDetail(failure, cause + note));
-      });
-    } catch (error) {
-      const failure = toDiagnostic(error);
-      // An interrupt has not found a fault, so the handler counts as unfinished.
-      if (restoring === undefined || failure.code === "run-interrupted") throw error;
-      throw new InstanceFailure(
-        appendDetail(failure, await restoreAfterFailure(context, restoring, failure)),
-      );
-    }
-  };
-  const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;
-  await changeHost([change], act, renewal === undefined);
-  if (skipReason !== undefined) return skipped(skipReason);
-  const { completed } = context.restores;
-  const name = request.instance ? stepPath(request.instance) : `${kind.name} ${formatId(kind, settings)}`;
-  if (context.restores.hosts.has(host))
-    completed.set(host, [...(completed.get(host) ?? []), { name, serviceKey: renewal?.serviceKey }]);
-  return undefined;
+  const skipReason = isJustStarted ? "the service was just started" : undefined;
+  return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason };
 }
+
+async function check({ kind, settings, progress, restore }: ActionRun, writer: HostWriter): Promise<void> {
+  const checks = kind.listChecks?.(settings, "check") ?? [];
+  await performOperations(writer, checks, progress).catch((error: unknown) => {
+    const note = `\nThe handler's check failed, so its action did not run.${describeNextStep(restore)}`;
+    throw new InstanceFailure(appendDetail(toDiagnostic(error), note));
+  });
+}
+
+/**
+ * Restarts or reloads the service, or runs the command. Returns the reason if there was nothing to do.
+ *
+ * @param changeCount the host's change counter before the checks. The service loads at least the changes up to it.
+ */
+async function act(
+  { context: { restarts }, request, progress, host, service, restore }: ActionRun,
+  writer: HostWriter,
+  { run, watch, isRestart, mustStart, skipReason }: ActionOperations,
+  changeCount: number,
+): Promise<string | undefined> {
+  await restore.recordStart(isRestart);
+  const responses = await performOperations(writer, restore.limitTime(run), progress);
+  if (service !== undefined) {
+    if (mustStart) restarts.getDeferred(host).delete(service.serviceKey);
+    restarts.recordRestart(host, service, changeCount);
+  }
+  if (watch.length > 0) request.onWatching?.();
+  await performOperations(writer, watch, progress);
+  return skipReason ?? parseSkipReason(responses.at(-1));
+}
+
+async function verify(handler: ActionRun, writer: HostWriter, { probe }: ActionOperations): Promise<void> {
+  await performOperations(writer, listVerification(handler), handler.progress).catch(
+    async (error: unknown) => {
+      const failure = toDiagnostic(error);
+      const crash = isConnectionFailure(failure) ? undefined : await findFault(handler, probe);
+      const cause = crash ? `\n${crash.detail}` : "";
+      const note = `\nThe handler's action succeeded, but its verification did not.${describeNextStep(handler.restore)}`;
+      throw new InstanceFailure(appendDetail(failure, cause + note));
+    },
+  );
+}
+
+const listVerification = ({ kind, settings, isFinal }: ActionRun): readonly Operation[] =>
+  (!isFinal && kind.listChecks?.(settings, "verify")) || [];
+
+/** Performs operations that change nothing, and returns their failure, if any. */
+const findFault = ({ session, progress }: ActionRun, operations: readonly Operation[]) =>
+  performOperations(getHousekeepingWriter(session), operations, { ...progress }).then(
+    () => undefined,
+    toDiagnostic,
+  );
+
+/** With `restore_on_failure`, the outcome of the restore gives the next step. */
+const describeNextStep = ({ isEnabled }: HandlerRestore): string =>
+  isEnabled ? "" : " The handler stays pending, so the next apply runs it again.";

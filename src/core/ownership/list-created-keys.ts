@@ -25,7 +25,7 @@ import type { StartedStep } from "../apply/started-step.ts";
 import { setsPermissions } from "../later-edits/edit-step.ts";
 import { getEditKey } from "../later-edits/get-deliveries.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
-import { listRemovalMarkers } from "../restore/restorable-step.ts";
+import { listRemovalMarkers } from "../restore/index.ts";
 import { createdObject, lastApplied } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { findParentCreators, inheritDirectories, selectPathClaims } from "./created-directories.ts";

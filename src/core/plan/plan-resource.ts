@@ -27,7 +27,7 @@ import { findSession, type ProviderContext, toDiagnostic } from "../provider-con
 import { deferFacts, mustDeferFacts } from "../read/facts-after-waits.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
 import { planLiveRead } from "../read/plan-live-read.ts";
-import { recordHandler } from "../restore/restoring-handlers.ts";
+import { recordHandler } from "../restore/index.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { recordCompletedChange } from "./completed-changes.ts";
 import { decideAtOnce, decideChange } from "./decide-change.ts";

@@ -27,9 +27,14 @@ import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { visibleSideEffects } from "../read/untrusted-reads.ts";
-import { findRestoredMarker, listRestoringHandlers, savesFiles } from "../restore/restorable-step.ts";
-import { getRestoreName, recordHandler } from "../restore/restoring-handlers.ts";
-import { describeReturnedFiles } from "../restore/returned-files.ts";
+import {
+  describeReturnedFiles,
+  findRestoredMarker,
+  getRestoreName,
+  listRestoringHandlers,
+  recordHandler,
+  savesFiles,
+} from "../restore/index.ts";
 import {
   decodePlanned,
   encodePlanned,

@@ -27,7 +27,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { attributeToRestore } from "../restore/restorable-step.ts";
+import { attributeToRestore } from "../restore/index.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";

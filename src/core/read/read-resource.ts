@@ -47,7 +47,7 @@ import {
   toDiagnostic,
   UnknownSshSettingsFailure,
 } from "../provider-context.ts";
-import { findRestoredMarker } from "../restore/restorable-step.ts";
+import { findRestoredMarker } from "../restore/index.ts";
 import { isAnotherMachine, type MachineId } from "../stored/machine-id.ts";
 import {
   decodePlanned,

@@ -7,6 +7,7 @@ import { isSkipped } from "../../revision/skipped-instances.ts";
 import { settle } from "../concurrency.ts";
 import type { UnfinishedChange } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import { decideRestore } from "./decide-restore.ts";
 import { discardInheritedFiles } from "./finish-handler.ts";
 import { recoverService, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
@@ -64,10 +65,15 @@ export async function restoreUnfinished(
     const markers = await queryMarkers(session);
     const wasKept = group.some(({ store }) => hasFlag(markers, store, "kept"));
     const obstacle = findLastingChange() ?? (wasKept ? "an earlier apply" : undefined);
-    const mustRestore = isDoubtful && obstacle === undefined;
+    const evidence = { isDoubtful, hasLastingChange: obstacle !== undefined };
+    const needsCheck = decideRestore({ ...evidence, check: "not_run" }) === "run_check";
     // A step that has not run may have been about to replace a secret, which can then no longer be masked.
-    const check = mustRestore ? undefined : await runChecks(group, isIncomplete);
-    if (mustRestore || typeof check === "object") {
+    const check = needsCheck ? await runChecks(group, isIncomplete) : "not_run";
+    const decision = decideRestore({
+      ...evidence,
+      check: typeof check === "object" ? "failed" : (check ?? "missing"),
+    });
+    if (decision === "restore") {
       const output = await restore(context, group);
       if (!/^(?:restored|returned|deleted|foreign|moved|failed) /m.test(output)) return [];
       const reason =
@@ -79,7 +85,7 @@ export async function restoreUnfinished(
     }
     const keeping = keepFiles(stores, obstacle !== undefined);
     const paths = selectLines(await sendStoreRequest(session, "keep the new files", keeping), "changed");
-    if (paths.length === 0 || (check && !isDoubtful)) return [];
+    if (paths.length === 0 || decision === "keep") return [];
     for (const one of group) one.progress.outcome = "kept";
     const reason = isDoubtful
       ? `The old files may not suit the changes of ${obstacle}`

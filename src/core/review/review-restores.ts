@@ -9,7 +9,7 @@ import { getFields } from "../../values/nested-values.ts";
 import { appliesObject } from "../forecast/instance-transition.ts";
 import { isCheck } from "../guards/kind-safeguards.ts";
 import { removesObject } from "../objects/object-removal.ts";
-import { listRestoringHandlers, savesRemoval } from "../restore/restorable-step.ts";
+import { listRestoringHandlers, savesRemoval } from "../restore/index.ts";
 import type { Change } from "./change.ts";
 
 const obstacle: RunObstacle = {

@@ -21,7 +21,7 @@ import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { savesFiles } from "../restore/restorable-step.ts";
+import { savesFiles } from "../restore/index.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step in a step batch, together with its operations. */

@@ -1,0 +1,26 @@
+/**
+ * @module The public interface of `restore_on_failure` (rule C24). A step uses `save-old-versions.ts` around its change, and
+ * `createHandlerRestore` wraps a handler's run. See "Restoring files" in docs/dev/architecture.md.
+ */
+
+export { abandonHandler, finishHandler } from "./finish-handler.ts";
+export { createHandlerRestore, type HandlerRestore } from "./handler-restore.ts";
+export {
+  attributeToRestore,
+  findRestoredMarker,
+  listRemovalMarkers,
+  listRestoringHandlers,
+  savesFiles,
+  savesRemoval,
+} from "./restorable-step.ts";
+export { restoreUnfinished } from "./restore-on-failure.ts";
+export type { RestoringHandler } from "./restore-records.ts";
+export { getRestoreName, recordHandler } from "./restoring-handlers.ts";
+export { describeReturnedFiles } from "./returned-files.ts";
+export {
+  recordLeftVersions,
+  recordNewVersions,
+  saveForLaterEdits,
+  saveOldVersions,
+} from "./save-old-versions.ts";
+export { watchFailures } from "./watch-failures.ts";
