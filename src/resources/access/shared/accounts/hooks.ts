@@ -2,6 +2,7 @@
 
 import {
   type AccountDatabase,
+  independentBatch,
   isDesiredAbsent,
   type Plain,
   type ReadFailureRequest,
@@ -67,19 +68,18 @@ export const refuseUnreadableAccount =
 export const selectAccountTools = ({ hasShadowUtils }: AccountDatabase): AccountScriptBuilder =>
   hasShadowUtils ? shadowUtils : accountFileTools;
 
+const predictByName = independentBatch("accounts", ({ name }: { readonly name: string }) => name).predict;
+
 /**
  * Implements `execution.batch.predict` for users or groups. On hosts without useradd(8), Conn3x allocates the IDs itself,
  * and therefore reads the accounts again after each change.
  */
-export function predictAccountFacts<F extends { readonly database: AccountDatabase }>({
-  step: { desired, found },
-  earlierOfKind,
-}: {
-  readonly step: { readonly desired: { readonly name: string }; readonly found: ReadResult<F> };
-  readonly earlierOfKind: readonly { readonly desired: { readonly name: string } }[];
-}): ReadResult<F> | undefined {
-  const hostChoosesIds = found.state === "present" && found.facts.database.hasShadowUtils;
-  return earlierOfKind.every((other) => hostChoosesIds && other.desired.name !== desired.name)
-    ? found
+export function predictAccountFacts<F extends { readonly database: AccountDatabase }>(
+  request: Parameters<typeof predictByName<F>>[0],
+): ReadResult<F> | undefined {
+  const { found } = request.step;
+  if (request.earlierOfKind.length === 0) return found;
+  return found.state === "present" && found.facts.database.hasShadowUtils
+    ? predictByName(request)
     : undefined;
 }
