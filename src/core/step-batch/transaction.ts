@@ -67,26 +67,36 @@ export async function applyAsTransaction(
   // broken package. Report that error on the first step with changes, as if it had been applied alone.
   const unexplained = done.includes(undefined) ? undefined : failure;
   let hasFailed = false;
-  for (const [i, { work, operations, guarded }] of members.entries()) {
-    const value = done[i];
-    let outcome: Parameters<OutcomeReporter>[0];
-    // A step that the transaction has partly applied cannot be reported as not started.
-    const mustFinish = !value && operations.length > 0 && (!failure || remaining[i]! < operations.length);
-    // After a failed rollback, the host's timer may still revert every guarded step.
-    if (unexplained && operations.length > 0 && (guarded || !hasFailed))
-      outcome = { status: "rejected", reason: unexplained };
-    else if (hasFailed && !mustFinish)
-      outcome = operations.length > 0 && value ? { status: "fulfilled", value } : undefined;
-    else if (value) outcome = { status: "fulfilled", value };
-    else if (mustFinish || !work.context.stopping.aborted)
-      outcome = await settle(
-        readBeforeApply(work)
-          .then((found) => converge(work, found))
-          .catch((error) => deferStart(work, error)),
-      );
+  for (const [i, member] of members.entries()) {
+    const isStarted = !failure || remaining[i]! < member.operations.length;
+    const outcome = await finishMember(member, done[i], { isStarted, unexplained, hasFailed });
     hasFailed ||= outcome?.status !== "fulfilled";
     await report(outcome);
   }
+}
+
+/**
+ * Returns the outcome of one step of a transaction, or undefined if it counts as not started. A step without a verified
+ * result (`value`) is applied alone. `hasFailed` is true if an earlier step has not succeeded.
+ */
+async function finishMember(
+  { work, operations, guarded }: BatchedStep,
+  value: ConvergeResult | undefined,
+  {
+    isStarted,
+    unexplained,
+    hasFailed,
+  }: { isStarted: boolean; unexplained?: Error | undefined; hasFailed: boolean },
+): Promise<Parameters<OutcomeReporter>[0]> {
+  const hasChanges = operations.length > 0;
+  // After a failed rollback, the host's timer may still revert every guarded step.
+  if (unexplained && hasChanges && (guarded || !hasFailed))
+    return { status: "rejected", reason: unexplained };
+  if (value) return hasChanges || !hasFailed ? { status: "fulfilled", value } : undefined;
+  // A step that the transaction has partly applied cannot be reported as not started.
+  if ((hasFailed || work.context.stopping.aborted) && !(hasChanges && isStarted)) return undefined;
+  const retry = readBeforeApply(work).then((found) => converge(work, found));
+  return settle(retry.catch((error) => deferStart(work, error)));
 }
 
 /** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
