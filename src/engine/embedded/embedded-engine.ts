@@ -313,13 +313,11 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     forceSignal?.addEventListener("abort", () => next.stop());
     return next;
   };
-  const start = (attempt: RunOptions) =>
-    request.keepsGoing ? startRunAndKeepGoing(attempt, nextProvider) : startAttempt(attempt, nextProvider());
-  const run = await (request.repairsOnly
-    ? startDriftOnlyRun(options, start)
-    : request.keepsGoing
-      ? start(options)
-      : startRun(options));
+  const start = (attempt: RunOptions) => {
+    if (request.keepsGoing) return startRunAndKeepGoing(attempt, nextProvider);
+    return request.repairsOnly ? startAttempt(attempt, nextProvider()) : startRun(attempt);
+  };
+  const run = await (request.repairsOnly ? startDriftOnlyRun(options, start) : start(options));
   return { ...run, diagnostics: [...run.diagnostics, ...(await checkUnencryptedFallback(project))] };
 }
 
