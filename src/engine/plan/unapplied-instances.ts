@@ -89,15 +89,16 @@ export class NeverAppliedInstances {
   /** Returns an error if a step waits for the result of another circuit on an excluded host that has never had it. */
   findMissingResults({ accesses, subject, loaded, config }: PlannedInstance): Diagnostic | undefined {
     if (subject.role !== "step" || this.#instances.size === 0 || isWhollyKnown(config)) return undefined;
-    const missing = accesses.flatMap(({ resource, of, key, host }) =>
-      [...(this.#instances.get(resource)?.values() ?? [])]
+    const missing = accesses.flatMap(({ resource, of, key, host }) => {
+      const onHosts = this.#instances.get(resource);
+      // All instances of a resource have the same circuit and role, so most accesses need no scan.
+      const first = onHosts?.values().next().value?.[0]?.subject;
+      if (first?.role !== "step" || first.circuit === subject.circuit) return [];
+      return [...onHosts!.values()]
         .flat()
         .filter((one) => (of === "one" ? one.key === key : (host ?? one.subject.host) === one.subject.host))
-        .filter(
-          (one) =>
-            one.subject.circuit !== subject.circuit && one.subject.role === "step" && !this.skipped.has(one),
-        ),
-    );
+        .filter((one) => !this.skipped.has(one));
+    });
     if (missing.length === 0) return undefined;
     const hosts = formatNameList([...new Set(missing.map((one) => one.subject.host!))]);
     return errorDiagnostic(
