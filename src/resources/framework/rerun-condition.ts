@@ -10,6 +10,8 @@ import type { Desired, Planned, SettingDeclarations, SettingName, Stored } from 
 
 /** Decides when to run a step, such as a command, whose effect cannot be read back from the host. */
 export interface StepRerunCondition<S> {
+  /** The settings whose change runs the step again. */
+  readonly decisive: readonly SettingName<S>[];
   /**
    * Returns true if the step is new, if a setting that affects the host has changed since the last apply, or if its last
    * run started and did not succeed.
@@ -45,6 +47,7 @@ export function runsWhenChanged<S extends SettingDeclarations>(
       after == null ||
       settings[name]!.equivalent?.(before as Plain, after as Plain) !== true);
   return {
+    decisive,
     hasToRun: ({ desired, prior, changing }) =>
       prior === undefined ||
       changing?.isUnfinished === true ||

@@ -73,7 +73,8 @@ export const ansibleKind = defineStep({
       buildProbe({ settings, purpose }) {
         const isPreview = isPlanRead(purpose);
         if (settings.check !== true || !(isPreview || purpose === "refresh")) return undefined;
-        if (inputs.some((name) => hasUnknown(settings[name]))) return undefined;
+        if (condition.decisive.some((name) => name !== "triggers" && hasUnknown(settings[name])))
+          return undefined;
         return { type: "role", request: toRequest(settings, true), isPreview };
       },
       parse: ({ response }) => ({ checked: parseRoleResult(response) }),
@@ -111,8 +112,6 @@ export const ansibleKind = defineStep({
   },
 });
 
-const inputs = ["role", "inventory", "vars", "secret_vars", "host_name", "host_groups", "host_vars"] as const;
-
 const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): RoleRequest => ({
   role: String(settings.role),
   inventory: definiteValue(settings.inventory) ?? null,
@@ -131,7 +130,7 @@ const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): RoleRe
 function planRun(request: ModifyRequest<AnsibleSettings>): void {
   const { diff } = request;
   planHash(request);
-  const runs = ([...inputs, "triggers", "sha256", "credentials"] as const).some(
+  const runs = ([...condition.decisive, "sha256", "credentials"] as const).some(
     (name) => name !== "secret_vars" && diff.hasChange(name),
   );
   const pending = knownStrings(diff.prior("pending_tasks"));
