@@ -126,7 +126,7 @@ const withStateVersion = (kind: Kind): Kind => ({
  * The built-in resource types without their prefix, keyed by the heading under which the documentation lists them. The
  * functions let the CLI load only the kinds that a run uses.
  */
-const categories: Readonly<Record<string, Readonly<Record<string, () => Kind>>>> = {
+const categories = {
   Files: {
     file: () => fileKind,
     directory: () => directoryKind,
@@ -234,7 +234,12 @@ const categories: Readonly<Record<string, Readonly<Record<string, () => Kind>>>>
     wait_for_action: () => waitForActionKind,
     maintenance_action: () => maintenanceActionKind,
   },
-};
+} satisfies Record<string, Record<string, () => Kind>>;
+
+type Categories = typeof categories;
+
+/** The name of a built-in resource type without its prefix, such as `file` or `service_action`. */
+export type BuiltInKindName = { [C in keyof Categories]: keyof Categories[C] }[keyof Categories];
 
 /** Returns the category of a built-in resource type, such as `Files`. Returns undefined for any other type. */
 export const findCategory = (type: string): string | undefined =>
@@ -243,7 +248,7 @@ export const findCategory = (type: string): string | undefined =>
   )?.[0];
 
 const registered = new LazyMap<string, Kind>();
-for (const [name, getKind] of Object.values(categories).flatMap((members) => Object.entries(members)))
+for (const [name, getKind] of Object.values(categories).flatMap(Object.entries<() => Kind>))
   registered.define(`conn3x_${name}`, () => withStateVersion(withIdSensitivity(addVerification(getKind()))));
 
 /** All built-in and plug-in resource types, keyed by type name (such as `conn3x_file`). */

@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, "../..");
 
 const generalLayers = /^(src\/(core|model|engine|values)|provider)\//;
 
-/** A plug-in must not be able to change these lists, so they cannot be properties of the kinds. */
+/** A plug-in must not be able to change these rules, so they cannot be properties of the kinds. */
 const safeguardLists = "src/core/guards/kind-safeguards.ts";
 
 /** This code reads the settings of backends, logins, hosts and secrets, some of which have the names of a kind's settings. */

@@ -1,66 +1,64 @@
 /**
- * @module States how the safeguards treat particular built-in kinds. The lists are not properties of the kinds, because
- * a plug-in must not be able to switch the guards off, to run its scripts during a plan, to hide its rows in a plan, or to
- * make `-adopt` skip the commands of other steps.
+ * @module States how the safeguards treat a step, from its kind's row in `safety-table.ts` and from its settings. A question
+ * that every kind must answer is a column of that table. Kinds are named here only for their own settings and objects.
  */
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import type { BuiltInKindName } from "../../resources/index.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value-representation.ts";
+import { findSafety } from "./safety-table.ts";
 
-/** @param names the names of kinds, separated by spaces */
-function isOneOf(names: string): (kind: StepKind) => boolean {
-  const set = new Set(names.split(" "));
-  return ({ name, program }) => program === undefined && set.has(name);
-}
+const isTypeOf = (...names: BuiltInKindName[]) => {
+  const types = new Set(names.map((name) => `conn3x_${name}`));
+  return (type: string): boolean => types.has(type);
+};
 
-/** Like {@link isOneOf}, for the name of a resource type. */
-function isTypeOf(names: string): (type: string) => boolean {
-  const set = new Set(names.split(/\s+/).map((name) => `conn3x_${name}`));
-  return (type) => set.has(type);
+function isOneOf(...names: BuiltInKindName[]): (kind: StepKind) => boolean {
+  const matches = isTypeOf(...names);
+  return ({ type }) => matches(type);
 }
 
 const isAuthorizedKey = isOneOf("authorized_key");
 const isSudoers = isOneOf("sudoers");
 const isGroup = isOneOf("group");
 const isUser = isOneOf("user");
-const predictsLockouts = isOneOf("sshd sudoers user group firewall_rule firewall_rules swap command ansible");
 
 /**
  * Checks whether the kind predicts lockouts itself, or is not declarative. Its steps are guarded only if they request a
  * new login. `authorized_key` predicts by user name, which does not identify the users of a file that `path` selects.
  */
 export const hasOwnPrediction = (kind: StepKind, object: PlainObject): boolean =>
-  isAuthorizedKey(kind) ? typeof object.path !== "string" : predictsLockouts(kind);
+  isAuthorizedKey(kind)
+    ? typeof object.path !== "string"
+    : hasOwnRollback(kind) || findSafety(kind.type)?.lockout === "own";
 
 /** Checks whether the host rolls back the kind's changes unless a new login confirms them. */
-export const hasOwnRollback = isOneOf("sshd firewall_rule firewall_rules");
+export const hasOwnRollback = (kind: StepKind): boolean =>
+  findSafety(kind.type)?.lockout === "rollback" || resumesFailedCreate(kind);
 
 /**
  * Checks whether even a brief deletion could lock the login out. A failed create is then completed in place instead of
  * being replaced. OpenTofu and Terraform keep no record of such a create, and therefore adopt the object.
  */
-export const resumesFailedCreate = isOneOf("firewall_rule firewall_rules");
+export const resumesFailedCreate = ({ type }: StepKind): boolean => findSafety(type)?.lockout === "resumes";
 
 /** Checks whether the kind verifies `/etc/fstab` itself, and hides the files below its path instead of changing them. */
 export const isMount = isOneOf("mount");
 
 /** Checks whether the kind's scripts only change files. Other scripts may use the network or run the user's commands. */
-export const changesOnlyFiles = isOneOf(
-  "file line block replace ini json_value yaml_value toml_value fragments tree directory link absent permissions acl limits authorized_key",
-);
+export const changesOnlyFiles = ({ type }: StepKind): boolean => findSafety(type)?.effect === "files";
 
 /** Checks whether the kind writes a unit file, and runs scripts only to reload systemd and to control the unit. */
 export const writesUnitFile = isOneOf("systemd_unit");
 
-const hasUnit = isOneOf("systemd_unit timer");
+const hasUnit = isOneOf("systemd_unit", "timer");
 
 /** Checks whether the removal of a step stops a unit, which restoring its file does not undo. */
 export const stopsUnitOnRemoval = (kind: StepKind, object: Value): boolean =>
   hasUnit(kind) && !readSetting(object, "drop_in");
 
-const hasRestorableFiles = isOneOf("certificate download hosts_entry systemd_unit timer");
 /** Restoring one of these files could give back access that a step has revoked. The lockout guards protect them instead. */
 const unrestorablePath =
   /\/(?:\.ssh\/|authorized_keys|sudoers|doas\.)|^\/etc\/(?:ssh\/|pam\.d\/|security\/(?!limits)|(?:passwd|g?shadow|group)$|(?:sysconfig\/)?(?:nftables|ip6?tables)|ufw\/|firewalld\/)/;
@@ -71,14 +69,10 @@ export const isRestorablePath = (path: string): boolean =>
 
 /** Checks whether restoring files and links undoes the change of a step (rule C24). */
 export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
-  (changesOnlyFiles(kind) || hasRestorableFiles(kind)) &&
-  !["authorized_key", "directory"].includes(kind.name) &&
-  isRestorablePath(String(readSetting(object, "path")));
+  findSafety(kind.type)?.restore === "restorable" && isRestorablePath(String(readSetting(object, "path")));
 
 /** Checks whether older configuration files may not suit the changes of a resource type: new code, a schema or a password. */
-export const makesLastingChanges =
-  isTypeOf(`ansible archive command compose container custom flatpak git mysql_database mysql_grant
-  mysql_user package package_upgrade postgresql_database postgresql_grant postgresql_role python_environment snap`);
+export const makesLastingChanges = (type: string): boolean => findSafety(type)?.restore === "lasting";
 
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
 export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access }: ReadOnlySession): boolean {
@@ -92,7 +86,8 @@ export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access 
 }
 
 /** Checks whether a resource type only checks its host or waits for it, although it is not a live read. */
-export const leavesHostUnchanged = isTypeOf("assert custom_facts facts wait_for wait_for_action");
+export const leavesHostUnchanged = (type: string): boolean =>
+  findSafety(type)?.effect === "waits" || isCheck(type);
 
 /** Checks whether a resource type runs an Ansible role. It can do anything, like a command, although it can also drift. */
 export const runsRole = isTypeOf("ansible");
@@ -105,7 +100,7 @@ export const isUpstreamAttribute = (name: string): boolean =>
 export const isReboot = isTypeOf("reboot");
 
 /** Checks whether a resource type only gathers facts or evaluates a condition. */
-export const isCheck = isTypeOf("assert custom_facts facts");
+export const isCheck = (type: string): boolean => findSafety(type)?.effect === "checks";
 
 const readSetting = (object: Value, name: string): unknown => getFields(object)?.get(name)?.data;
 
@@ -113,7 +108,7 @@ const readSetting = (object: Value, name: string): unknown => getFields(object)?
 export const isOpenAssertion = (type: string, object: Value): boolean =>
   type === "conn3x_assert" && readSetting(object, "condition") !== true;
 
-const acceptsCheckScript = isTypeOf("custom custom_facts");
+const acceptsCheckScript = isTypeOf("custom", "custom_facts");
 
 /** Checks whether a step is refreshed by a script from the configuration. Nothing keeps that script from making changes. */
 export const hasCheckScript = (type: string, object: Value): boolean =>
@@ -128,39 +123,32 @@ export function declaresAbsence(type: string, object: Value): boolean {
 }
 
 /** Checks whether a resource type manages a user or a group of the host. */
-export const isLocalAccount = isTypeOf("group user");
+export const isLocalAccount = isTypeOf("group", "user");
 
-const isAccessType =
-  isTypeOf(`acl authorized_key capabilities firewall_rule firewall_rules group mysql_grant mysql_user
-  postgresql_grant postgresql_role sshd sudoers user`);
 const accessFile = /\/(?:\.ssh\/|authorized_keys|doas\.|pam\.d\/|pg_hba\.conf|sshd_config|sudoers)/;
 
 /** Checks whether an object determines who can use a host or a database, as an account, a key or a sudo rule does. */
 export function grantsAccess(type: string, object: Value): boolean {
   const path = readSetting(object, "path");
-  return isAccessType(type) || (typeof path === "string" && accessFile.test(path));
+  return findSafety(type)?.purpose === "access" || (typeof path === "string" && accessFile.test(path));
 }
-
-const hasSpecificObject =
-  isTypeOf(`archive block certificate compose container cron download fragments git http_request
-  mysql_database postgresql_database python_environment release_directory repository systemd_unit timer tree`);
 
 /** Checks whether a host on which a step is up to date must have been configured, which lets `-adopt` skip its commands. */
 export function provesConfiguration(type: string, read: (setting: string) => unknown): boolean {
   if (read("state") === "absent") return false;
   return type === "conn3x_file"
     ? ["content", "content_base64", "source", "secret_intact"].some(read)
-    : hasSpecificObject(type);
+    : findSafety(type)?.adoption === "specific";
 }
 
 /**
  * Checks whether the follow-up query of a resource type is unsafe for an untrusted configuration. `git ls-remote` would
  * use the host's credentials, and Compose, `sshd`, `ssh` and `visudo` could leak included files in their errors.
  */
-export const interpretsSettings = isTypeOf("compose git sshd ssh_config_option sudoers");
+export const interpretsSettings = (type: string): boolean => findSafety(type)?.followUp === "unsafe";
 
 /** Checks whether the follow-up query of a resource type contacts a server only to find warnings. */
-export const hasOptionalDownload = isTypeOf("repository");
+export const hasOptionalDownload = (type: string): boolean => findSafety(type)?.followUp === "optional";
 
 /** Checks whether a step has scripts that run during a refresh and an apply, but not while a change is being planned. */
 export const hasConditionScript = (type: string, { unless, only_if }: PlainObject): boolean =>
