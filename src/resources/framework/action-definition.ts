@@ -58,6 +58,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   /**
    * Splits the operations of {@link run} into those that make the change and those that only monitor the result. The
    * next handler does not wait for the monitoring. Returns undefined if the operations cannot be split.
+   * @internal
    */
   readonly runInParts?: (
     request: RunRequest<NoInfer<S>>,
@@ -65,11 +66,13 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   /**
    * Returns the service that the handler restarts or reloads, so that redundant restarts can be skipped. Define it only
    * if the handler has no other effect.
+   * @internal
    */
   readonly restarts?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => ServiceRestart;
   /**
    * Returns the operations that check whether an action that has timed out can be repeated. If it cannot, the last one
    * gives the reason with `reportSkipped`.
+   * @internal
    */
   readonly checkBusy?: (request: RunRequest<NoInfer<S>>) => readonly Operation[];
   /** Returns the conditions without which the handler is skipped and counts as done (rule C20). */
@@ -77,6 +80,7 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   /**
    * Returns the condition under which the handler runs for a removal although it is deleted or disabled itself (rule
    * C22). It does not run if the last step with one of the claims is removed, or if the check reports a problem.
+   * @internal
    */
   readonly finalRun?: (request: ValidateRequest<NoInfer<S>>) => HandlerNeed | undefined;
   readonly display?: DisplayHooks<NoInfer<S>>;

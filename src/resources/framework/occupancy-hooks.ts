@@ -97,6 +97,7 @@ export interface OccupancyHooks<S, F> {
   /**
    * Returns the name of the user who can make the step fail at will, for example because the object is in that user's home
    * directory. Unless it is root or the login user, a failure of the step does not stop other steps (rule X6).
+   * @internal
    */
   readonly controllingUser?: (request: ObjectRequest<S>) => string | undefined;
   /**
@@ -119,6 +120,7 @@ export interface OccupancyHooks<S, F> {
   /**
    * Returns the keys of the directories whose content the object hides behind its own, as a mount does (rule L5). If the
    * facts are given, it returns only those that the apply will start to cover.
+   * @internal
    */
   readonly covers?: (request: ObjectRequest<S> & { readonly facts: F | undefined }) => readonly Key[];
 }

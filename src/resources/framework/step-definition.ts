@@ -485,7 +485,10 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * change of the state only, and a refusal fails the plan. The host is read with the purpose `plan_removal`. Default: false.
    */
   readonly forecast?: boolean;
-  /** Returns whether a failed removal is only a warning. It applies only with `occupies.controllingUser`. Default: false. */
+  /**
+   * Returns whether a failed removal is only a warning. It applies only with `occupies.controllingUser`. Default: false.
+   * @internal
+   */
   readonly ignoresErrors?: (request: { readonly prior: Stored<S> }) => boolean;
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
@@ -612,6 +615,7 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
    * Unlike {@link prefetch}, it is also called if settings are unknown. Those are null.
    *
    * @param directories the prefetch directories on the host, by the ID of their object
+   * @internal
    */
   readonly verifyInputs?: (
     request: PrefetchRequest<S, F | A>,
