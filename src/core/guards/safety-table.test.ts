@@ -1,6 +1,6 @@
-import { expect, onTestFinished, test } from "vitest";
+import { expect, expectTypeOf, onTestFinished, test } from "vitest";
 import type { StepKind } from "../../resources/framework/kind.ts";
-import { addKind, kinds, removeKind } from "../../resources/index.ts";
+import { addKind, type BuiltInKindName, kinds, removeKind } from "../../resources/index.ts";
 import * as safeguards from "./kind-safeguards.ts";
 import { findSafety } from "./safety-table.ts";
 
@@ -30,4 +30,9 @@ test("does not treat a type that is no kind as a plug-in", () => {
 test("classifies exactly the live reads as reads", () => {
   for (const [type, kind] of kinds)
     expect(findSafety(type)?.effect === "reads", type).toBe("liveRead" in kind);
+});
+
+test("requires a row for each name, which a widened type would not", () => {
+  expectTypeOf<string>().not.toExtend<BuiltInKindName>();
+  expectTypeOf<"service_action">().toExtend<BuiltInKindName>();
 });
