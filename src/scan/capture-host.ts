@@ -1,6 +1,6 @@
 /** @module Converts the survey of one host to steps. */
 import { posix } from "node:path";
-import { getCronProgram, listFindings, type Survey } from "../survey/index.ts";
+import { getCronProgram, listFindings, type Survey, type SurveyedUser } from "../survey/index.ts";
 import { formatMode } from "../values/file-mode.ts";
 import { groupBy } from "../values/group-by.ts";
 import { compareText } from "../values/set-order.ts";
@@ -214,6 +214,7 @@ function captureAccounts(survey: Survey, locator: SecretLocator): readonly Resul
       .filter((one) => one.user === name)
       .map(({ group }) => group)
       .sort();
+    const hasGroupStep = groups.some((one) => one.name === name);
     const needsPackages =
       !/\/(?:sh|bash|nologin|false)$/.test(created?.shell ?? "") ||
       [created?.group, ...memberOf].some(
@@ -234,17 +235,7 @@ function captureAccounts(survey: Survey, locator: SecretLocator): readonly Resul
       section: { phase: needsPackages ? "access" : "accounts" },
       settings: {
         name,
-        ...(created && {
-          uid: created.isSystem ? undefined : created.uid,
-          system: created.isSystem || undefined,
-          group:
-            created.group === name && !groups.some((one) => one.name === name) ? undefined : created.group,
-          comment: (!hidesComment && created.comment) || undefined,
-          home: created.home === posix.join("/home", name) ? undefined : created.home,
-          // A `directory` step creates the home of a system account, without the files from /etc/skel.
-          create_home: created.hasHome || created.isSystem ? undefined : false,
-          expires: created.expires,
-        }),
+        ...(created && captureNewUserSettings(created, hasGroupStep, hidesComment)),
         shell: user?.shell || undefined,
         ...(memberOf.length > 0 && { groups: memberOf, append: true }),
         password_hash: secret && { secret },
@@ -252,6 +243,20 @@ function captureAccounts(survey: Survey, locator: SecretLocator): readonly Resul
     });
   }
   return results;
+}
+
+/** Returns the settings that only a new account needs. A setting that has its default value is undefined. */
+function captureNewUserSettings(user: SurveyedUser, hasGroupStep: boolean, hidesComment: boolean) {
+  return {
+    uid: user.isSystem ? undefined : user.uid,
+    system: user.isSystem || undefined,
+    group: user.group === user.name && !hasGroupStep ? undefined : user.group,
+    comment: (!hidesComment && user.comment) || undefined,
+    home: user.home === posix.join("/home", user.name) ? undefined : user.home,
+    // A `directory` step creates the home of a system account, without the files from /etc/skel.
+    create_home: user.hasHome || user.isSystem ? undefined : false,
+    expires: user.expires,
+  };
 }
 
 function captureKeys(survey: Survey): readonly Result[] {

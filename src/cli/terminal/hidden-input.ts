@@ -11,7 +11,7 @@ export const canPromptHidden = (): boolean => process.stdin.isTTY === true && pr
 export function promptHidden(question: string): Promise<string | undefined> {
   const { stdin, stderr } = process;
   const decoder = new StringDecoder("utf8");
-  let typed: string[] = [];
+  const typed: string[] = [];
   stderr.write(question);
   stdin.setRawMode(true);
   stdin.resume();
@@ -44,12 +44,17 @@ export function promptHidden(question: string): Promise<string | undefined> {
           finish(undefined);
           return;
         }
-        if (character === "\x7f" || character === "\b") typed = typed.slice(0, -1);
-        else if (character === "\x15") typed = [];
-        else if (character >= " ") typed.push(character);
+        editLine(typed, character);
       }
     };
     stdin.on("data", onData);
     stdin.once("end", onEnd);
   });
+}
+
+/** Applies one key to the typed characters. Backspace erases one, Ctrl-U erases all, and other control keys are ignored. */
+function editLine(typed: string[], key: string): void {
+  if (key === "\x7f" || key === "\b") typed.pop();
+  else if (key === "\x15") typed.length = 0;
+  else if (key >= " ") typed.push(key);
 }

@@ -74,8 +74,7 @@ function buildMissingTest(setting: Expression, uses: readonly AttributeAccess[],
           const isNull = build.equal(node, build.nullValue());
           return build.binary(build.attributeOf(node.object, "skipped"), "&&", isNull);
         }
-        const isLocal = node.object.kind === "variable" && node.object.name === "local";
-        const local = isLocal ? locals.get(node.name) : undefined;
+        const local = findLocal(node, locals);
         return local ? visit(local.expression, keys) : visit(node.object, [build.string(node.name), ...keys]);
       }
       case "index":
@@ -109,5 +108,8 @@ function buildMissingTest(setting: Expression, uses: readonly AttributeAccess[],
   };
   return visit(setting, []);
 }
+
+const findLocal = ({ object, name }: AttributeAccess, locals: Locals): NamedExpression | undefined =>
+  object.kind === "variable" && object.name === "local" ? locals.get(name) : undefined;
 
 const passesNull = /^(merge|sensitive|nonsensitive|tomap|tostring)$/;

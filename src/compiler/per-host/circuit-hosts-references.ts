@@ -151,12 +151,15 @@ function findUsesWithoutFacts(expression: Expression): ReadonlySet<Expression> {
     } else if (node.kind === "splat") {
       const [first] = node.steps;
       if (node.source.kind === "call" && first && "name" in first && first.name !== "facts") add(node.source);
-    } else if (node.kind === "for" || node.kind === "template") {
-      for (const { collection, valueName } of node.kind === "for" ? [node] : listLoops(node.parts))
-        if (!mayReadFacts(valueName, node)) add(collection);
-    }
+    } else for (const { collection } of listLoopsWithoutFacts(node)) add(collection);
   });
   return found;
+}
+
+/** Returns the loops of a `for` expression or a template that do not read the facts of their elements. */
+function listLoopsWithoutFacts(node: Expression) {
+  const loops = node.kind === "for" ? [node] : listLoops(node.kind === "template" ? node.parts : []);
+  return loops.filter(({ valueName }) => !mayReadFacts(valueName, node));
 }
 
 const listLoops = (parts: readonly TemplatePart[]): readonly (TemplatePart & { readonly kind: "for" })[] =>

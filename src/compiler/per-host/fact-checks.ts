@@ -113,18 +113,22 @@ function listUsedFacts(expressions: readonly Expression[], circuit: CircuitDecla
       const { root, name } = readNamedReference(node, bound) ?? {};
       for (const local of root === "local" ? circuit.locals : [])
         if (local.name === name) reachable.add(local.expression);
-      if (bound.has("host") || prefixes.has(node)) return;
-      const selected = listSelectedKeys(node);
-      const path = readFactPath(selected && node.kind === "for" ? node.collection : node, prefixes);
-      if (path === undefined) return;
-      if (selected) used.push(...selected.map((key) => [...path, key]));
-      else used.push(...(["", "ansible"].includes(path.join()) ? identityFacts : [path]));
+      if (!bound.has("host") && !prefixes.has(node)) used.push(...readUsedFacts(node, prefixes));
     });
   // The paths are written into the conditions as attribute names.
   return used.map((path) => {
     const end = path.findIndex((key) => !/^[a-z_][\w-]*$/i.test(key));
     return end === -1 ? path : path.slice(0, end);
   });
+}
+
+/** Returns the facts that one reference or `for` expression uses, and adds the reference's nodes to `visited`. */
+function readUsedFacts(node: Expression, visited: Set<Expression>): readonly FactPath[] {
+  const selected = listSelectedKeys(node);
+  const path = readFactPath(selected && node.kind === "for" ? node.collection : node, visited);
+  if (path === undefined) return [];
+  if (selected) return selected.map((key) => [...path, key]);
+  return ["", "ansible"].includes(path.join()) ? identityFacts : [path];
 }
 
 /** Returns the literal keys that follow `host.facts` in a reference, and adds the reference's nodes to `visited`. */

@@ -94,24 +94,30 @@ export function compareFiles(
       : undefined;
   const isDerived = (path: string) => isDerivedFile(path) || findTable(path.replace(/\.\w+$/, "")) === path;
 
+  /** @param stock the digests that packages record for the path, or undefined if no package owns it */
+  function getLinkStatus(
+    path: string,
+    stock: readonly string[] | undefined,
+  ): SurveyedFile["status"] | undefined {
+    const target = targets.get(path) ?? "";
+    // apk records the digest of a link's target path.
+    if (stock)
+      return stock.length > 0 && system.packageManager !== "apk" && !isDerivedLink(path, target)
+        ? "changed"
+        : undefined;
+    if (findAlternative(path, target, system)) return "changed";
+    const isStock =
+      stockLinks.has(path) ||
+      isDerivedLink(path, target) ||
+      (path === "/etc/localtime" && target.endsWith("/UTC"));
+    return isStock ? undefined : "new";
+  }
+
   function getStatus(entry: PathEntry): SurveyedFile["status"] | undefined {
     const { path, type, mode, uid, gid, size } = entry;
     const stock = packaged.get(path)?.flatMap(({ digest }) => digest ?? []);
     const digest = digests.get(path);
-    if (type === "link") {
-      const target = targets.get(path) ?? "";
-      // apk records the digest of a link's target path.
-      if (stock)
-        return stock.length > 0 && system.packageManager !== "apk" && !isDerivedLink(path, target)
-          ? "changed"
-          : undefined;
-      if (findAlternative(path, target, system)) return "changed";
-      const isStock =
-        stockLinks.has(path) ||
-        isDerivedLink(path, target) ||
-        (path === "/etc/localtime" && target.endsWith("/UTC"));
-      return isStock ? undefined : "new";
-    }
+    if (type === "link") return getLinkStatus(path, stock);
     const isSetId = (mode & 0o6000) !== 0;
     if (stock === undefined) {
       const isCopy = size > 0 && templates.has(digest!) && !path.startsWith("/etc/skel/");

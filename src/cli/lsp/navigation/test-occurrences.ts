@@ -54,20 +54,9 @@ export function listTestOccurrences(index: ModuleIndex, { file, body }: Document
       for (const module of modules)
         for (const one of resolveMemberPath(index, module, kind, range)) add([one.target], one.range, role);
     };
-    const strings: Expression[] = [];
-    const computed = new Set<"step" | "handler">();
-    const compared = new Set<Expression>();
-    visitReferences(expression, (node, [root, first, second]) => {
-      if (node.kind === "template") strings.push(node);
-      const operands = node.kind === "call" || node.kind === "binary" ? listOperands(node) : [];
-      if (operands.some((one) => one.kind === "variable" && one.name === "handlers"))
-        for (const one of operands) compared.add(one);
-      if (root?.name === "handlers" && !compared.has(node)) computed.add("handler");
-      if (root?.name === "step" || root?.name === "action") {
-        if (first?.name) addMembers("step", first.range);
-        else computed.add("step");
-      }
+    visitReferences(expression, (_, [root, first, second]) => {
       if (root === undefined || first === undefined) return;
+      if (isStepRoot(root.name) && first.name) addMembers("step", first.range);
       if (root.name === "handler") addMembers("handler", first.range);
       if (root.name === "output") add(inModules(modules, "output", first.name), first.range);
       if (root.name === "var") {
@@ -82,12 +71,7 @@ export function listTestOccurrences(index: ModuleIndex, { file, body }: Document
         add(inModules(run?.modules ?? [], "output", second.name), second.range);
       }
     });
-    for (const one of compared) {
-      if (literalString(one) !== undefined) addMembers("handler", unquote(one));
-      else if (one.kind !== "number" && readSegments(one)[0]?.name !== "handlers") computed.add("handler");
-    }
-    for (const kind of computed)
-      for (const one of strings) if (!compared.has(one)) addMembers(kind, unquote(one), "guess");
+    for (const { kind, range, role } of listMemberStrings(expression)) addMembers(kind, range, role);
     if (name === "reads" && expression.kind === "object")
       for (const { key } of expression.items) addMembers("step", unquote(key));
   }
@@ -115,6 +99,36 @@ export function listTestOccurrences(index: ModuleIndex, { file, body }: Document
     for (const block of listBlocks(body, type)) visitBlock(block, fileScope);
   for (const { block, modules } of runs)
     visitBlock(block, { modules, variables: new Map(fileScope.variables) });
+  return found;
+}
+
+const isStepRoot = (name: string | undefined): boolean => name === "step" || name === "action";
+
+/**
+ * Returns the strings in an expression that name a step or handler. A literal that is compared with `handlers` is a
+ * reference. If the expression computes a name, each of its other strings is a guess.
+ */
+function listMemberStrings(expression: Expression) {
+  const strings: Expression[] = [];
+  const computed = new Set<"step" | "handler">();
+  const compared = new Set<Expression>();
+  visitReferences(expression, (node, [root, first]) => {
+    if (node.kind === "template") strings.push(node);
+    const operands = node.kind === "call" || node.kind === "binary" ? listOperands(node) : [];
+    if (operands.some((one) => one.kind === "variable" && one.name === "handlers"))
+      for (const one of operands) compared.add(one);
+    if (root?.name === "handlers" && !compared.has(node)) computed.add("handler");
+    if (isStepRoot(root?.name) && !first?.name) computed.add("step");
+  });
+  const found: { kind: "step" | "handler"; range: SourceRange; role: Occurrence["role"] }[] = [];
+  for (const one of compared) {
+    if (literalString(one) !== undefined)
+      found.push({ kind: "handler", range: unquote(one), role: "reference" });
+    else if (one.kind !== "number" && readSegments(one)[0]?.name !== "handlers") computed.add("handler");
+  }
+  for (const kind of computed)
+    for (const one of strings)
+      if (!compared.has(one)) found.push({ kind, range: unquote(one), role: "guess" });
   return found;
 }
 

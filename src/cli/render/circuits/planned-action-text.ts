@@ -99,7 +99,7 @@ function formerName({ circuit, member, ownKey, role, host }: PlannedChange, move
 
 function describeAction(change: PlannedChange, effect: ChangeEffect, context: PlanRowContext): string {
   const { decision, condition } = change;
-  const { be, exists, run } = verbs[context.tense];
+  const { be, run } = verbs[context.tense];
   if (condition !== undefined && effect !== "left_out") {
     const verb = effect === "new" ? getCreationVerb(change) : stateAppearances[effect].label;
     const action = effect === "runs" ? run : `${be} ${verb}`;
@@ -110,8 +110,14 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
   if (isFinal && obstacle && effect !== "runs") return `${be} skipped because ${obstacle.reason}`;
   const skipped =
     context.tense === "past" ? undefined : describeSkippedRerun(change, describeRunConditions(change));
-  const repeat = skipped ?? describeRepeat(change, be);
-  if (repeat !== undefined) return repeat;
+  return skipped ?? describeRepeat(change, be) ?? describeEffect(change, effect, context);
+}
+
+/** Returns the usual wording for each effect, with its reason. */
+function describeEffect(change: PlannedChange, effect: ChangeEffect, context: PlanRowContext): string {
+  const { decision } = change;
+  const { be, exists } = verbs[context.tense];
+  const obstacle = decision.runEvidence?.obstacle;
   const why = joinReasonClauses(selectUserFacingReasons(change), context);
   const kept =
     decision.keeps !== undefined && decision.keeps !== "no_object" ? keepReasonTexts[decision.keeps] : "";
@@ -143,11 +149,7 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
         ? `${be} removed from the state but left on the host (${kept})`
         : `${be} skipped because ${whenFalseReason}; the object stays on the host (${kept})`;
     case "forgotten":
-      if (decision.keeps === "host_removed")
-        return `${be} forgotten without connecting to the host (${kept})${leavesAccess(change) ? "; it stays in effect" : ""}`;
-      return isDelete
-        ? withReason(`${be} removed from the state`, why)
-        : withReason(`${be} skipped`, describeSkipReason(change));
+      return describeForgetting(change, be, why);
     case "recorded":
       if (obstacle) return `${be} skipped because ${obstacle.reason}`;
       return describeRecording(change, be, context.name) ?? describeStateUpdate(change, why, context);
@@ -162,6 +164,16 @@ function describeAction(change: PlannedChange, effect: ChangeEffect, context: Pl
     case "none":
       return "";
   }
+}
+
+/** Describes a step that is dropped from the state, or skipped, without any change on the host. */
+function describeForgetting(change: PlannedChange, be: string, why: string): string {
+  const { keeps, action } = change.decision;
+  if (keeps === "host_removed")
+    return `${be} forgotten without connecting to the host (${keepReasonTexts[keeps]})${leavesAccess(change) ? "; it stays in effect" : ""}`;
+  return action === "delete"
+    ? withReason(`${be} removed from the state`, why)
+    : withReason(`${be} skipped`, describeSkipReason(change));
 }
 
 function describeStateUpdate(

@@ -110,19 +110,9 @@ function renderSettings(
       return renderNewObject(change, expand).map((each) => ({ ...each, mark: " " }));
     case "checked":
     case "adopted":
-      if (!hasCheckScript(change.type, after)) return [];
-      return renderSettings(
-        change,
-        isNull(before) || wasSkipped(getEntries(before)) ? "new" : "updated",
-        expand,
-      );
+      return hasCheckScript(change.type, after) ? renderNewOrChangedSettings(change, expand) : [];
     case "runs":
-      if (!runsRole(change.type)) return renderScripts(change);
-      return renderSettings(
-        change,
-        isNull(before) || wasSkipped(getEntries(before)) ? "new" : "updated",
-        expand,
-      );
+      return runsRole(change.type) ? renderNewOrChangedSettings(change, expand) : renderScripts(change);
     case "recorded":
       // A condition that is added to one instance of a module reaches all others, and would flood the plan.
       return decision.action === "none" || isNull(before) || editsOnlyCondition(change)
@@ -131,6 +121,12 @@ function renderSettings(
     default:
       return [];
   }
+}
+
+/** Renders all settings of a step that is new or was skipped, and only the changed settings of any other step. */
+function renderNewOrChangedSettings(change: PlannedChange, expand: boolean): readonly PlanOutputLine[] {
+  const isNew = isNull(change.before) || wasSkipped(getEntries(change.before));
+  return renderSettings(change, isNew ? "new" : "updated", expand);
 }
 
 /** Replaces the placeholders in an object that is up to date with the configured content, which they stand for. */

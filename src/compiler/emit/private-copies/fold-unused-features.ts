@@ -80,11 +80,7 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     const build = buildAt(node);
     switch (node.kind) {
       case "attributeAccess":
-        if (!features.isRestoredByCaller && refersToVariable(node, callVariable, "restored_by"))
-          return toConstant(build.nullValue());
-        if (!features.notifiesCaller && refersToVariable(node, callVariable, "notifies"))
-          return toConstant(build.keyword(false));
-        return node;
+        return foldCallerAttribute(node) ?? node;
       case "binary": {
         const { left, operator, right } = node;
         if (!constants.has(left) || right.kind !== "keyword" || !["==", "!="].includes(operator)) return node;
@@ -104,6 +100,14 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     }
   }
 
+  function foldCallerAttribute(node: Expression): Expression | undefined {
+    if (!features.isRestoredByCaller && refersToVariable(node, callVariable, "restored_by"))
+      return toConstant(buildAt(node).nullValue());
+    if (!features.notifiesCaller && refersToVariable(node, callVariable, "notifies"))
+      return toConstant(buildAt(node).keyword(false));
+    return undefined;
+  }
+
   function foldCall(call: FunctionCall): Expression | undefined {
     const [first, second] = call.args;
     if (first === undefined) return undefined;
@@ -118,7 +122,10 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
       if (refersToVariable(first, callVariable, "path")) return first;
       return constants.has(first) && isKeyword(first, null) ? toConstant(second) : undefined;
     }
-    if (call.name !== "try") return undefined;
+    return call.name === "try" ? foldTry(first, second) : undefined;
+  }
+
+  function foldTry(first: Expression, second: Expression): Expression | undefined {
     if (constants.has(first)) return first;
     if (!features.hasCondition && refersToVariable(first, whenVariable)) return toConstant(second);
     if (!features.hasDriftMode && refersToVariable(first, driftVariable)) return toConstant(second);
