@@ -11,7 +11,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { listRequirements } from "../../resources/framework/requirements/check-requirement.ts";
 import { asDiagnostic, selectPlanDiagnostics } from "../../resources/framework/setting-diagnostics.ts";
 import { buildApplyOperations, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
@@ -52,7 +52,7 @@ export async function checkPlan(
   kind: Kind,
   input: PlanCheckInput,
 ): Promise<PlanCheckResult> {
-  const { planned, decision, diagnostics, config, local, prior } = input;
+  const { planned, decision, diagnostics, config, prior } = input;
   if (decision.action === "none" || decision.action === "delete" || hasErrors(diagnostics))
     return emptyCheckResult;
   const session = tryGetSession(context, planned);
@@ -98,6 +98,19 @@ export async function checkPlan(
     const result = await checkPrivilegeEscalation(context, session);
     return isNewMount ? { ...result, covers: listCovers(kind.type, planned) } : result;
   }
+  return checkStep(context, session, kind, input, { object, instance }, withPaths);
+}
+
+/** Checks the run conditions, the requirements and the current object of a step whose ID is known. */
+async function checkStep(
+  context: ProviderContext,
+  session: ReadOnlySession,
+  kind: StepKind,
+  input: PlanCheckInput,
+  { object, instance }: { readonly object: PlainObject; readonly instance: string },
+  withPaths: (checking: Promise<PlanCheckResult>, isNew: boolean) => Promise<PlanCheckResult>,
+): Promise<PlanCheckResult> {
+  const { decision, local, prior } = input;
   const isNew = isObservable(kind.schema) && isNewObject(decision.action, prior, object);
   const needs = listRequirements(kind, object, local);
   try {

@@ -100,9 +100,6 @@ export async function buildPlanResponse(
       : []),
     ...(notifiesRestore && !savesFiles(kind, planned) && !isUpToDate(checkResult) ? [unrestorableNote] : []),
   ];
-  // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
-  // it from the diff.
-  const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
   const fileDiffs = getVisibleFileDiffs(kind, request, planned, [removalResult, checkResult]);
   const ownPrivate =
     decision.action === "delete" && isBeforeAction(request.prior)
@@ -112,18 +109,12 @@ export async function buildPlanResponse(
     planned: checkResult.planned ?? planned,
     decision: {
       ...decision,
-      ...(checkResult.found === undefined ? {} : { found: checkResult.found }),
-      ...(existing === undefined ? {} : { existing }),
-      ...(contents === undefined ? {} : { contents }),
-      ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
-      ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
+      ...getObjectFindings(checkResult, fileDiffs),
       ...(besides.length === 0 ? {} : { besides }),
       ...(checkResult.reach && { reach: checkResult.reach }),
       ...(checkResult.covers?.length && { covers: checkResult.covers }),
       ...(checkResult.forecast && { forecast: checkResult.forecast }),
-      ...(removalResult?.leavesAccess?.length && { leavesAccess: removalResult.leavesAccess }),
-      ...(removalResult?.needsNoOperation && !isUndone && { removesNothing: true }),
-      ...(removalResult?.besides?.obstacles && { removalObstacles: removalResult.besides.obstacles }),
+      ...(removalResult && getRemovalFindings(removalResult, isUndone)),
       ...(applyDeletesData(kind, request.config, outcome, checkResult) && { deletesData: true }),
       ...(decision.action !== "none" &&
         isIsolated(context, kind, { ...request, planned }) && { isIsolated: true }),
@@ -149,6 +140,30 @@ export async function buildPlanResponse(
     ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
   };
 }
+
+/** Returns the fields of a decision that describe the object that the plan found on the host. */
+function getObjectFindings(checkResult: PlanCheckResult, fileDiffs: readonly FileDiff[]) {
+  // Hide existing contents with `-untrusted`. Otherwise, a malicious configuration could target /etc/shadow and read
+  // it from the diff.
+  const { existing, contents } = isCheckoutUntrusted() ? emptyCheckResult : checkResult;
+  return {
+    ...(checkResult.found === undefined ? {} : { found: checkResult.found }),
+    ...(existing === undefined ? {} : { existing }),
+    ...(contents === undefined ? {} : { contents }),
+    ...(fileDiffs.length === 0 ? {} : { fileDiffs }),
+    ...(checkResult.removing === undefined ? {} : { removing: checkResult.removing }),
+  };
+}
+
+/** Returns the fields of a decision that describe the removal of the prior object. */
+const getRemovalFindings = (
+  { leavesAccess, needsNoOperation, besides }: PlanCheckResult,
+  isUndone: boolean,
+) => ({
+  ...(leavesAccess?.length && { leavesAccess }),
+  ...(needsNoOperation && !isUndone && { removesNothing: true as const }),
+  ...(besides?.obstacles && { removalObstacles: besides.obstacles }),
+});
 
 /** Returns the function that adds the write-only values to an object, if the instance has a secret form. */
 export const getSecretAdder = (

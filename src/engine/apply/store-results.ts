@@ -36,7 +36,8 @@ export function storeFinalResults(context: ApplyContext): void {
 }
 
 /** Saves moves, imports and refresh results to the state before any change is applied. */
-export function storeRefreshed({ decided, loaded, store, counter }: ApplyContext): void {
+export function storeRefreshed(context: ApplyContext): void {
+  const { decided, store } = context;
   for (const { from, to } of decided.moves.values()) {
     const unsettled = store.begun.isUpdating(from.resource, from.key);
     for (const object of store.state.objects(from.resource, from.key)) {
@@ -50,6 +51,11 @@ export function storeRefreshed({ decided, loaded, store, counter }: ApplyContext
   }
   for (const { resource, key, object, stored } of decided.deposed)
     if (isNull(object)) store.remove(resource, key, stored.deposed);
+  storeRefreshedInstances(context);
+}
+
+/** Saves the instances that the refresh changed or imported, and removes those that no longer exist. */
+function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyContext): void {
   const changing = once(
     () =>
       new Set(

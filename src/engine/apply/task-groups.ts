@@ -53,6 +53,8 @@ export function buildTaskGroups(work: TaskGraphInput): readonly Group[] {
 const deleteGroupName = (resource: string, batch: number): string => `end ${resource} ${batch}`;
 const deletedBarrierName = (circuit: string, batch: number): string => `ended ${circuit} ${batch}`;
 const gateName = (circuit: string, batch: number): string => `open ${circuit} ${batch}`;
+const listGate = (fleet: HostRolloutSchedule | undefined, batch: number): readonly string[] =>
+  fleet !== undefined && batch > 0 ? [gateName(fleet.circuit, batch)] : [];
 
 /**
  * The name of the scheduler barrier that is reached when all deletions have finished. It does not cover rollouts with
@@ -77,12 +79,9 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
   const circuitOf = (resource: string) => byResource.get(resource)![0]!.subject.circuit;
   const losingHosts = new Set([...draining].map(circuitOf));
   const prerequisites = findDrainPrerequisites(work);
-  const disabled = work.others.filter(({ decision }) => decision.removesFirst);
   // A rollout with a single batch keeps the usual order if another circuit removes an object that it may still use.
-  for (const resource of new Set([...work.deletes, ...disabled].map((instance) => instance.resource)))
-    for (const circuit of (dependents.get(resource) ?? []).map(circuitOf))
-      if (circuit !== circuitOf(resource) && getCircuitFleet(work, circuit)?.batches === 1)
-        prerequisites.delete(circuit);
+  for (const circuit of listCircuitsUsingRemovals(work, dependents, circuitOf))
+    if (getCircuitFleet(work, circuit)?.batches === 1) prerequisites.delete(circuit);
   const deletesPerBatch = (circuit: string | undefined) =>
     (getCircuitFleet(work, circuit)?.batches ?? 1) > 1 || prerequisites.has(circuit);
   const lastDeletions = new Map([...dependents.keys()].map((resource) => [circuitOf(resource), resource]));
@@ -97,22 +96,21 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
       const batches = emptiedRollouts.get(circuitOf(other));
       return batches === undefined ? [] : deleteGroupName(other, batches - 1);
     });
-    const fleet = getCircuitFleet(work, circuit);
-    const inBatches = fleet !== undefined && deletesPerBatch(circuit);
+    const fleet = deletesPerBatch(circuit) ? getCircuitFleet(work, circuit) : undefined;
+    const inBatches = fleet !== undefined;
     const isSameCircuit = (other: string) => circuitOf(other) === circuit;
     const waitsFor = before.filter(
       (other) => isSameCircuit(other) || draining.has(other) || !deletesPerBatch(circuitOf(other)),
     );
     const batches = groupBy(instances, (instance) => (inBatches ? getPartition(instance, fleet).batch : 0));
-    for (let batch = 0; batch < (inBatches ? fleet.batches : 1); batch++) {
+    for (let batch = 0; batch < (fleet?.batches ?? 1); batch++) {
       const name = deleteGroupName(resource, batch);
       const tasks = (batches.get(batch) ?? []).map(
         (instance): ApplyTask => ({ taskType: "destroy", instance }),
       );
-      const gate = inBatches && batch > 0 ? [gateName(fleet.circuit, batch)] : [];
       const after = waitsFor.map((other) => deleteGroupName(other, isSameCircuit(other) ? batch : 0));
       const circuits = batch === 0 && losingHosts.has(circuit) ? [] : (prerequisites.get(circuit) ?? []);
-      groups.push({ name, after: [...after, ...rollouts, ...gate, ...circuits], tasks });
+      groups.push({ name, after: [...after, ...rollouts, ...listGate(fleet, batch), ...circuits], tasks });
       const join = inBatches ? deletedBarrierName(fleet.circuit, batch) : allDeletedBarrier;
       if (ended.get(join)?.push(name) === undefined) ended.set(join, [name]);
       if (inBatches && batch === 0 && draining.has(resource)) ended.get(allDeletedBarrier)!.push(name);
@@ -124,6 +122,18 @@ function buildDeleteGroups(work: TaskGraphInput): readonly Group[] {
     ...groups,
     ...[...ended].map(([name, after]): Group => ({ name, after, tasks: [], isBarrier: true })),
   ];
+}
+
+/** Returns the circuits with a deletion that depends on an object that another circuit deletes or disables. */
+function listCircuitsUsingRemovals(
+  work: TaskGraphInput,
+  dependents: ReadonlyMap<string, readonly string[]>,
+  circuitOf: (resource: string) => string | undefined,
+): readonly (string | undefined)[] {
+  const disabled = work.others.filter(({ decision }) => decision.removesFirst);
+  return [...new Set([...work.deletes, ...disabled].map(({ resource }) => resource))].flatMap((resource) =>
+    (dependents.get(resource) ?? []).map(circuitOf).filter((circuit) => circuit !== circuitOf(resource)),
+  );
 }
 
 /** Returns the circuits that have tasks after their deletions. */
@@ -184,7 +194,7 @@ const interleaveHosts = (instances: readonly PlannedInstance[]): readonly Planne
 const listBatchStart = (fleet: HostRolloutSchedule | undefined, batch: number): readonly string[] => [
   allDeletedBarrier,
   ...(fleet === undefined ? [] : [deletedBarrierName(fleet.circuit, batch)]),
-  ...(fleet !== undefined && batch > 0 ? [gateName(fleet.circuit, batch)] : []),
+  ...listGate(fleet, batch),
 ];
 
 function buildApplyGroups(work: TaskGraphInput): readonly Group[] {

@@ -157,37 +157,24 @@ function listCircuitHosts(
       inventory: new Inventory(new Map()),
       diagnostics: problems.all,
     };
-  const scopes = createScopeFactory(loaded.evalContext, unknownResources, (problem) =>
-    problems.report(problem),
-  );
   const logins = createLoginLookup(loaded);
   const selection = createSelection(names ?? {}, loaded, { resources: new Map() }, "normal");
   const found = new Map<string, HostWithSshSettings>();
   const unknown = new Map<string, CircuitAndHostName>();
   const withoutSecrets = new Map<string, Value>();
-  for (const { resource, module, uses } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
-    // The instances of a shared handler are keyed by its targets, which need not be hosts of the circuit.
-    if (resource.origin?.isShared) continue;
-    const scope = scopes.scope({}, undefined, module);
-    // If the keys of a step depend on facts or reads, those resources provide the login of the host.
-    const usesSteps = uses.some((one) => loaded.resources.get(one)?.resource.origin !== undefined);
-    const { expansion, diagnostics } = expandByHost(resource, scope, () => (usesSteps ? [] : undefined));
-    problems.reportAll(diagnostics);
-    for (const key of expansion === undefined ? [] : listInstanceKeys(expansion)) {
-      const subject = getInstanceSubject(resource, resource.address, key, expansion);
-      const { circuit, host } = subject;
-      if (!selection.includes(resource.address, subject)) continue;
-      if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
-      const isNeeded = needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
-      const ssh = isNeeded ? logins.forInstance(resource.address, key) : undefined;
-      const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
-      if (login !== undefined && !("problem" in login)) {
-        const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
-        found.set(`${circuit}/${host}`, { circuit, host, login, isOptional });
-      } else unknown.set(`${circuit}/${host}`, { circuit, host });
-      if (!withoutSecrets.has(`${circuit}/${host}`) && hasUnknownSecret(configured.circuitLogins, ssh))
-        withoutSecrets.set(`${circuit}/${host}`, ssh!);
-    }
+  for (const { address, key, subject } of walkInstances(loaded, problems)) {
+    const { circuit, host } = subject;
+    if (!selection.includes(address, subject)) continue;
+    if (circuit === undefined || host === undefined || found.has(`${circuit}/${host}`)) continue;
+    const isNeeded = needsLogin?.({ circuit, host }, getInventory(loaded)) ?? true;
+    const ssh = isNeeded ? logins.forInstance(address, key) : undefined;
+    const login = ssh === undefined || isNull(ssh) ? undefined : resolveConfiguredLogin(configured, ssh);
+    if (login !== undefined && !("problem" in login)) {
+      const isOptional = loaded.circuits.get(circuit)?.circuit.skipsUnreachable === true;
+      found.set(`${circuit}/${host}`, { circuit, host, login, isOptional });
+    } else unknown.set(`${circuit}/${host}`, { circuit, host });
+    if (!withoutSecrets.has(`${circuit}/${host}`) && hasUnknownSecret(configured.circuitLogins, ssh))
+      withoutSecrets.set(`${circuit}/${host}`, ssh!);
   }
   return {
     hosts: [...found.values()],
@@ -197,6 +184,25 @@ function listCircuitHosts(
     inventory: getInventory(loaded),
     diagnostics: problems.all,
   };
+}
+
+/** Yields the instances that may provide the login of a host, in order of preference. */
+function* walkInstances(loaded: LoadedConfiguration, problems: DiagnosticCollector) {
+  const scopes = createScopeFactory(loaded.evalContext, unknownResources, (problem) =>
+    problems.report(problem),
+  );
+  for (const { resource, module, uses } of sortDelegatedLast(listResourcesInSourceOrder(loaded))) {
+    // The instances of a shared handler are keyed by its targets, which need not be hosts of the circuit.
+    if (resource.origin?.isShared) continue;
+    const { address } = resource;
+    const scope = scopes.scope({}, undefined, module);
+    // If the keys of a step depend on facts or reads, those resources provide the login of the host.
+    const usesSteps = uses.some((one) => loaded.resources.get(one)?.resource.origin !== undefined);
+    const { expansion, diagnostics } = expandByHost(resource, scope, () => (usesSteps ? [] : undefined));
+    problems.reportAll(diagnostics);
+    for (const key of expansion === undefined ? [] : listInstanceKeys(expansion))
+      yield { address, key, subject: getInstanceSubject(resource, address, key, expansion) };
+  }
 }
 
 interface HostSelection {

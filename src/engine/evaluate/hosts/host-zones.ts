@@ -57,6 +57,25 @@ function placeHosts(loaded: LoadedConfiguration): HostPlacements {
   const groups = new Map<string, ReadonlyMap<string, readonly string[] | undefined>>();
   const problems: Diagnostic[] = [];
   const unresolved: Diagnostic[] = [];
+  const placeCircuitHosts = (
+    circuit: string,
+    definitions: Iterable<readonly [string, Value]>,
+    ranges: HostSourceRanges,
+    unknown: Diagnostic[],
+  ) => {
+    for (const [host, definition] of definitions) {
+      const locate = () => ranges.setting(host, "zone");
+      const zone = readZone(definition);
+      const first = hosts.get(host);
+      const endpoints = (first?.endpoints ?? []).concat(readEndpoint(definition));
+      if (zone === unknownZone) unknown.push(unknownZoneError(host, locate()));
+      else if (zone === undefined) problems.push(unknownZoneError(host, locate()));
+      else if (!isHostName(host) || !isZoneName(zone)) unresolved.push(unknownZoneError(host, locate()));
+      else if (first === undefined) hosts.set(host, { zone, endpoints, ranges, circuit });
+      else if (first.zone === zone) hosts.set(host, { ...first, endpoints });
+      else problems.push(zoneConflictError(host, first, zone, locate()));
+    }
+  };
   for (const [name, { circuit, module }] of circuits) {
     const unknown = references.valuesOf(module, [circuit.hosts]).length > 0 ? problems : unresolved;
     const { value, diagnostics } = evaluate(circuit.hosts, scopes.scope({}, undefined, module));
@@ -69,18 +88,7 @@ function placeHosts(loaded: LoadedConfiguration): HostPlacements {
       new Map([...value.data].map(([host, definition]) => [host, readHostGroups(definition)])),
     );
     const ranges = createHostRanges(circuit.hosts, module.configuration.locals);
-    for (const [host, definition] of value.data) {
-      const locate = () => ranges.setting(host, "zone");
-      const zone = readZone(definition);
-      const first = hosts.get(host);
-      const endpoints = (first?.endpoints ?? []).concat(readEndpoint(definition));
-      if (zone === unknownZone) unknown.push(unknownZoneError(host, locate()));
-      else if (zone === undefined) problems.push(unknownZoneError(host, locate()));
-      else if (!isHostName(host) || !isZoneName(zone)) unresolved.push(unknownZoneError(host, locate()));
-      else if (first === undefined) hosts.set(host, { zone, endpoints, ranges, circuit: name });
-      else if (first.zone === zone) hosts.set(host, { ...first, endpoints });
-      else problems.push(zoneConflictError(host, first, zone, locate()));
-    }
+    placeCircuitHosts(name, value.data, ranges, unknown);
   }
   const moves = findHostRenames(loaded.configuration, (host) => hosts.get(host)?.zone);
   return { hosts, groups, renames: moves.renames, problems: [...problems, ...moves.problems], unresolved };

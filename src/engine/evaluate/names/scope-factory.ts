@@ -67,6 +67,7 @@ export function createScopeFactory(
       functions: evalContext.functions,
       names: () => [...rootNames(self), ...evalContext.resourceTypes],
       lookup: () => undefined,
+      // biome-ignore lint/complexity/noExcessiveCognitiveComplexity: a flat list with one case for each root name
       resolve(root, steps) {
         const [first] = steps;
         const elsewhere = evalContext.elsewhere?.(root, steps, module);

@@ -40,21 +40,16 @@ export const createSshSettingsReader =
     for (const diagnostic of diagnostics) report(diagnostic);
     const convertAt = (path: Path, name: string, one: Value, schema: AttributeSchema): Value =>
       convertSetting(name, one, schema, sshSettingRange(attribute, path), report);
+    const checkSettingName = (key: string, schema: BlockSchema, name: string, path: Path): void => {
+      if (Object.hasOwn(schema.attributes, key) || Object.hasOwn(schema.blocks, key)) return;
+      const allowed = Object.keys({ ...schema.attributes, ...schema.blocks });
+      checkSshSetting(key, sshSettingRange(attribute, [...path, ...at(key)]), allowed, quoted(name), report);
+    };
     const convertObject = (object: Value, schema: BlockSchema, name: string, path: Path): Value => {
       const { data } = object;
       if (!isEntries(data) || object.marks?.has("ephemeral"))
         return convertAt(path, name, object, { type: schemaType(schema), description: "" });
-      for (const key of data.keys()) {
-        if (Object.hasOwn(schema.attributes, key) || Object.hasOwn(schema.blocks, key)) continue;
-        const allowed = Object.keys({ ...schema.attributes, ...schema.blocks });
-        checkSshSetting(
-          key,
-          sshSettingRange(attribute, [...path, ...at(key)]),
-          allowed,
-          quoted(name),
-          report,
-        );
-      }
+      for (const key of data.keys()) checkSettingName(key, schema, name, path);
       const fields = new Map<string, Value>();
       for (const [setting, declared] of Object.entries(schema.attributes)) {
         const one = data.get(setting) ?? (declared.required ? nullValue(declared.type) : undefined);

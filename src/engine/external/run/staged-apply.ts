@@ -20,6 +20,7 @@ import {
   findSkipReason,
   isChanging,
   pauseBefore,
+  type RolloutProgress,
   type RolloutStage,
 } from "./rollout.ts";
 
@@ -63,15 +64,8 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
   const drains = plan.changes.filter(drainsRemovedHost);
   const results: StreamedCommandResult[] = [];
   for (const stage of stages) {
-    const ready: PlannedChange[] = [];
     const failedDrains = drains.filter(({ address }) => failed.has(address));
-    for (const change of stage.changes) {
-      const skipReason = findSkipReason(stage, change, { failedHosts, stopped, failedDrains });
-      if (skipReason === undefined) ready.push(change);
-      else if (isChanging(change))
-        events({ kind: "apply_skipped", subject: toSubject(change), because: skipReason, at: now() });
-      if (skipReason !== undefined) stopped.set(change.circuit, skipReason);
-    }
+    const ready = selectReadyChanges(stage, { failedHosts, stopped, failedDrains }, events);
     if (stage.circuit !== undefined && ready.length === 0) continue;
     await pauseBefore(stage, signal);
     if (signal?.aborted) break;
@@ -93,6 +87,23 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
     if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
   }
   return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);
+}
+
+/** Returns the changes that no earlier failure blocks. Reports the others as skipped, and stops their circuits. */
+function selectReadyChanges(
+  stage: RolloutStage,
+  progress: RolloutProgress & { readonly stopped: Map<string | undefined, string> },
+  events: EventSink,
+): readonly PlannedChange[] {
+  const ready: PlannedChange[] = [];
+  for (const change of stage.changes) {
+    const skipReason = findSkipReason(stage, change, progress);
+    if (skipReason === undefined) ready.push(change);
+    else if (isChanging(change))
+      events({ kind: "apply_skipped", subject: toSubject(change), because: skipReason, at: now() });
+    if (skipReason !== undefined) progress.stopped.set(change.circuit, skipReason);
+  }
+  return ready;
 }
 
 const wasApplied = (address: string, events: readonly Event[]): boolean =>

@@ -70,28 +70,14 @@ export function convertLoginSettings(
       return void refuse(`the inventory has invalid connection arguments (${error.message})`);
     }
   };
-  for (const [name, translate] of connectionVariables) {
-    const value = values.has(name) && applies(name) ? read(name) : null;
-    if (value === null) continue;
-    const { location } = host.variables.get(name)!;
-    const translated = attempt(() => translate(value, location)) ?? {};
-    // Whoever can edit one record of a remote inventory must not be able to stop the circuits of other hosts.
-    if (typeof translated === "string" && isUntrusted) refuse(`the inventory variable ${name} ${translated}`);
-    else if (typeof translated === "string") problems.add(`${location}: ${name} ${translated}`);
-    else
-      for (const [setting, plain] of Object.entries(translated)) {
-        const isLoginSecret = secretSettings.includes(setting);
-        if (isLoginSecret && vaultPassword === undefined && !isPreview)
-          problems.add(`${location}: ${name} ${loginSecretProblem(setting)}`);
-        const scalar = plain as Exclude<Plain, object>;
-        settings.set(
-          setting,
-          isLoginSecret || containsSecret(values.get(name)) ? new Secret(scalar) : scalar,
-        );
-      }
-  }
-  if (plugin === "local") settings.set("transport", "local");
-  if (isContainer) {
+  const addSetting = (setting: string, plain: Plain, name: string, location: string): void => {
+    const isLoginSecret = secretSettings.includes(setting);
+    if (isLoginSecret && vaultPassword === undefined && !isPreview)
+      problems.add(`${location}: ${name} ${loginSecretProblem(setting)}`);
+    const scalar = plain as Exclude<Plain, object>;
+    settings.set(setting, isLoginSecret || containsSecret(values.get(name)) ? new Secret(scalar) : scalar);
+  };
+  const addExecCommand = (): void => {
     const prefix = `ansible_${plugin}_`;
     const names = [...values.keys()].filter((name) => name.startsWith(prefix));
     const variables = new Map(names.map((name) => [name.slice(prefix.length), String(read(name) ?? "")]));
@@ -102,11 +88,21 @@ export function convertLoginSettings(
     const isSecret = containsSecret(user) || names.some((name) => containsSecret(values.get(name)));
     if (typeof command === "string") refuse(`Conn3x does not support the inventory variable ${command}`);
     else settings.set("exec_command", isSecret ? new Secret(command) : command);
+  };
+  for (const [name, translate] of connectionVariables) {
+    const value = values.has(name) && applies(name) ? read(name) : null;
+    if (value === null) continue;
+    const { location } = host.variables.get(name)!;
+    const translated = attempt(() => translate(value, location)) ?? {};
+    // Whoever can edit one record of a remote inventory must not be able to stop the circuits of other hosts.
+    if (typeof translated === "string" && isUntrusted) refuse(`the inventory variable ${name} ${translated}`);
+    else if (typeof translated === "string") problems.add(`${location}: ${name} ${translated}`);
+    else
+      for (const [setting, plain] of Object.entries(translated)) addSetting(setting, plain, name, location);
   }
-  const remote = isUntrusted ? [...settings] : [];
-  const forbidden = remote.filter((entry) => needsTrust(...entry)).map(([name]) => name);
-  for (const [name, value] of remote)
-    if (forbidden.includes(name) || relaxesHostKeyCheck(name, value)) settings.delete(name);
+  if (plugin === "local") settings.set("transport", "local");
+  if (isContainer) addExecCommand();
+  const forbidden = isUntrusted ? removeUntrustedSettings(settings) : [];
   if (forbidden.length > 0)
     refuse(
       `the output of the inventory command sets ${forbidden.join(" and ")}, which gives access to the controller. List its variable, such as ansible_connection or ansible_ssh_common_args, in ignore, or set trusted = true in the data source if you trust everyone who can edit the inventory`,
@@ -121,6 +117,14 @@ export function convertLoginSettings(
   if (unusable === undefined) return settings;
   const isVaulted = unusable instanceof UnevaluatedTemplate && unusable.template.origin.isVaulted;
   return settings.set("address", isVaulted ? new Secret(unusable) : unusable);
+}
+
+/** Removes the settings that remote data must not control, and returns those that give access to the controller. */
+function removeUntrustedSettings(settings: Values): readonly string[] {
+  const forbidden = [...settings].filter((entry) => needsTrust(...entry)).map(([name]) => name);
+  for (const [name, value] of settings)
+    if (forbidden.includes(name) || relaxesHostKeyCheck(name, value)) settings.delete(name);
+  return forbidden;
 }
 
 const withoutSecret = (value: EvaluatedValue): EvaluatedValue =>
