@@ -22,6 +22,13 @@ test.each([
   expect(safeguards.provesConfiguration(type, () => null)).toBe(false);
 });
 
+test("does not let a plug-in's handler prevent a restore", () => {
+  const type = "conn3x_acme_action";
+  addKind({ ...kinds.get("conn3x_command_action")!, name: "acme_action", type });
+  onTestFinished(() => removeKind(type));
+  expect(safeguards.makesLastingChanges(type)).toBe(false);
+});
+
 test("does not treat a type that is no kind as a plug-in", () => {
   expect(safeguards.makesLastingChanges("terraform_data")).toBe(false);
   expect(safeguards.makesLastingChanges("conn3x_inventory")).toBe(false);

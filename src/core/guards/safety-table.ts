@@ -114,6 +114,9 @@ const builtInRows: Readonly<Record<BuiltInKindName, Row>> = {
 /** A plug-in may do anything. Plans would mislabel most plug-ins with `access`, so only their `path` counts, as for `file`. */
 const pluginRow: Row = ["host", "guards", "lasting", "other", "generic", "unsafe"];
 
+/** A plug-in's handler is classified like `command_action`. Otherwise, its run would prevent the restore of other handlers' files. */
+const pluginActionRow: Row = builtInRows.command_action;
+
 const nameColumns = ([effect, lockout, restore, purpose, adoption, followUp]: Row) =>
   ({ effect, lockout, restore, purpose, adoption, followUp }) as const;
 const builtIn = new Map(
@@ -122,4 +125,7 @@ const builtIn = new Map(
 
 /** Returns the row of a resource type, or undefined if it is not a kind, such as `terraform_data`. */
 export const findSafety = (type: string) =>
-  builtIn.get(type) ?? (kinds.has(type) ? nameColumns(pluginRow) : undefined);
+  builtIn.get(type) ??
+  (kinds.has(type)
+    ? nameColumns(kinds.get(type)!.role === "action" ? pluginActionRow : pluginRow)
+    : undefined);
