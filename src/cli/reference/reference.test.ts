@@ -26,6 +26,7 @@ const handwrittenPages = [
   "fleet-storage.md",
   "fleet-trust.md",
   "history.md",
+  "host-files.md",
   "hosts.md",
   "jinja.md",
   "language.md",
