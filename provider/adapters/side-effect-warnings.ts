@@ -17,9 +17,10 @@ export const withSideEffectWarnings = (provider: Provider): Provider =>
     const shown = besides.slice(0, maxLines).map((line) => `  ${line}`);
     const more = besides.length > maxLines ? [`  (and ${besides.length - maxLines} more)`] : [];
     // Engines show no address for a resource that has left the configuration.
+    const object = describeObject(request.type, isNull(planned) ? request.prior : planned);
     const change = isNull(planned)
-      ? `removing ${describeObject(request.type, request.prior)} from ${describeStoredHost(request.prior)}`
+      ? `removing ${object} from ${describeStoredHost(request.prior)}`
       : "applying this resource";
     const text = [`In addition to the planned changes, ${change}:`, ...shown, ...more].join("\n");
-    return [warningDiagnostic("side-effects", "Change has side effects on the host", text)];
+    return [warningDiagnostic("side-effects", `Change has side effects on the host: ${object}`, text)];
   });

@@ -1,6 +1,7 @@
 /** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure. */
 import {
   describeLeftAccess,
+  describeObject,
   describeStoredHost,
   describeWeakening,
   leftAccessAdvice,
@@ -18,7 +19,7 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
     ...describeLeftAccess(change).map((effect) =>
       warningDiagnostic(
         "account-keeps-access",
-        `Removal does not revoke access to ${describeStoredHost(change.before)}: ${effect}`,
+        `Removal of ${describeObject(change.type, change.before)} does not revoke access to ${describeStoredHost(change.before)}: ${effect}`,
         leftAccessAdvice,
       ),
     ),

@@ -220,9 +220,7 @@ describe("in the provider", () => {
     const by = newProcess();
     // This is the order of create_before_destroy: the new instance is created before the old one is deleted.
     const made = await createDriver(by, "conn3x_file").apply(undefined, settings("a", { content: "two" }));
-    expect(await applyLater(a, undefined, () => undefined, { by })).toEqual([
-      expect.stringContaining(`Object was not deleted: ${join(root, "a")} on 127.0.0.1`),
-    ]);
+    expect(await applyLater(a, undefined, () => undefined, { by })).toEqual([]);
     expect(content("a")).toBe("two");
     // The instance that wrote the object can still delete it.
     expect(

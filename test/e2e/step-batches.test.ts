@@ -133,6 +133,19 @@ content = "[Service]\\nExecStart=/bin/sleep \${each.key}\\nRestart=on-failure\\n
     await must("! ls /etc/systemd/system/loop-* && ! systemctl is-active loop-700");
   });
 
+  test("a warning in a batch of units belongs to the unit that caused it", async () => {
+    const content = '"[Service]\\nExecStart=/bin/true\\n${each.key == "b" ? "Typo=1" : ""}\\n"';
+    const { done, output } = await apply(
+      loop("systemd_unit", '["a", "b", "c"]', `name = "warn-\${each.key}.service"\ncontent = ${content}`),
+    );
+    expect(done).toHaveLength(3);
+    const warnings = output.split("\n").filter((line) => line.includes('"command-warning"'));
+    expect(warnings.map((line) => JSON.parse(line).diagnostic)).toMatchObject([
+      { address: expect.stringMatching(/b"\]$/), summary: expect.stringContaining("warn-b.service") },
+    ]);
+    await apply("");
+  });
+
   test("guarded files share one login test, and a lockout fails only the step that causes it", async () => {
     const rules = (...contents: readonly string[]) =>
       steps("sudoers", ...contents.map((content, n) => ({ name: `zz${n}`, content: `${content}\n` })));

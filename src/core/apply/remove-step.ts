@@ -165,7 +165,7 @@ async function removeObject(
       warnings,
       left === undefined
         ? deletedResponse(request)
-        : { ...deletedResponse(request), kept: true, diagnostics: [left] },
+        : { ...deletedResponse(request), kept: true, diagnostics: left },
     );
   } catch (error) {
     return prependDiagnostics(warnings, failureResponse(request, applyDiagnostic(kind, error, progress)));
@@ -179,12 +179,12 @@ interface Removal extends HostChange {
 }
 
 /**
- * Deletes a managed object, such as a file, from the host. The caller must hold the step's lock. Returns a warning if
- * the object had to be kept.
+ * Deletes a managed object, such as a file, from the host. The caller must hold the step's lock. If the object
+ * stays, returns the warnings about that. There are none if another instance, such as its replacement, now manages it.
  */
-async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
+async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | undefined> {
   const { context, kind, prior, data, request, session, progress } = scope;
-  if (isWrittenByAnother(scope, request.prior)) return writtenByAnotherWarning(session, kind, prior);
+  if (isWrittenByAnother(scope, request.prior)) return [];
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));
   if (mayBeUnconfirmed(scope, prior, await findDeclaredChange(scope, prior))) await rollBackAbandoned(scope);
@@ -206,7 +206,7 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
   const first = await decide();
   // Check again whether another step has just written this object. Reading the host may have revealed that two paths
   // refer to the same file through a symlink.
-  if (isWrittenByAnother(scope, request.prior)) return writtenByAnotherWarning(session, kind, prior);
+  if (isWrittenByAnother(scope, request.prior)) return [];
   const hasWaited = await waitForEarlierCommands(session, first, progress);
   const operations = hasWaited ? await decide() : first;
   recordGone(scope, request.prior, data, "deleted");
@@ -229,7 +229,7 @@ async function removeLocked(scope: Removal): Promise<Diagnostic | undefined> {
   if (remaining && !(combined && remaining.script.text === cleanup?.script.text))
     await changeHost([scope], (writer) => performOperations(writer, [remaining], progress));
   return responses.some(({ stdout }) => stdout.toString() === keptResponse)
-    ? incompleteRemovalWarning(kind, prior)
+    ? [incompleteRemovalWarning(kind, prior)]
     : undefined;
 }
 
@@ -257,31 +257,24 @@ ${cleanup.script}`;
   return operations.with(-1, { ...last, script: both });
 }
 
-const notDeletedWarning = (detail: string): Diagnostic =>
-  warningDiagnostic("object-not-deleted", "Object was not deleted", detail);
-
-const writtenByAnotherWarning = (
-  { login }: ReadOnlySession,
-  kind: StepKind,
-  prior: PlainObject,
-): Diagnostic =>
-  notDeletedWarning(
-    `${formatId(kind, prior)} on ${login.host} was kept, because another step or this step's replacement instance wrote to the same object earlier in this run. The old instance was only removed from the state. To delete the object, remove the instance that now manages it.`,
-  );
+const notDeletedWarning = (id: string, explanation: string): Diagnostic =>
+  warningDiagnostic("object-not-deleted", `Object was not deleted: ${id}`, `${id} ${explanation}`);
 
 const otherMachineWarning = ({ login }: ReadOnlySession, kind: StepKind, prior: PlainObject): Diagnostic =>
   notDeletedWarning(
-    `${formatId(kind, prior)} was only removed from the state, because ${login.host} is now another machine. If the previous machine still exists and you do not need the object, delete it there manually.`,
+    formatId(kind, prior),
+    `was only removed from the state, because ${login.host} is now another machine. If the previous machine still exists and you do not need the object, delete it there manually.`,
   );
 
 const unmountedWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>
   notDeletedWarning(
-    `${formatId(kind, prior)} was kept, because this run has already unmounted its file system. It is no longer managed. If you do not need it, mount the file system and delete it manually.`,
+    formatId(kind, prior),
+    `was kept, because this run has already unmounted its file system. It is no longer managed. If you do not need it, mount the file system and delete it manually.`,
   );
 
 const incompleteRemovalWarning = (kind: StepKind, prior: PlainObject): Diagnostic =>
   warningDiagnostic(
     "incomplete-removal",
-    "Object was not completely removed",
+    `Object was not completely removed: ${formatId(kind, prior)}`,
     `${formatId(kind, prior)} still had other content when this step was removed, and is no longer managed. If the rest of the run does not delete it and you do not need it, delete it manually.`,
   );

@@ -1,7 +1,6 @@
 /** @module Runs a step's operations, such as file uploads and scripts, on a host in order. */
 
-import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../diagnostics/failure-cause.ts";
 import {
   PipelineAbortedError,
@@ -45,8 +44,8 @@ export interface OperationRunState extends OperationProgress {
   readonly stopping?: AbortSignal;
   /** Whether to omit the host's output from messages because it may be sensitive. Defaults to false. */
   readonly hidesOutput?: boolean;
-  /** Receives warnings from operations that otherwise succeed. */
-  readonly note?: DiagnosticCallback;
+  /** Receives warnings from operations that otherwise succeed, and the script that has printed the warning, if any. */
+  readonly note?: (warning: Diagnostic, cause?: Operation) => void;
   /** A stable name for the resource instance, used to detect commands that an earlier run left running. */
   readonly instance?: string | undefined;
   /** Receives the unmasked end of the output. */
@@ -202,19 +201,20 @@ async function performOne(
 /** Reports the standard error of a successful script as a warning, if the operation has `warns` set. */
 function reportScriptWarnings(
   { login }: ReadOnlySession,
-  { warns }: ScriptOperation,
+  operation: ScriptOperation,
   { note, hidesOutput = false }: OperationRunState,
   response: CommandResponse,
 ): CommandResponse {
   const errorOutput = response.stderr.toString("utf8").trim();
-  if (warns !== undefined && errorOutput !== "") {
+  if (operation.warns !== undefined && errorOutput !== "") {
     const reported = formatOutputTail(toShownOutput(hidesOutput, errorOutput));
     note?.(
       warningDiagnostic(
         "command-warning",
-        warns,
+        operation.warns,
         [`The output on ${login.host} was:`, ...reported].join("\n"),
       ),
+      operation,
     );
   }
   return response;

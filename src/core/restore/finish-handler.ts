@@ -159,7 +159,7 @@ export async function discardInheritedFiles(
 const leftoverWarning = (error: unknown) =>
   warningDiagnostic(
     "object-not-deleted",
-    "Object was not deleted",
+    "Saved files were not deleted",
     `The files that this handler had saved or restored are still on the host.\n${toDiagnostic(error).detail}`,
   );
 

@@ -99,6 +99,6 @@ export async function deleteReturnedFiles(
 const keptWarning = ({ session }: RestoringHandler, text: string) =>
   warningDiagnostic(
     "object-not-deleted",
-    "Object was not deleted",
+    `Object was not deleted: ${text.slice(0, text.lastIndexOf(", because"))}`,
     `${session.login.host}: Conn3x keeps ${text}. Its step was removed, and a failed apply had restored it. Delete it manually if you do not need it.`,
   );

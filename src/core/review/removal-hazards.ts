@@ -55,7 +55,7 @@ function listHazards(released: ReleasedObject, declared: DeclaredObjects): reado
   return [...new Set(lost.map(({ key }) => key.at(-1)!))].map((part) =>
     warningDiagnostic(
       "declared-entry-may-be-deleted",
-      "Entry that is still declared may be deleted",
+      `Entry that is still declared may be deleted: ${part.replace(":", " ")}`,
       `${describeObject(change.type, change.before)} on ${describeStoredHost(change.before)} no longer declares the ${part.replace(":", " ")}, but another instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run "conn3x apply -engine=tofu" (or -engine=terraform) instead, and do not use a saved plan.`,
     ),
   );
@@ -74,7 +74,7 @@ function declaredObjectHazard(removed: Change, holder: Change): Diagnostic {
       )
     : warningDiagnostic(
         "declared-object-may-be-deleted",
-        "Object that is still declared may be deleted",
+        `Object that is still declared may be deleted: ${describeObject(removed.type, removed.before)}`,
         `${problem} It may be missing until the next apply. ${advice}`,
       );
 }

@@ -16,6 +16,7 @@ import {
 } from "../apply/converge.ts";
 import type { OutcomeReporter } from "../apply/execute-steps.ts";
 import { changeHost } from "../change/change-host.ts";
+import type { ChangeProgress } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { mergeGuardedChanges } from "../guards/find-guarded-change.ts";
 import { hasOwnRollback } from "../guards/kind-safeguards.ts";
@@ -107,7 +108,14 @@ async function performMerged(
   const steps = members.map(({ work }) => work);
   const first = steps[0]!;
   await waitForEarlierCommands(first.session, operations, first.progress);
-  const progress = { ...first.progress, hidesOutput: steps.some((step) => step.progress.hidesOutput) };
+  const progress: ChangeProgress = {
+    ...first.progress,
+    hidesOutput: steps.some((step) => step.progress.hidesOutput),
+    note(warning, cause?: Operation) {
+      const owner = members.find((member) => cause && member.operations.includes(cause));
+      (owner?.work ?? first).progress.note?.(warning);
+    },
+  };
   const guarded = members.flatMap((member) => member.guarded ?? []);
   let isRolledBack = false;
   try {

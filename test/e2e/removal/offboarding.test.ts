@@ -1,9 +1,12 @@
 /** Checks that the removal of a user reports the access that remains, and that one apply can revoke it. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { findEngines } from "../../engines/engine.ts";
+import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
+import { providerFile } from "../conn3x.ts";
 
 const lab = labHosts(1);
 const sh = (script: string) => lab.hosts[0]!.must(script);
@@ -50,5 +53,36 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     expect(output).not.toContain("The account stays");
     expect(await sh("grep -w bob /etc/passwd /etc/group; systemctl is-active session; :")).toBe("failed\n");
     expect(await sh("systemctl is-active hopper jailed; :")).not.toMatch(/^active/m);
+  });
+
+  test("plain OpenTofu names each kept account, and does not warn about a replaced file", async () => {
+    const accounts =
+      'step "admins" {\nfor_each = var.names\nuser {\nname = each.key\ngroups = ["sudo"]\n}\n}\n';
+    const note =
+      'step "note" {\nfile {\npath = "/root/note"\ncontent = "x"\n}\nlifecycle { create_before_destroy = true }\n}\n';
+    const { directory, run } = createCircuitFixture(
+      lab,
+      note + accounts,
+      'variable "names" { type = set(string) }',
+    );
+    const provider = { directory: dirname(providerFile) };
+    const workspace = openWorkspace({ engine: findEngines()[0]!, directory, files: {}, provider });
+    async function listWarnings(...args: readonly string[]) {
+      const { status, stdout, stderr } = await workspace.run([
+        "apply",
+        "-auto-approve",
+        "-no-color",
+        ...args,
+      ]);
+      expect(status, stdout + stderr).toBe(0);
+      return [...new Set(stdout.match(/(?<=Warning: )(?!Provider development overrides).*/g))].sort();
+    }
+    await run("compile");
+    await listWarnings('-var=names=["ann", "ben"]');
+    expect(await listWarnings("-var=names=[]", '-replace=conn3x_file.test__note["web1"]')).toEqual([
+      expect.stringContaining('Removal of conn3x_user "ann" does not revoke access'),
+      expect.stringContaining('Removal of conn3x_user "ben" does not revoke access'),
+    ]);
+    expect(await sh("cat /root/note")).toBe("x");
   });
 });

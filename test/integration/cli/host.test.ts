@@ -237,7 +237,7 @@ describe("objects that Conn3x did not create", () => {
     writeFileSync(join(host.root, "srv/site/theirs"), "");
     const { status, stdout } = await conn3x("destroy", "-auto-approve");
     expect(status).toBe(0);
-    expect(stdout).toContain("Warning: Object was not completely removed");
+    expect(stdout).toMatch(/Warning: Object was not completely removed:\s+\S+srv\/site/);
     expect(stdout).toContain("1 removed, 1 left on the host, 1 forgotten.");
     rmSync(join(host.root, "srv"), { recursive: true });
   });

@@ -84,7 +84,7 @@ case $messages in
   *"$d/"*) printf '%s\n' "$messages" | sed -n "s|^$d/||p" >&2 ;;
 esac`,
     {
-      warns: "systemd reported problems in the unit file",
+      warns: `systemd reported problems in the unit file of ${unit}`,
       advice: "No unit file was changed.",
       isContained: true,
     },
