@@ -1,6 +1,6 @@
-/** @module Lists the settings that the compiler generates for every kind. */
+/** @module Lists the settings that the compiler generates for steps and handlers. */
 
-/** The settings of all kinds that the compiler derives from the place of a step or handler in the configuration. */
+/** The settings that the compiler derives from the place of a step or handler in the configuration. */
 export const generatedSettings = [
   "delegated",
   "removal_scopes",
@@ -8,4 +8,5 @@ export const generatedSettings = [
   "disable_in_place",
   "restored_by",
   "restore_name",
+  "loop_lock",
 ];

@@ -182,8 +182,8 @@ export interface StepDeclaration extends StepOrHandlerDeclaration {
   readonly drift: Block | undefined;
   readonly retries: RetrySettings | undefined;
   readonly ignoreErrors: Expression | undefined;
-  /** Set if the instances on a host run one at a time, in the order of their keys. */
-  readonly isSequential?: true;
+  /** The `sequential` argument: true orders the instances on a host by key, and false lets even commands overlap. */
+  readonly isSequential?: boolean;
   readonly notify: readonly HandlerNotification[];
   readonly onRemove: Attribute | undefined;
   /** The elements of the step's `depends_on` argument. */

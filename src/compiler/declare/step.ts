@@ -56,6 +56,7 @@ export function declareStep(
     readSingleBlock(ofType(type), "a step", report),
   );
   if (lifecycle !== undefined) checkLifecycle(lifecycle, "hosts", report);
+  const sequential = attributes.get("sequential");
   const ignoreErrors = attributes.get("ignore_errors")?.expression;
   checkBoolean("ignore_errors", ignoreErrors, report);
   const action = declareKind(
@@ -78,7 +79,7 @@ export function declareStep(
     forEach: forEach?.expression,
     when: attributes.get("when"),
     runOnce: readLiteralFlag(attributes.get("run_once"), report),
-    ...(readLiteralFlag(attributes.get("sequential"), report) && { isSequential: true }),
+    ...(sequential && { isSequential: readLiteralFlag(sequential, report) }),
     runOn: attributes.get("run_on")?.expression,
     drift,
     retries: retries === undefined ? undefined : declareRetries(retries, report),

@@ -77,6 +77,8 @@ const misplacedAdvice = {
     "Remove this setting. Conn3x sets it automatically to the later steps that edit the files of this step.",
   delegated: 'Remove this setting. Conn3x sets it automatically if the step has "run_on".',
   removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "on_remove".',
+  loop_lock:
+    'Remove this setting. To let the instances of the step overlap, set "sequential = false" in the step.',
   ...restoreAdvice,
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
@@ -133,6 +135,7 @@ export function lowerStep(
     buildReadSetting(step, scope, circuit),
     buildDisableInPlace(step, circuit),
     buildRestoredBy(step, context),
+    buildLoopLock(step, circuit),
   ].reduce(
     (extended, argument) => (argument === undefined ? extended : withAttribute(extended, argument)),
     resolved,
@@ -163,6 +166,17 @@ export function lowerStep(
     dependsOn: position.dependsOn,
     lifecycle: step.lifecycle === undefined ? undefined : resolveBody(step.lifecycle.body, scope, report),
   };
+}
+
+/**
+ * Builds the `loop_lock` of a step that can have several instances on one machine (rule X15). The name omits the path
+ * of the module call, so that the instances of a call with `for_each` share the lock.
+ */
+function buildLoopLock(step: StepDeclaration, circuit: CircuitDeclaration): Attribute | undefined {
+  const isRepeated = step.forEach || circuit.isCalled || (step.runOn && !step.runOnce);
+  if (!isRepeated || step.isSequential === false || !step.kind!.schema.attributes.loop_lock) return undefined;
+  const build = buildAt(step.nameRange);
+  return build.attribute("loop_lock", build.string(`${circuit.name}/${step.name}`));
 }
 
 /**

@@ -3,6 +3,7 @@
  * host.
  */
 
+import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { getKeyPath } from "../../model/key.ts";
@@ -11,13 +12,16 @@ import { removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { selectPathClaims } from "../ownership/created-directories.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
+import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
 
 /**
- * Returns the key of the lock to hold while a step is applied or removed, or undefined if its kind has no
- * `occupies.lock`.
+ * Returns the key of the lock to hold while a step is applied or removed, or undefined if it has neither
+ * `occupies.lock` nor `loop_lock`. The latter does not apply on the controller, where commands usually act on other
+ * machines (rule X15).
  */
 export function lockKey({ context, session, kind }: StepScope, object: PlainObject): string | undefined {
-  const key = kind.occupies.lock?.(toObjectRequest(kind, object));
+  const isLoop = typeof object.loop_lock === "string" && session.login.transport !== "local";
+  const key = isLoop ? `loop ${object.loop_lock}` : kind.occupies.lock?.(toObjectRequest(kind, object));
   if (key === undefined) return undefined;
   // Use the canonical path, because symbolic links can give one file several paths.
   const host = getHostIdentity(session);
@@ -40,4 +44,20 @@ export function withStepLocks<T>(
   const toKey = (path: string) => `${getHostIdentity(session)} ${path}`;
   const keys = [...steps.flatMap(([scope, object]) => lockKey(scope, object) ?? []), ...paths.map(toKey)];
   return context.locks.withLock(keys, work, paths.flatMap(withAncestors).map(toKey));
+}
+
+/** The error of a change that had not started when the run was interrupted. */
+export const stoppedDiagnostic = errorDiagnostic(
+  "run-interrupted",
+  "Run interrupted",
+  "The run was interrupted before this change started. Run apply again to continue.",
+);
+
+/**
+ * Keeps the changes that were waiting for a lock from starting one after another in an interrupted run.
+ *
+ * @throws InstanceFailure if the run has been interrupted
+ */
+export function assertNotStopped({ stopping }: ProviderContext): void {
+  if (stopping.aborted) throw new InstanceFailure(stoppedDiagnostic);
 }

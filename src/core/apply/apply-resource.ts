@@ -1,6 +1,5 @@
 /** @module Creates, updates or deletes one resource instance of any type. */
 
-import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -10,6 +9,7 @@ import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { applyLiveRead } from "../read/apply-live-read.ts";
 import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
+import { stoppedDiagnostic } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped-resource.ts";
 import { applyStep } from "./apply-step.ts";
@@ -28,9 +28,3 @@ export async function applyResource(context: ProviderContext, request: ApplyRequ
   if (skipped) return applySkipped(context, kind, request);
   return isLiveRead(kind) ? applyLiveRead(context, kind, request) : applyStep(context, kind, request);
 }
-
-const stoppedDiagnostic = errorDiagnostic(
-  "run-interrupted",
-  "Run interrupted",
-  "The run was interrupted before this change started. Run apply again to continue.",
-);

@@ -15,6 +15,7 @@ import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.t
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { saveForLaterEdits } from "../restore/index.ts";
+import { assertNotStopped } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import { converge } from "./converge.ts";
 import { asCreate, type DecodedStep, decodeStep } from "./decoded-step.ts";
@@ -50,6 +51,7 @@ export async function applyStep(
 
 /** @param unconcealed the context whose reads do not hide the later edits */
 async function prepareAlone(decoded: DecodedStep, unconcealed: ProviderContext): Promise<StepStrategy> {
+  assertNotStopped(unconcealed);
   const { request } = decoded;
   const declared = await findDeclaredChange(decoded, decoded.desired);
   const current = await withoutAbandonedChange(decoded, declared);

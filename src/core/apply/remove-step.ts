@@ -47,7 +47,7 @@ import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, withRecoveredSecrets } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { withStepLocks } from "./apply-lock.ts";
+import { assertNotStopped, withStepLocks } from "./apply-lock.ts";
 import { deletedResponse, failureResponse, prependDiagnostics } from "./apply-response.ts";
 import { changeObject } from "./change-object.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
@@ -184,6 +184,7 @@ interface Removal extends HostChange {
  */
 async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | undefined> {
   const { context, kind, prior, data, request, session, progress } = scope;
+  assertNotStopped(context);
   if (isWrittenByAnother(scope, request.prior)) return [];
   // Use the last applied settings to identify the object to remove, because the refreshed settings may include drift.
   const applied = plainObject(lastApplied(request.prior, data));

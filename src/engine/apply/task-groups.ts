@@ -3,6 +3,7 @@
  * follow, ordered by step, by host batch or by host. Deposed objects are deleted last.
  */
 
+import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
@@ -211,11 +212,11 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
     const taskType = resource.mode === "data" ? "read" : "apply";
     const isShared = resource.origin?.isShared === true;
     const instances = byResource.get(address) ?? [];
+    const takesTurns = resource.origin?.isSequential || findAttribute(resource.body, "loop_lock");
     const own = sequences.has(address)
       ? createStepSequenceTasks(sequences.get(address)!)
-      : (resource.origin?.isSequential ? interleaveHosts(instances) : instances).flatMap(
-          (instance): readonly InstanceTask[] =>
-            isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
+      : (takesTurns ? interleaveHosts(instances) : instances).flatMap((instance): readonly InstanceTask[] =>
+          isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
         );
     const tasks = groupBy<InstanceTask, string>(own, (task) =>
       applyGroupName(address, getTaskPartition(task, fleet)),

@@ -12,7 +12,7 @@ import {
   string,
 } from "../../framework/index.ts";
 import { omissionPrefix } from "./secrets.ts";
-import { commandSettings, writeOnlyEnvironment, writeOnlyStdin } from "./settings.ts";
+import { commandSettings, loopLock, writeOnlyEnvironment, writeOnlyStdin } from "./settings.ts";
 
 const conditionSetting = (runCondition: "done" | "ready", description: string) =>
   string({ optional: true, hostEffect: false, runCondition, description });
@@ -48,6 +48,7 @@ export const commandStepSettings = {
   ...writeOnlyStdin({}, {}, rotation),
   ignore_secret_changes: ignoreSecretChanges,
   triggers: stepTriggers,
+  loop_lock: loopLock,
   creates: string({
     optional: true,
     runCondition: "done",

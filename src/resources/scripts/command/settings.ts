@@ -196,3 +196,11 @@ export function writeOnlyStdin(
     stdin_set: credentialFlag("stdin"),
   };
 }
+
+/** The lock of a step whose scripts may change anything on the host. The core takes it (rule X15). */
+export const loopLock = string({
+  optional: true,
+  hostEffect: false,
+  description:
+    "The name of a lock. Instances with the same name are applied and removed one at a time on each machine, except with the `local` transport. Conn3x sets it to the name of the step when it compiles a loop, a module or a step with `run_on`.",
+});

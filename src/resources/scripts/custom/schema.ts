@@ -2,7 +2,7 @@
  * @module Settings of `conn3x_custom`.
  */
 import { bool, onRemove, string } from "../../framework/index.ts";
-import { checkNotEmpty, commandSettings, writeOnlyEnvironment } from "../command/settings.ts";
+import { checkNotEmpty, commandSettings, loopLock, writeOnlyEnvironment } from "../command/settings.ts";
 import { comparisonSettings } from "./comparison.ts";
 import { defaultReadTimeout } from "./read-scripts.ts";
 
@@ -75,6 +75,7 @@ export const customSettings = {
     "A script that deletes the object. It receives the current state on standard input. If unset, the object stays on the host when the step is removed.",
   ),
   ...scriptSettings,
+  loop_lock: loopLock,
   sensitive: bool({
     optional: true,
     hostEffect: false,
