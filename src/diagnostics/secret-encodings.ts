@@ -2,8 +2,8 @@
 import { percentEncode, replaceLoneSurrogates, toUnicodeEscape } from "../values/lexical-rules.ts";
 
 /**
- * Returns a secret and each of its lines, both verbatim and escaped for shells, JSON and URLs, as well as the secret's
- * base64 and hexadecimal encodings. The result has no duplicates, but some entries may be too short to mask.
+ * Returns a secret and each of its lines, both verbatim and escaped for shells, JSON, URLs, XML and YAML, as well as
+ * the secret's base64 and hexadecimal encodings. The result has no duplicates, but some entries may be too short to mask.
  */
 export function listSecretEncodings(secret: string): readonly string[] {
   const bytes = Buffer.from(secret, "utf8");
@@ -26,6 +26,9 @@ const allForms = (text: string): readonly string[] => [
   ...shellForms(text),
   ...jsonForms(text),
   ...urlForms(text),
+  ...xmlForms(text),
+  // YAML doubles a single quote inside single quotes.
+  text.replaceAll("'", "''"),
 ];
 
 const commonForms = (text: string): readonly string[] => [
@@ -94,8 +97,19 @@ function urlForms(text: string): readonly string[] {
   const part = encodeURIComponent(wellFormed);
   const strict = percentEncode(wellFormed);
   const form = strict.replaceAll("%2A", "*").replaceAll("~", "%7E").replaceAll("%20", "+");
-  const forms = [part, strict, strict.replaceAll("%20", "+"), form];
+  // Python's `urllib.parse.quote` keeps slashes.
+  const forms = [part, strict, strict.replaceAll("%2F", "/"), strict.replaceAll("%20", "+"), form];
   return [...forms, ...forms.map((one) => one.replace(/%../g, (digits) => digits.toLowerCase()))];
+}
+
+/** Returns the forms of a string in XML and HTML. Programs differ in whether and how they escape quotes. */
+function xmlForms(text: string): readonly string[] {
+  const escaped = text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;");
+  return ['"', "&quot;", "&#34;"].flatMap((double) =>
+    ["'", "&apos;", "&#39;", "&#x27;"].map((single) =>
+      escaped.replaceAll('"', double).replaceAll("'", single),
+    ),
+  );
 }
 
 /** The line widths of the `base64` command and of PEM files. */

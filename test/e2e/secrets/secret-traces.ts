@@ -20,7 +20,8 @@ const encodeBase64Anywhere = (bytes: Buffer): readonly string[] =>
 function listTraces(secret: string): readonly string[] {
   const bytes = Buffer.from(secret);
   const [hex, hash] = [bytes.toString("hex"), createHash("sha256").update(bytes).digest()];
-  const encodings = [hex, hex.toUpperCase(), encodeURIComponent(secret), ...encodeBase64Anywhere(bytes)];
+  const url = encodeURIComponent(secret);
+  const encodings = [hex, hex.toUpperCase(), url, url.replaceAll("%2F", "/"), ...encodeBase64Anywhere(bytes)];
   // An ID may contain only the start of a hash.
   return [...new Set([secret, ...encodings, hash.toString("hex").slice(0, 12), hash.toString("base64")])];
 }

@@ -7,6 +7,13 @@ import { measureCpuSeconds } from "../../support/timing.ts";
 const shell = (program: string, script: string, secret: string): string =>
   execFileSync(program, ["-c", `{ ${script}; } 2>&1`, program, secret], { encoding: "utf8" });
 
+/** Imitates an XML serializer that writes double and single quotes as given. */
+const xml = (double: string, single: string) => (secret: string) =>
+  secret.replace(
+    /[&<>"']/g,
+    (one) => ({ "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': double })[one] ?? single,
+  );
+
 /**
  * Functions that print a secret as various programs would. The shells receive it as an argument or as the variable `S`.
  */
@@ -16,6 +23,18 @@ const printers: Readonly<Record<string, (secret: string) => string>> = {
   "form data": (secret) => new URLSearchParams({ q: secret }).toString(),
   "lower-case percent-encoding": (secret) =>
     encodeURIComponent(secret).replace(/%../g, (one) => one.toLowerCase()),
+  "Python's URL encoding": (secret) =>
+    shell(
+      "sh",
+      `python3 -S -c 'import sys, urllib.parse; print(urllib.parse.quote(sys.argv[1]))' "$1"`,
+      secret,
+    ),
+  "XML text": xml('"', "'"),
+  "an XML attribute": xml("&quot;", "'"),
+  "XML with all five entities": xml("&quot;", "&apos;"),
+  "Python's HTML escapes": xml("&quot;", "&#x27;"),
+  "Go's XML escapes": xml("&#34;", "&#39;"),
+  "single quotes in YAML": (secret) => `q: '${secret.replaceAll("'", "''")}'`,
   JSON: (secret) => JSON.stringify({ q: secret }),
   "nested JSON": (secret) => JSON.stringify(JSON.stringify({ q: secret })),
   // This imitates Python's json.dumps.
