@@ -492,8 +492,8 @@ export interface Provider {
   ): Promise<{ readonly imported: readonly ImportedInstance[]; readonly diagnostics: readonly Diagnostic[] }>;
   /** Methods for `-show-private`, whose results must only be displayed. */
   readonly privateFiles?: {
-    /** Returns the unmasked content of a file, or undefined if it cannot be read or no longer matches the placeholder. */
-    findHiddenText(request: HiddenTextRequest): Promise<string | undefined>;
+    /** Returns the unmasked content of a file or the settings of an edit, or undefined if they cannot be read again. */
+    findHiddenText(request: HiddenTextRequest): Promise<string | PlainObject | undefined>;
     /** Masks all known secrets, and their single lines. */
     maskText(text: string): string;
   };

@@ -2,6 +2,7 @@
  * @module Defines the placeholder for content that differs on the host but is not shown because it is private, large or
  * binary. The placeholder is never written to a host. It is stored in the state, so its wording must not change.
  */
+import type { Plain } from "../values/plain-data.ts";
 import type { Value } from "../values/value.ts";
 
 /** Returns the text that is shown in place of hidden file content, such as `(other content, 6 bytes, 3 lines)`. */
@@ -24,3 +25,9 @@ export const isPrivatePlaceholder = (text: string): boolean =>
 
 export const isContentPlaceholder = (value: Value | undefined): boolean =>
   typeof value?.data === "string" && parsePlaceholderSize(value.data) !== undefined;
+
+/** Checks whether a value is the placeholder of a private file, or a collection that has one as an element. */
+export const containsPlaceholder = (value: Plain): boolean =>
+  (typeof value === "object" ? Object.values(value ?? []) : [value]).some(
+    (one) => typeof one === "string" && isPrivatePlaceholder(one),
+  );

@@ -17,7 +17,7 @@ import {
 import { attributeEntries, type BlockSchema, isConfigurable } from "../values/schema/schema.ts";
 import { isNull, type Value } from "../values/value.ts";
 import { valuesEqual } from "../values/value-equality.ts";
-import { isContentPlaceholder } from "./content-placeholder.ts";
+import { containsPlaceholder, isContentPlaceholder } from "./content-placeholder.ts";
 import { isEquivalentValue } from "./proposed-new-state.ts";
 
 export type DriftMode = "enabled" | "warn" | "disabled";
@@ -96,9 +96,13 @@ const findPlaceholderSettings = (
   wanted: ResourceAttributesAndBlocks,
   prior: ResourceAttributesAndBlocks,
 ): readonly string[] =>
-  Object.keys(schema.attributes).filter(
-    (name) => isContentPlaceholder(wanted.get(name)) && wanted.get(name)!.data === prior.get(name)?.data,
-  );
+  Object.keys(schema.attributes).filter((name) => {
+    const [value, stored] = [wanted.get(name), prior.get(name)];
+    if (!value?.data || stored === undefined) return false;
+    const isCollection = schema.attributes[name]!.observed && typeof value.data === "object";
+    const isHidden = isCollection ? containsPlaceholder(toPlain(value)) : isContentPlaceholder(value);
+    return isHidden && valuesEqual(value, stored);
+  });
 
 /**
  * Returns the settings that an apply must not overwrite on the host. These are the settings listed in `drift.ignore`,

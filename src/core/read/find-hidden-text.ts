@@ -2,22 +2,32 @@
 
 import { getSshBlock } from "../../host/login/index.ts";
 import { HostError } from "../../host/ssh/index.ts";
+import { listHiddenSettings, revealPrivateValues } from "../../resources/framework/text/private-values.ts";
 import { defineTextFileQuery } from "../../resources/framework/text/read.ts";
 import { toContentPlaceholder } from "../../revision/content-placeholder.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { HiddenTextRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 
 const query = defineTextFileQuery(({ path }: PlainObject) => [String(path), true]);
 
-/** Returns the text of the first file that has the size in the placeholder, or undefined if none can be read. */
+/**
+ * Returns the text of the first file that has the size in the placeholder, or undefined if none can be read. For a step
+ * that manages only values in a file, it returns the object with those values.
+ */
 export async function findHiddenText(
   context: ProviderContext,
   { type, object, paths, placeholder }: HiddenTextRequest,
-): Promise<string | undefined> {
+): Promise<string | PlainObject | undefined> {
   const session = findSession(context, getSshBlock(object));
   if (session === undefined) return undefined;
   try {
+    const [kind, settings] = [context.kinds.get(type), plainObject(object)];
+    if (kind?.role === "step" && listHiddenSettings(kind, settings).length > 0) {
+      const found = await context.facts.read(session, kind, settings, "verify");
+      return found.state === "present" ? revealPrivateValues(kind, settings, found.facts) : undefined;
+    }
     const results = await Promise.all(
       paths.map((path) => context.facts.read(session, { type, read: { query } }, { path }, "verify")),
     );

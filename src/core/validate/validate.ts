@@ -5,12 +5,13 @@ import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.ts";
 import { validateConfig } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
+import { containsPlaceholder } from "../../revision/content-placeholder.ts";
 import { validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getFields, getPath, isElements, isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, getPath, isElements, isWhollyKnown, rebuild } from "../../values/nested-values.ts";
 import { at, formatPath, type Path } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import {
@@ -20,7 +21,7 @@ import {
   hideValues,
   showValues,
 } from "../../values/schema/schema.ts";
-import { isNull, isUnknown, type Value } from "../../values/value.ts";
+import { isNull, isUnknown, unknownValue, type Value } from "../../values/value.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { findEncryptedValueError } from "./encrypted-values.ts";
 import { findUnevaluatedError } from "./unevaluated-values.ts";
@@ -33,10 +34,16 @@ const loginEntry = at("ssh", "login");
  * validation.
  */
 export function validateResource(
-  kind: Pick<Kind, "schema" | "settings" | "validate"> & Partial<Pick<Kind, "role">>,
+  kind: Pick<Kind, "schema" | "settings" | "validate"> & Partial<Pick<Kind, "role" | "plan">>,
   config: Value,
 ): readonly Diagnostic[] {
-  const problems = validateSettings(kind, config);
+  let problems = validateSettings(kind, config);
+  // `ignore_changes` copies the placeholder for a value of a private file into the configuration.
+  if (problems.length > 0 && "editedFiles" in (kind.plan ?? {}))
+    problems = validateSettings(
+      kind,
+      rebuild(config, (value) => (containsPlaceholder(toPlain(value)) ? unknownValue(value.type) : value)),
+    );
   const isSkipped =
     problems.length > 0 && kind.role === "step" && getPath(config, at("when"))?.data === false;
   return isSkipped ? problems.filter(concernsSkippedStep) : problems;

@@ -6,11 +6,15 @@
 import { listLocalSources, type Provider } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import { isPrivatePlaceholder } from "../../revision/content-placeholder.ts";
+import { isContentPlaceholder, isPrivatePlaceholder } from "../../revision/content-placeholder.ts";
 import { revealFileDiff } from "../../revision/file-diff.ts";
+import { isEntries } from "../../values/compact-entries.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
-import { getFields, rebuild } from "../../values/nested-values.ts";
+import { getPath, isElements, rebuild, setPath } from "../../values/nested-values.ts";
+import { at, type Path } from "../../values/path.ts";
+import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { displayName } from "../../values/step-name.ts";
+import { dynamicType } from "../../values/type.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Project } from "../engine.ts";
 import { listPaths, listSecrets } from "../plan/sensitive-file-diffs.ts";
@@ -36,17 +40,20 @@ export async function revealPrivateFiles(
     [...plan.changes, ...listLeftOut(plan)].filter((one) => listSecrets(one).length > 0).flatMap(listPaths),
   );
   const diagnostics: Diagnostic[] = [];
-  async function reveal(change: PlannedChange): Promise<PlannedChange> {
-    const { type, before, after, decision } = change;
+  async function reveal(planned: PlannedChange): Promise<PlannedChange> {
+    const { type, before, after, decision } = planned;
     const fileDiffs = decision.fileDiffs?.map((diff) => revealFileDiff(diff, maskText));
+    const change = fileDiffs ? { ...planned, decision: { ...decision, fileDiffs } } : planned;
     const placeholder = findPlaceholder(change);
-    if (placeholder === undefined)
-      return fileDiffs ? { ...change, decision: { ...decision, fileDiffs } } : change;
+    if (placeholder === undefined) return change;
     const paths = listPaths(change);
-    const hasSecret = paths.some((path) => filesWithSecrets.has(path));
-    const object = unmarkDeep(isNull(after) ? before : after).value;
+    const hasSecret = listSecrets(change).length > 0 || paths.some((path) => filesWithSecrets.has(path));
+    const current = isNull(after) ? before : after;
+    const found = [decision.existing, before].find((one) => one && listStrings(one).includes(placeholder));
+    const object = unmarkDeep(setPath(found ?? current, at("ssh"), () => getPath(current, at("ssh"))!)).value;
     const text = hasSecret ? undefined : await findHiddenText({ type, object, paths, placeholder });
-    if (text !== undefined) return withContent(change, placeholder, maskText(text), maskText);
+    if (typeof text === "string") return withContent(change, placeholder, maskText(text), maskText);
+    if (text !== undefined) return withValues(change, text, maskText);
     const cause = hasSecret ? "a step writes a secret to it" : "it could not be read again";
     const detail = `The file of ${displayName(change)} is not shown, because ${cause}. Inspect it on the host.`;
     diagnostics.push(warningDiagnostic("private-file-hidden", "Private file is not shown", detail));
@@ -59,11 +66,38 @@ export async function revealPrivateFiles(
 function findPlaceholder({ before, decision }: PlannedChange): string | undefined {
   const { action, drift, existing, contents } = decision;
   if (action === "none" && drift.length === 0) return undefined;
-  const values = [before, existing].flatMap((object) => [...((object && getFields(object))?.values() ?? [])]);
-  return [...values, ...drift.map(({ after }) => after)]
-    .flatMap((value) => (typeof value?.data === "string" && !containsAnyMark(value) ? value.data : []))
+  return [before, existing, ...drift.map(({ after }) => after)]
+    .flatMap((value) => (value ? listStrings(value) : []))
     .concat(contents?.before ?? [])
     .find(isPrivatePlaceholder);
+}
+
+function listStrings(value: Value): readonly string[] {
+  const { data } = value;
+  if (typeof data === "string") return containsAnyMark(value) ? [] : [data];
+  return isElements(data) || isEntries(data) ? [...data.values()].flatMap(listStrings) : [];
+}
+
+function withValues(
+  change: PlannedChange,
+  found: PlainObject,
+  mask: (text: string) => string,
+): PlannedChange {
+  const { drift, existing } = change.decision;
+  const real = fromPlain(found, dynamicType);
+  function fill(value: Value, path: Path): Value {
+    if (!isContentPlaceholder(value)) return rebuild(value, (inner, step) => fill(inner, [...path, step]));
+    const there =
+      getPath(
+        real,
+        path.map((step) => ("key" in step ? { attribute: String(step.key) } : step)),
+      ) ?? value;
+    const text = typeof there.data === "string" ? there.data : JSON.stringify(toPlain(there));
+    return { ...value, data: mask(text) };
+  }
+  const filled = drift.map((one) => ({ ...one, after: one.after && fill(one.after, one.path) }));
+  const decision = { ...change.decision, drift: filled, ...(existing && { existing: fill(existing, []) }) };
+  return { ...change, before: fill(change.before, []), decision };
 }
 
 function withContent(

@@ -27,15 +27,22 @@ import { soleOwnership } from "./ownership.ts";
 import type { PlanContext, PlannedRemovals } from "./plan-context.ts";
 import { asDiagnostic, asRefusal, notKnownYet, readFailureRefusal } from "./setting-diagnostics.ts";
 import type { ReadFailureRequest } from "./step-definition.ts";
+import { hidePrivateValues, refusePlaceholders, revealPrivateValues } from "./text/private-values.ts";
 import { withholdSecrets } from "./text/secret-form.ts";
 
-/** Returns an object with the values that the host has, apart from secrets. */
-export const observeObject = (kind: StepKind, object: PlainObject, facts: unknown): PlainObject =>
-  withholdSecrets(
-    listSecretForms(kind.settings),
+/** Returns an object with the values that the host has, apart from secrets and the values of private files. */
+export function observeObject(kind: StepKind, object: PlainObject, facts: unknown): PlainObject {
+  const found = mergeValues(kind, object, kind.read.values(toReadRequest(kind, object, facts)));
+  return hidePrivateValues(
+    kind,
     object,
-    mergeValues(kind, object, kind.read.values(toReadRequest(kind, object, facts))),
+    withholdSecrets(listSecretForms(kind.settings), object, found),
+    facts,
   );
+}
+
+const withRealValues = (kind: StepKind, object: PlainObject, found: ReadResult<unknown>): PlainObject =>
+  found.state === "present" ? revealPrivateValues(kind, object, found.facts) : object;
 
 /** Checks whether a plan hook needs the facts. If not, planning an update need not read the host again. */
 export const hasPlanCheck = ({ preconditions, plan }: StepKind): boolean =>
@@ -54,8 +61,11 @@ export function checkStep(kind: StepKind, { object, found, context }: CheckInput
     return explainFailure(kind, object, { failure: found, phase: "plan", context, prior: undefined }).map(
       asDiagnostic,
     );
+  const real = withRealValues(kind, object, found);
+  const refusals = refusePlaceholders(kind, real);
+  if (refusals.length > 0) return refusals.map(asDiagnostic);
   const request = {
-    ...toPlanRequest(kind, object),
+    ...toPlanRequest(kind, real),
     ...toFactsRequest(kind, found),
     prior: context?.prior && withDefaults(kind, context.prior),
     isIgnored: createIsIgnored(object),
@@ -99,19 +109,22 @@ export function buildApplyOperations(
     prefetched,
   }: ApplyInput,
 ): readonly Operation[] {
-  const prior = stored && withDefaults(kind, stored);
+  const prior = stored && withDefaults(kind, withRealValues(kind, stored, found));
   if (isFailure(kind, found))
     return explainFailure(kind, object, { failure: found, phase: "apply", context: undefined, prior }).map(
       asRefusal,
     );
-  const desired = toDesired(kind, object, stored !== undefined && found.state === "present");
+  const real = withRealValues(kind, object, found);
+  const refusals = refusePlaceholders(kind, real);
+  if (refusals.length > 0) return refusals;
+  const desired = toDesired(kind, real, stored !== undefined && found.state === "present");
   const request = {
     ...toFactsRequest(kind, found),
     prior: leavesPrior ? undefined : prior,
     isSet: createIsSet(object),
     isIgnored: createIsIgnored(object),
   };
-  const unmet = kind.preconditions?.({ ...request, planned: withDefaults(kind, object), known: desired });
+  const unmet = kind.preconditions?.({ ...request, planned: withDefaults(kind, real), known: desired });
   if (unmet?.length) return unmet.map(asRefusal);
   const wasSet = createIsSet(stored ?? {});
   return kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
@@ -140,7 +153,7 @@ export function buildDeleteOperations(
   return (
     kind.delete?.({
       ...toFactsRequest(kind, found),
-      prior: withDefaults(kind, prior),
+      prior: withDefaults(kind, withRealValues(kind, prior, found)),
       isSet: createIsSet(prior),
       removals,
       ownership,

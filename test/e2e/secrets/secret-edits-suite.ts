@@ -126,6 +126,33 @@ export function defineSecretEditTests(
         expect(findLeaks(evidence, secrets)).toEqual([]);
       });
 
+      test("hides the values in private files, and keeps them if they are ignored", async () => {
+        await Promise.all(kinds.map((kind) => write(kind, edits[kind][3], "077")));
+        const { configure, run, evidence } = createProject(program);
+        const job = 'name = "job"; crontab = "root"; schedule = "@daily"; command = "echo public"';
+        const steps = renderEdits("").replaceAll("var.pw", '"public"');
+        configure(steps + step("job", "cron", job));
+        await run("apply -auto-approve");
+        await host().must(`sed -i 's|public|${secrets.first} by-hand|' /srv/s/*`);
+        await host().must(`crontab -l | sed 's|public|${secrets.first} by-hand|' | crontab -`);
+        expect((await run("drift", 2)) + (await run("plan -out=saved"))).not.toContain("by-hand");
+        if (name === "embedded") {
+          expect((await run("drift -show-private", 2)).match(/by-hand/g)).toHaveLength(kinds.length + 1);
+          expect(await run("plan -show-private")).toMatch(/^(?!.*not shown).*by-hand/);
+        }
+        await run("apply -refresh-only -auto-approve");
+
+        const edited = step("job", "cron", job.replace("@daily", "@weekly"));
+        configure(steps + withDrift(edited, 'ignore = ["command"]'));
+        await run("apply -auto-approve");
+        await expectFiles("public", 2);
+        expect(await host().must("crontab -l")).toContain(
+          `@weekly : conn3x job; echo ${secrets.first} by-hand`,
+        );
+        await run("destroy -auto-approve");
+        expect(findLeaks(evidence, secrets)).toEqual([]);
+      });
+
       test("imports only the hash of a secret, and detects a different value", async () => {
         const names = {
           line: "^PW=",

@@ -35,6 +35,20 @@ describeLab("secret forms of edits", () => {
     expect(findLeaks(evidence, secrets)).toEqual([]);
   });
 
+  test("hides a former secret that a restore has brought back", async () => {
+    await write("app", "{}");
+    const { configure, run, evidence } = createProject("embedded");
+    const withHandler = (steps: string) =>
+      `${steps.replace(/}\n$/, "notify = [handler.check]\n}\n")}handler "check" {\nrestore_on_failure = true\ncommand {\nrun = "! grep -q bad /srv/s/app"\n}\n}\n`;
+    configure(withHandler(secretKey));
+    await run("apply -auto-approve");
+    configure(withHandler(secretKey.replace("secret_value = var.pw", 'value = "bad"')));
+    await run("apply -auto-approve", 1);
+    expect(await cat("/srv/s/app")).toContain(secrets.first);
+    for (const command of ["plan -out=saved", "apply -refresh-only -auto-approve"]) await run(command);
+    expect(findLeaks(evidence, secrets)).toEqual([]);
+  });
+
   test("rejects another step that would undo the secret", async () => {
     await write("app", "{}");
     const { configure, run, evidence } = createProject("embedded");

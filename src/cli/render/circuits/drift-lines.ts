@@ -104,7 +104,8 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
     return [
       expectedLine(
         name,
-        formatContentSize(asString(before) ?? ""),
+        (typeof before?.data !== "string" && formatInlineValue(before)) ||
+          formatContentSize(asString(before) ?? ""),
         `${formatContentSize(asString(after)!)} (${describeHiding(asString(after)!)})`,
       ),
     ];

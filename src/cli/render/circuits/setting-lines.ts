@@ -31,7 +31,8 @@ export function settingLines(
   if (hasHiddenValue(before) || hasHiddenValue(after))
     return [line(0, "~", `${name} ${describeSensitiveChange(before, after)}`)];
   const [oldText, newText] = [asString(before), asString(after)];
-  if (isMultiLineText(oldText) || isMultiLineText(newText) || isContentPlaceholder(before)) {
+  const isHiddenText = isContentPlaceholder(before) && (after?.type.kind ?? "string") === "string";
+  if (isMultiLineText(oldText) || isMultiLineText(newText) || isHiddenText) {
     const isWholeFile = name === "content" && type !== "conn3x_block";
     const lines = renderTextChange(
       isWholeFile ? oldText : alignFinalNewline(oldText, newText),

@@ -3,9 +3,9 @@
 import { diffArrays } from "diff";
 import { type FileDiff, type FileDiffHunk, hideFileDiff } from "../../../revision/file-diff.ts";
 import type { Operation } from "../operation.ts";
-import { isPrivateFile, isPrivateMode, maxDiffBytes } from "../plan-display.ts";
+import { isPrivateMode, maxDiffBytes } from "../plan-display.ts";
 import { splitLines, type TextLine } from "./lines.ts";
-import type { TextFile } from "./text-file.ts";
+import { isPrivateText, type TextFile } from "./text-file.ts";
 
 /** The files that a step may edit, by the paths that its operations use. */
 export type EditedFiles = Readonly<Record<string, TextFile>>;
@@ -47,7 +47,7 @@ function diffFile(path: string, old: TextFile, next: Buffer | undefined, newMode
     addedLines: added.length,
     hunks,
   };
-  const isPrivate = old.file ? isPrivateFile(old.file) : newMode !== undefined && isPrivateMode(newMode);
+  const isPrivate = isPrivateText(old) || (!old.file && newMode !== undefined && isPrivateMode(newMode));
   if (isPrivate) return hideFileDiff(diff, "private");
   const size = [...removed, ...added].reduce((sum, text) => sum + text.length + 1, 0);
   return size > maxDiffBytes ? hideFileDiff(diff, "too_large") : diff;

@@ -30,7 +30,13 @@ export interface TextFile {
   readonly content: Buffer | undefined;
   /** The file's metadata, such as its mode and owner. It is set whenever `content` was read from the host. */
   readonly file?: PathFacts;
+  /** Set for private content that a program has printed, such as a crontab, which has no `file`. */
+  readonly isPrivate?: true;
 }
+
+/** Checks whether the content of a file must be hidden, because not every user of the host can read it. */
+export const isPrivateText = ({ file, isPrivate }: TextFile): boolean =>
+  isPrivate ?? (file !== undefined && isPrivateFile(file));
 
 /**
  * Decodes a file as UTF-8, and returns an empty string for a missing file. To preserve invalid UTF-8 in an edit, use
@@ -46,8 +52,8 @@ export const getFileText = ({ content }: TextFile): string => content?.toString(
  * @returns undefined if the actual content may be shown
  */
 export function redactPrivateText(found: TextFile, known: Plain | undefined): string | undefined {
-  const { content, file } = found;
-  if (content === undefined || file === undefined || !isPrivateFile(file)) return undefined;
+  const { content } = found;
+  if (content === undefined || !isPrivateText(found)) return undefined;
   return typeof known === "string" && known !== getFileText(found)
     ? toContentPlaceholder(content)
     : undefined;

@@ -98,7 +98,7 @@ function readCrontab(sections: Sections, user: string): TextFile {
   if (error !== undefined && !/no crontab for|can't open .*No such file/.test(error))
     throw new ResponseError(`is in a crontab that cannot be read: ${error.split("\n")[0]}`);
   const text = withoutHeader(sections.bytes(`crontab ${user}`)?.toString("latin1") ?? "");
-  return { content: Buffer.from(text, "latin1") };
+  return { content: Buffer.from(text, "latin1"), isPrivate: true };
 }
 
 const readCrontabJob = (text: string, name: string, marker: string): ExistingCronJob | undefined =>
