@@ -82,7 +82,11 @@ export async function runAction(
   const restore = createHandlerRestore(change, restoring, service);
   const handler: ActionRun = { ...change, kind, settings, isFinal, host, service, restore };
 
-  const operations = await decideAction(handler);
+  const mustStart = service !== undefined && context.restarts.getDeferred(host).has(service.serviceKey);
+  if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
+  // The decision comes second, because an earlier start no longer counts as recent after a deletion.
+  await restore.deleteReturnedFiles();
+  const operations = await decideAction(handler, mustStart);
   if (!("run" in operations)) return operations;
   const changeCount = context.writes.changeCount(host);
   const checkActVerify = async (writer: HostWriter) => {
@@ -100,17 +104,15 @@ export async function runAction(
 }
 
 /**
- * Decides whether the action is needed, and returns its operations once the host is ready for them. It is not needed if a
- * later handler starts the service, if the service was just started, or if it already runs with the restored files.
+ * Decides whether the action is needed, and returns its operations once the host is ready for them. It is not needed if
+ * the service was just started, or if it already runs with the restored files.
  */
-async function decideAction(handler: ActionRun): Promise<SkippedAction | ActionOperations> {
+async function decideAction(
+  handler: ActionRun,
+  mustStart: boolean,
+): Promise<SkippedAction | ActionOperations> {
   const { context, session, request, progress, kind, settings, isFinal, host, service, restore } = handler;
   const { restarts } = context;
-  const mustStart = service !== undefined && restarts.getDeferred(host).has(service.serviceKey);
-  if (mustStart && request.precedesHandler?.()) return skipped("a later handler starts the service");
-
-  // This can delete files, after which an earlier start no longer counts as recent.
-  await restore.prepare();
   const isJustStarted = !mustStart && restarts.isRedundant(host, service, isFinal);
   const runRequest = {
     ...toObjectRequest(kind, settings),

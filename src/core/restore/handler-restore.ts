@@ -28,24 +28,28 @@ export function createHandlerRestore(
   handler: RestoringHandler | undefined,
   service: ServiceRestart | undefined,
 ) {
-  let stores: readonly string[] = [];
+  /** Returns the handlers whose saved files the action affects. */
+  async function listAffected(): Promise<readonly RestoringHandler[]> {
+    if (handler === undefined)
+      return listServiceHandlers(context, session, service && computeShortHash(service.serviceKey));
+    // The markers can name further handlers of the service.
+    await context.machines.getId(session);
+    return listGroup(context, handler);
+  }
   return {
     isEnabled: handler !== undefined,
-    /** Finds the saved files that the action affects, and repeats the removals that an earlier restore has undone. */
-    async prepare(): Promise<void> {
-      // The markers can name further handlers of the service.
-      if (handler) await context.machines.getId(session);
-      const group = handler
-        ? listGroup(context, handler)
-        : listServiceHandlers(context, session, service && computeShortHash(service.serviceKey));
-      if (handler) await deleteReturnedFiles(context, group, progress.note);
-      stores = group.flatMap((one) => (one === handler || one.progress.saving ? one.store : []));
+    /** Repeats the removals of files that an earlier restore has undone. */
+    async deleteReturnedFiles(): Promise<void> {
+      if (handler) await deleteReturnedFiles(context, await listAffected(), progress.note);
     },
     /** See {@link isReverted}. */
     isReverted: async () => handler !== undefined && isReverted(handler, request),
     limitTime: (operations: readonly Operation[]) => (handler ? withTimeLimit(operations) : operations),
     /** Records that the service may load the new files from now on, so that a restore repeats the action. */
     async recordStart(isRestart: boolean): Promise<void> {
+      const stores = (await listAffected()).flatMap((one) =>
+        one === handler || one.progress.saving ? one.store : [],
+      );
       if (stores.length > 0)
         await sendStoreRequest(
           session,

@@ -1,6 +1,5 @@
 /** @module Checks a service and repeats its action after its files have been restored (rule C24). */
 import { isDeepStrictEqual } from "node:util";
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { type Operation, parseSkipReason } from "../../resources/framework/operation.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
@@ -9,6 +8,7 @@ import { getHousekeepingWriter } from "../change/change-host.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { toDiagnostic } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import type { CheckResult } from "./decide-restore.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { findAction, type HandlerAction } from "./restoring-handlers.ts";
 
@@ -29,12 +29,9 @@ const perform = ({ session }: RestoringHandler, operations: readonly Operation[]
  * Runs the `check` blocks of a handler, and of the others in its group that have changed files.
  *
  * @param isPrivate whether a restored file may contain a secret, which cannot be masked if it has left the configuration
- * @returns the first failure, or undefined if there is no check
+ * @returns the first failure, or `missing` if there is no check
  */
-export async function runChecks(
-  group: readonly RestoringHandler[],
-  isPrivate = false,
-): Promise<Diagnostic | "passed" | undefined> {
+export async function runChecks(group: readonly RestoringHandler[], isPrivate = false): Promise<CheckResult> {
   const seen: unknown[] = [];
   for (const handler of group) {
     const action = (handler === group[0] || handler.progress.saving) && findAction(handler);
@@ -45,9 +42,9 @@ export async function runChecks(
       () => undefined,
       toDiagnostic,
     );
-    if (failure) return failure;
+    if (failure) return { status: "failed", detail: failure.detail };
   }
-  return seen.length > 0 ? "passed" : undefined;
+  return { status: seen.length > 0 ? "passed" : "missing" };
 }
 
 /** The circumstances in which an action is repeated. */

@@ -66,20 +66,14 @@ export async function restoreUnfinished(
     const wasKept = group.some(({ store }) => hasFlag(markers, store, "kept"));
     const obstacle = findLastingChange() ?? (wasKept ? "an earlier apply" : undefined);
     const evidence = { isDoubtful, hasLastingChange: obstacle !== undefined };
-    const needsCheck = decideRestore({ ...evidence, check: "not_run" }) === "run_check";
     // A step that has not run may have been about to replace a secret, which can then no longer be masked.
-    const check = needsCheck ? await runChecks(group, isIncomplete) : "not_run";
-    const decision = decideRestore({
-      ...evidence,
-      check: typeof check === "object" ? "failed" : (check ?? "missing"),
-    });
+    const { decision, check } = await decideRestore(evidence, () => runChecks(group, isIncomplete));
     if (decision === "restore") {
       const output = await restore(context, group);
       if (!/^(?:restored|returned|deleted|foreign|moved|failed) /m.test(output)) return [];
-      const reason =
-        typeof check === "object"
-          ? `, and its check failed with the new files:\n${check.detail}`
-          : ", which left its change incomplete.";
+      const reason = check
+        ? `, and its check failed with the new files:\n${check.detail}`
+        : ", which left its change incomplete.";
       const detail = `${cause}${reason}\n${await recover(context, group, output, { isPrivate: isIncomplete })}`;
       return [warningDiagnostic("files-restored", "Files were restored", detail)];
     }
@@ -90,9 +84,10 @@ export async function restoreUnfinished(
     const reason = isDoubtful
       ? `The old files may not suit the changes of ${obstacle}`
       : "Its change is complete";
-    const state = check
-      ? "The handler's check passes."
-      : "The handler has no check, so the service may fail at its next start.";
+    const state =
+      check.status === "passed"
+        ? "The handler's check passes."
+        : "The handler has no check, so the service may fail at its next start.";
     const files = `these changed or removed files stay as they are:${formatList(paths)}`;
     return [
       notRestoredWarning(`${cause}. ${reason}, so ${files}\n${state} Correct the failure, and apply again.`),
@@ -172,12 +167,11 @@ async function recover(
   return [
     restored.length > 0 ? `Conn3x restored these files:${formatList(restored)}` : "No file was restored.",
     left.size > 0 &&
-      `${restored.length > 0 ? "The restore is partial. " : ""}These changes remain:${formatList([...left])}${check ? "" : risk}`,
+      `${restored.length > 0 ? "The restore is partial. " : ""}These changes remain:${formatList([...left])}${check.status === "missing" ? risk : ""}`,
     health?.text ?? (restored.length > 0 && "The service has not loaded the new files."),
-    check &&
-      (check === "passed"
-        ? "The handler's check passes now, so the service would start."
-        : `The handler's check still fails, so the service may fail at its next start:\n${check.detail}`),
+    check.status === "passed" && "The handler's check passes now, so the service would start.",
+    check.status === "failed" &&
+      `The handler's check still fails, so the service may fail at its next start:\n${check.detail}`,
     restored.length > 0 &&
       completed.length > 0 &&
       `These handlers had already succeeded, and did not run again:${formatList(completed)}`,
