@@ -14,7 +14,7 @@ import { applyLaterEdits, reapplyLaterEdits } from "../later-edits/apply-edits.t
 import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { saveForLaterEdits } from "../restore/index.ts";
+import { removeReturnedEdits, saveForLaterEdits } from "../restore/index.ts";
 import { assertNotStopped } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import { converge } from "./converge.ts";
@@ -22,6 +22,7 @@ import { asCreate, type DecodedStep, decodeStep } from "./decoded-step.ts";
 import { executeSteps, type StepStrategy } from "./execute-steps.ts";
 import { hasMoved, needsRecreation } from "./moved-instance.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
+import { removeStep } from "./remove-step.ts";
 import { startStep } from "./started-step.ts";
 
 /** Creates or updates the file, package or other object that a step manages. Failures are returned as diagnostics. */
@@ -32,6 +33,7 @@ export async function applyStep(
 ): Promise<ApplyResponse> {
   try {
     const { prior, planned, plannedPrivate } = request;
+    await removeReturnedEdits(context, request, removeStep);
     const step = decodeStep(concealLaterEdits(context, kind, prior, planned, plannedPrivate), kind, request);
     let response: ApplyResponse | undefined;
     await executeSteps([step], () => prepareAlone(step, context), {

@@ -15,6 +15,7 @@ import { assignRevision } from "../../revision/revision.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import { deletedResponse, failureResponse, prependDiagnostics, resolveId } from "../apply/apply-response.ts";
+import { removeStep } from "../apply/remove-step.ts";
 import { type ChangeProgress, createProgress } from "../change/host-change.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
@@ -22,7 +23,13 @@ import { isDeclaredGone } from "../host-lifecycle/forget-gone-host.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
-import { abandonHandler, finishHandler, type RestoringHandler, recordHandler } from "../restore/index.ts";
+import {
+  abandonHandler,
+  finishHandler,
+  type RestoringHandler,
+  recordHandler,
+  removeReturnedEdits,
+} from "../restore/index.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import {
@@ -47,6 +54,8 @@ export async function applyHandler(
   const { outcome, cause } = decideAtApply(request);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   const restoring = recordHandler(context, kind, request);
+  const failure = await removeReturnedEdits(context, request, removeStep).catch(toDiagnostic);
+  if (failure) return failureResponse(request, failure);
   if (cause === "final_run") return applyFinalRun(context, kind, request, restoring, progress);
   await abandonHandler(context, request, progress.note);
   if (isNull(planned)) return deleteAction(context, kind, request, progress);

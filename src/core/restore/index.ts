@@ -16,6 +16,7 @@ export {
 export { restoreUnfinished } from "./restore-on-failure.ts";
 export type { RestoringHandler } from "./restore-records.ts";
 export { getRestoreName, recordHandler } from "./restoring-handlers.ts";
+export { removeReturnedEdits } from "./returned-edits.ts";
 export { describeReturnedFiles } from "./returned-files.ts";
 export {
   recordLeftVersions,

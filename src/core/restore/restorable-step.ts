@@ -38,12 +38,16 @@ export const savesFiles = (kind: Kind, object: Value): boolean =>
 export const ownsFiles = (kind: Kind): boolean =>
   kind.role === "step" && kind.occupies.editedFile === undefined && !getPathTraits(kind.schema).amends;
 
-/** Checks whether the removal of a step can be restored. Without the step, a handler can only repeat a deletion. */
+/** Checks whether the removal of a step can be restored. */
 export const savesRemoval = (kind: Kind, object: Value): boolean =>
-  savesFiles(kind, object) && ownsFiles(kind) && !stopsUnitOnRemoval(kind as StepKind, object);
+  savesFiles(kind, object) && !stopsUnitOnRemoval(kind as StepKind, object);
 
 /** Returns the name of a step's marker. It depends on the object, so it survives a rename and the loss of the instance. */
 export const getMarkerName = (type: string, id: unknown): string => computeShortHash(`${type} ${String(id)}`);
+
+/** Returns the name of the marker for the files that an update has removed from a step, such as the entries of a tree. */
+export const getReleaseMarkerName = (type: string, id: unknown): string =>
+  getMarkerName(`${type} released`, id);
 
 /** Returns the marker of an object whose change a handler had restored when this run identified the host. */
 export function findRestoredMarker(

@@ -11,6 +11,7 @@ export interface RestoreProgress {
   /** Whether an earlier handler of the service has passed on its old versions. */
   hasInheritedFiles?: boolean;
   hasRepeatedRemovals?: boolean;
+  hasRemovedEdits?: boolean;
   /**
    * - `started`: the action has begun.
    * - `finished`: the handler has succeeded, was skipped or is deleted.

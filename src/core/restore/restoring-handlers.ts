@@ -1,7 +1,7 @@
 /** @module Tracks the handlers with `restore_on_failure` during one run, and finds those that restore together (rule C24). */
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
-import { listMarkers, type Stores } from "../../host/shell/restore/restore-store.ts";
+import { listMarkers, printReturned, type Stores } from "../../host/shell/restore/restore-store.ts";
 import type { Script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
@@ -22,7 +22,13 @@ import type { ApplyRequest } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-import { getMarkerName, getStoreName, isOfSameCircuit, listRestoringHandlers } from "./restorable-step.ts";
+import {
+  getMarkerName,
+  getReleaseMarkerName,
+  getStoreName,
+  isOfSameCircuit,
+  listRestoringHandlers,
+} from "./restorable-step.ts";
 import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
 
 /** Returns the name under which a handler's steps save their files, or undefined without `restore_on_failure`. */
@@ -149,7 +155,11 @@ export function describeStores(
     .on(getHostIdentity(handlers[0]!.session))
     .instances.flatMap(({ kind, prior, planned }) =>
       [prior, planned].flatMap((one) =>
-        listRestoringHandlers(one) ? getMarkerName(kind.type, getFields(one)!.get("id")!.data) : [],
+        listRestoringHandlers(one)
+          ? [getMarkerName, getReleaseMarkerName].map((getName) =>
+              getName(kind.type, getFields(one)!.get("id")!.data),
+            )
+          : [],
       ),
     );
   const evidence = handlers.flatMap(({ progress, declared, lastRun }) => [
@@ -166,6 +176,16 @@ export const listInitialMarkers = (
   { machines }: ProviderContext,
   { session, store }: RestoringHandler,
 ): readonly RestoreMarker[] => machines.getRestoreMarkers(session).filter((one) => one.store === store);
+
+/** Returns the output of `c3x_print_returned`, or undefined if the host had no removal when this run identified it. */
+export async function queryReturned(
+  context: ProviderContext,
+  handler: RestoringHandler,
+): Promise<string | undefined> {
+  if (!listInitialMarkers(context, handler).some(({ to }) => to === "gone")) return undefined;
+  const query = printReturned(describeStores(context, [handler]));
+  return (await handler.session.query(query, { purpose: "list the restored files" })).stdout.toString("utf8");
+}
 
 /** Records that this run changes the files of a handler. */
 export function recordSaving(context: ProviderContext, handler: RestoringHandler): void {

@@ -4,23 +4,25 @@
  */
 import { type DiagnosticCallback, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import { printReturned, repeatRemovals, selectLines } from "../../host/shell/restore/restore-store.ts";
+import { repeatRemovals, selectLines } from "../../host/shell/restore/restore-store.ts";
 import { pathKey } from "../../model/key.ts";
 import { getOwnPath, getPathTraits } from "../../resources/framework/paths/path-traits.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { isNull } from "../../values/value.ts";
+import { listClaims } from "../claims/list-claims.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { describeStores, listInitialMarkers, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
+import { queryReturned, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
+import { listReturnedEdits } from "./returned-edits.ts";
 
 /** Returns the paths that no step claims, or undefined if the host had no removal when this run identified it. */
 async function findReturnedFiles(context: ProviderContext, handler: RestoringHandler) {
   const { session } = handler;
-  if (!listInitialMarkers(context, handler).some(({ to }) => to === "gone")) return undefined;
-  const query = printReturned(describeStores(context, [handler]));
-  const output = (await session.query(query, { purpose: "list the restored files" })).stdout.toString("utf8");
+  const output = await queryReturned(context, handler);
+  if (output === undefined) return undefined;
   const host = getHostIdentity(session);
   const record = context.plannedChanges.on(host);
   const { model } = record.buildOwners(context.names.of(host));
@@ -28,18 +30,32 @@ async function findReturnedFiles(context: ProviderContext, handler: RestoringHan
     model
       .at(pathKey(path))
       .some(({ step, claim }) => claim.role !== "forbids" && ["declared", "written"].includes(step.status));
-  // The claims of a tree or an archive do not list its files.
-  const filled = record.instances.flatMap(({ kind, prior, planned }) =>
-    getPathTraits(kind.schema).fills &&
-    !isNull(planned) &&
-    getOwnerRevision(planned) !== getOwnerRevision(prior)
-      ? (getOwnPath(plainObject(planned)) ?? [])
-      : [],
-  );
-  const isFilled = (path: string) => filled.some((directory) => isWithin(path, directory));
-  const list = (word: string) => selectLines(output, word).filter((path) => !isClaimed(path));
+  const filling = record.instances.flatMap(({ kind, prior, planned }) => {
+    const root =
+      kind.role === "step" &&
+      getPathTraits(kind.schema).fills &&
+      !isNull(planned) &&
+      !isSkipped(planned) &&
+      getOwnPath(plainObject(planned));
+    if (!root) return [];
+    const names = listClaims(kind, planned)
+      .find(({ entries }) => entries)
+      ?.entries?.list();
+    return {
+      root: context.names.resolve(host, root),
+      names,
+      isChanged: getOwnerRevision(planned) !== getOwnerRevision(prior),
+    };
+  });
+  // The model omits the entries of a tree, and an archive does not list its files at all.
+  const listed = new Set(filling.flatMap(({ root, names = [] }) => names.map((name) => `${root}/${name}`)));
+  const isFilled = (path: string) =>
+    filling.some(({ root, names, isChanged }) => !names && isChanged && isWithin(path, root));
+  const list = (word: string) =>
+    selectLines(output, word).filter((path) => !isClaimed(path) && !listed.has(path));
   return {
     deleted: list("returned").filter((path) => !isFilled(path)),
+    edits: listReturnedEdits(context, handler, output),
     directories: list("directory"),
     kept: [
       ...list("changed").map((path) => `${path}, because it has changed since the restore`),
@@ -49,7 +65,7 @@ async function findReturnedFiles(context: ProviderContext, handler: RestoringHan
 }
 
 /**
- * Returns the plan's lines about the returned files of a handler (rule P4).
+ * Returns the plan's lines about the returned files and edits of a handler (rule P4).
  *
  * @throws HostError if the host cannot be queried
  */
@@ -57,9 +73,10 @@ export async function describeReturnedFiles(
   context: ProviderContext,
   handler: RestoringHandler,
 ): Promise<readonly string[]> {
-  const { deleted = [], kept = [] } = (await findReturnedFiles(context, handler)) ?? {};
+  const { deleted = [], edits = [], kept = [] } = (await findReturnedFiles(context, handler)) ?? {};
   return [
     ...deleted.map((path) => `deletes ${path}, which was restored after its removal`),
+    ...edits.map(({ kind, id }) => `removes the ${kind.name} ${id}, which was restored after its removal`),
     ...kept.map((text) => `keeps ${text}`),
   ];
 }

@@ -27,6 +27,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import {
   findRestoredMarker,
   getMarkerName,
+  getReleaseMarkerName,
   getStoreName,
   listRemovalMarkers,
   listStores,
@@ -34,6 +35,7 @@ import {
   savesFiles,
 } from "./restorable-step.ts";
 import { listGroup, recordSaving, sendStoreRequest } from "./restoring-handlers.ts";
+import { encodeRemovedEdit } from "./returned-edits.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";
 
 /** Returns the revision that stands for the old versions of a step's files. Files that have drifted have none. */
@@ -56,26 +58,49 @@ export async function saveOldVersions(
   const { context, session, request, action } = step;
   const kind = context.kinds.get(request.type) as StepKind;
   const instance = action === "apply" ? request.planned : request.prior;
-  const isRemoval = action === "remove" && ownsFiles(kind);
-  // The removal of an edit is only restored if the same step makes the edit again.
-  const isRestorable = savesFiles(kind, instance) && (action === "apply" || isRemoval || request.isRecreated);
-  if (action === "remove" && !isRestorable && !request.isRecreated)
+  const isSaved = savesFiles(kind, instance);
+  if (action === "remove" && !isSaved && !request.isRecreated)
     recordUnrestorable({ ...step, kind }, instance, "the removal of ");
-  else if (isRemoval && stopsUnitOnRemoval(kind, instance))
+  else if (action === "remove" && stopsUnitOnRemoval(kind, instance))
     recordUnrestorable({ ...step, kind }, instance, "the stop of ");
-  if (!isRestorable || operations[0]!.do === "refuse") return;
+  if (!isSaved || operations[0]!.do === "refuse") return;
   const host = getHostIdentity(session);
   const written = listStepPaths(step, object, operations).filter(
     (path) => context.names.resolve(host, path) === path,
   );
   const paths = written.filter(isRestorablePath);
   if (paths.length < written.length) recordUnrestorable({ ...step, kind }, instance);
-  await save(step, listStores(instance), {
-    step: getMarkerName(kind.type, resolveId(kind, plainObject(instance))),
-    from: getPriorRevision(kind, request),
-    mode: isRemoval ? "remove" : step.kind.occupies.editedFile ? "edit" : "write",
-    paths,
-  });
+  const id = String(resolveId(kind, plainObject(instance)));
+  const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths };
+  const saveAs = (saving: Partial<SavingStep> & Pick<SavingStep, "mode">) =>
+    save(step, listStores(instance), { ...own, ...saving });
+  if (action === "remove")
+    return saveAs(
+      ownsFiles(kind)
+        ? { mode: "remove" }
+        : { mode: "remove-edit", record: encodeRemovedEdit(kind, request) },
+    );
+  await saveAs({ mode: step.kind.occupies.editedFile ? "edit" : "write" });
+
+  // An update can remove something too, which the state then no longer describes.
+  const released = new Set(
+    operations
+      .flatMap((one) => (one.do === "script" && one.releasesPaths && one.changedPaths) || [])
+      .map((path) => context.names.resolve(host, path)),
+  );
+  if (released.size > 0)
+    await saveAs({
+      step: getReleaseMarkerName(kind.type, id),
+      mode: "remove",
+      paths: paths.filter((path) => released.has(path)),
+    });
+  const priorId = isNull(request.prior) ? id : plainObject(request.prior).id;
+  if (priorId !== id && kind.occupies.editedFile)
+    await saveAs({
+      step: getMarkerName(kind.type, priorId),
+      mode: "remove-edit",
+      record: encodeRemovedEdit(kind, request, id),
+    });
 }
 
 async function save(
@@ -104,24 +129,31 @@ async function save(
 
 /**
  * Saves the file of each later edit that has `restored_by` and is not in place yet. The delivering step is about to make
- * these edits, so their own steps would come too late. Those steps still record the result.
+ * these edits, so their own steps would come too late. Those steps still record the result. The same applies to an edit
+ * that the delivery undoes, because its step is removed.
  *
  * @param facts a reader that does not hide the edits
  * @throws InstanceFailure if a file cannot be saved
  */
 export async function saveForLaterEdits(step: HostChange, facts: FactReader): Promise<void> {
   const { context, session, request } = step;
-  for (const edit of parseLaterEdits(getLaterEdits(request.planned))) {
+  const wanted = parseLaterEdits(getLaterEdits(request.planned));
+  const ids = new Set(wanted.map((edit) => toEditStep(edit)?.object.id));
+  const ended = parseLaterEdits(getLaterEdits(request.prior)).filter(
+    (edit) => !ids.has(toEditStep(edit)?.object.id),
+  );
+  for (const edit of [...ended, ...wanted]) {
     const { kind, object } = toEditStep(edit) ?? {};
     if (kind === undefined || object === undefined || !Array.isArray(object.restored_by)) continue;
     if (!savesFiles(kind, fromPlain(object, schemaType(kind.schema)))) continue;
-    if (await areInPlace({ ...context, facts }, session, [edit], "act")) continue;
+    const isEnded = ended.includes(edit);
+    if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
     const paths = [context.names.resolve(getHostIdentity(session), edit.path)].filter(isRestorablePath);
     const stores = object.restored_by.map((name) => getStoreName(String(name)));
-    await save(step, stores, {
+    await save(isEnded ? { ...step, action: "remove" } : step, stores, {
       step: getMarkerName(kind.type, object.id),
       from: "none",
-      mode: "edit",
+      mode: isEnded ? "remove-edit" : "edit",
       paths,
     });
   }
@@ -152,6 +184,14 @@ export async function recordNewVersions(
   const removals = listRemovalMarkers(step, state);
   if (!isSaved && removals.length === 0) return undefined;
   const marker = findRestoredMarker(step, state);
+  // The step is not reverted if the files that it had released are deleted again.
+  const release = getReleaseMarkerName(kind.type, plainObject(state).id);
+  const releases = step.context.machines.getRestoreMarkers(session).filter((one) => one.step === release);
+  await deleteReturnedFiles(
+    step.context,
+    releases.map(({ store }) => step.context.restores.getHandler(session, store)),
+    step.progress.note,
+  );
   const outcome = marker && hasDrift ? "restored" : marker && isIdle ? "reverted" : "saved";
   const [name, stores] = [getMarkerName(kind.type, plainObject(state).id), isSaved ? listStores(state) : []];
   const [from, to] = [getPriorRevision(kind, step.request), String(getOwnerRevision(state))];

@@ -21,7 +21,7 @@ const obstacle: RunObstacle = {
 const markUnrestorable = <C extends Change>(step: C) =>
   [step, { besides: [...new Set(step.decision.besides).add(unrestorableNote)] }] as const;
 
-/** Yields additions to decisions: a note for the removal of an edit or a step without `restored_by`, and a handler's obstacle after a revert. */
+/** Yields additions to decisions: a note for the removal of a unit or a step without `restored_by`, and a handler's obstacle after a revert. */
 export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip: boolean) {
   const applied = changes.filter(appliesObject);
   const allSteps = applied.filter(({ type }) => kinds.get(type)?.role === "step" && !isCheck(type));

@@ -131,6 +131,8 @@ export interface ScriptOperation {
   readonly deletesFile?: string;
   /** The files and links that the script changes or deletes below the step's `path`, so that they can be saved first. */
   readonly changedPaths?: readonly string[];
+  /** Set if the step stops managing `changedPaths`, so that it would not delete them again after a restore. */
+  readonly releasesPaths?: true;
   /** Set if an earlier step of the run can make the script fail, so that the plan checks the earlier changes. */
   readonly needs?: OperationNeeds | undefined;
 }

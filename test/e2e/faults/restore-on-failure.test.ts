@@ -157,16 +157,6 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
     );
   });
 
-  test("marks the removal of an edit as a change that cannot be restored", async () => {
-    const line =
-      'step "line" {\nline {\npath = "/srv/app/edit"\nline = "a"\n}\nnotify = [handler.restart]\n}\n';
-    await sh("touch /srv/app/edit");
-    await applyAndSettle(config("good") + line + file("new", "/srv/app/new", "fine"));
-    const output = await applyAndFail(config("typo"));
-    expect(output.match(/cannot be restored/g)).toHaveLength(1);
-    expect(output).toMatch(/changes remain: the removal of line \/srv\/app\/edit.*check passes now/);
-  });
-
   const engines = [
     { name: "the embedded engine", options: [] },
     ...findEngines()
@@ -215,6 +205,39 @@ handler "early" {\nservice {\nname = "lab-web"\naction = "reload"\n}\nrestore_on
       await applyAndSettle(steps("moved", site("better")), ...options);
       expect(await sh("ls /srv/app")).toBe("site");
       await expectServing("moved");
+    },
+  );
+
+  test.each(engines)(
+    "restores removed edits and entries under $name, and the fix removes them again",
+    async ({ options }) => {
+      const step = (name: string, kind: string, path: string, body: string) =>
+        `step "${name}" {\n${kind} {\npath = "/srv/app/${path}"\n${body}\n}\nnotify = [handler.restart]\n}\n`;
+      const steps = (name: string, content: string) =>
+        step("tree", "tree", "keys", 'source = "tree"') +
+        (name === "old" ? step("gone", "line", "edit", 'line = "gone"') : "") +
+        step("text", "line", "edit", `line = "${name}"`) +
+        step("block", "block", "edit", `name = "${name}"\ncontent = "${name} block"`) +
+        config(content);
+      const read = () => sh("cd /srv/app; find keys -mindepth 1 | sort; grep -v '^#' edit");
+      mkdirSync(join(directory, "tree/bob"), { recursive: true });
+      for (const name of ["alice.pem", "bob/key.pem"]) writeFileSync(join(directory, "tree", name), name);
+      await sh("echo foreign >/srv/app/edit");
+      await applyAndSettle(steps("old", "good"));
+      const before = await read();
+      rmSync(join(directory, "tree/bob"), { recursive: true });
+      for (const _ of [1, 2]) {
+        expect(await applyAndFail(steps("new", "typo"), ...options)).not.toMatch(
+          /cannot be restored|changes remain/,
+        );
+        expect(await read()).toBe(before);
+      }
+      configure(steps("new", "better"));
+      const { output } = await conn3x(directory, "plan", ...options);
+      expect(output).toContain("deletes /srv/app/keys/bob/key.pem,");
+      expect(output).toContain("removes the block /srv/app/edit:old,");
+      await applyAndSettle(steps("new", "better"), ...options);
+      expect(await read()).toBe("keys/alice.pem\nforeign\nnew\nnew block");
     },
   );
 
@@ -459,6 +482,12 @@ step "tree" {\ntree {\npath = "/srv/app"\nsource = "tree"\n}\n${notify}\n}\n`;
     await applyAndFail(steps("new", "typo"));
     expect(await sh("cat /srv/app/*/file; stat -c %a /srv/app/old")).toBe("old\n755");
     await expectServing("good\nk=1");
+    await applyAndSettle(steps("old", "1"));
+    const withoutLine = steps("old", "1").replace(/step "line" .*?\]\n\}/s, "");
+    await applyAndFail(withoutLine + file("new", "/etc/lab-web/new", "typo"));
+    await expectServing("good\nk=1");
+    await applyAndSettle(withoutLine);
+    await expectServing("good");
   });
 
   test("notices a delayed crash after a reload, and a revert of the unit restarts nothing", async () => {

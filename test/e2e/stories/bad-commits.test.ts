@@ -4,10 +4,10 @@ import { describeLab } from "../../support/lab/for-tests.ts";
 import { runHarness } from "./story-suite.ts";
 
 describeLab("generated bad commits", () => {
-  test("leave a service that works and can restart, and one apply reverts them (G7)", {
+  test("leave a service that works and can restart, and one apply reverts or fixes them (G7)", {
     timeout: 400_000,
   }, async () => {
-    const { status, stdout, stderr } = await runHarness("stories/bad-commits", ["--seed=1", "--count=6"]);
+    const { status, stdout, stderr } = await runHarness("stories/bad-commits", ["--seed=6", "--count=6"]);
     expect(stdout + stderr).toMatch(/^0 of 6 bad commits failed/m);
     expect(status, stdout).toBe(0);
   });

@@ -12,6 +12,15 @@ export interface File {
   /** A certificate matches the key with the same version. */
   version: number;
   defect?: "typo" | "unhealthy";
+  /** Set if the content is an edit of a file that the host already has. The `name` then distinguishes the edit. */
+  readonly edit?: "line" | "block";
+}
+
+/** One step whose entries or parts are the members. */
+export interface Bundle {
+  readonly kind: "tree" | "fragments";
+  readonly name: string;
+  members: File[];
 }
 
 /** A step that fails, or during which the user presses Ctrl-C. */
@@ -40,7 +49,7 @@ export interface Service {
   defect?: "typo" | "unhealthy";
 }
 
-export type Member = File | Obstacle | Module | Service;
+export type Member = File | Obstacle | Bundle | Module | Service;
 
 /** The members of the circuit, in order. */
 export type Deployment = Member[];
@@ -56,7 +65,7 @@ export const listModules = (deployment: Deployment): readonly Module[] =>
 
 export const listFiles = (deployment: Deployment): readonly File[] =>
   deployment
-    .flatMap((member): Member[] => (member.kind === "module" ? member.members : [member]))
+    .flatMap((member): Member[] => ("members" in member ? member.members : [member]))
     .filter((member) => member.kind === "file");
 
 /** Returns the body of each page by its name, without regard to defects. */

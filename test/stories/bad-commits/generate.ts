@@ -1,6 +1,7 @@
 /** @module Generates bad commits. They depend only on the seed, and not on the engine or on any result. */
 import { createRandom, type Random } from "../edits/random.ts";
 import {
+  type Bundle,
   type Deployment,
   type File,
   findService,
@@ -16,6 +17,8 @@ export interface Commit {
   readonly description: string;
   readonly before: Deployment;
   readonly after: Deployment;
+  /** The commit without its bad edit, if the user fixes the commit instead of reverting it. */
+  readonly fixed?: Deployment | undefined;
   /** Whether the user presses Ctrl-C during the `pause` step, or as soon as the health check has failed once. */
   readonly isInterrupted: boolean;
 }
@@ -46,6 +49,19 @@ function generateDeployment(random: Random): Deployment {
             members: files,
           },
         ];
+  let hasTree = false;
+  const vary = (files: File[], mayHaveHandler: boolean): Member[] => {
+    const form = random.pick(["file", "line", "block", "fragments", "tree", "tree"] as const)!;
+    if (files[0]!.role === "certificate" || form === "file" || (form === "tree" && hasTree))
+      return place(files, mayHaveHandler);
+    if (form === "line" || form === "block")
+      return place(
+        files.map((file) => ({ ...file, edit: form })),
+        mayHaveHandler,
+      );
+    hasTree ||= form === "tree";
+    return [{ kind: form, name: random.name(form), members: files }];
+  };
   const groups = [
     [createFile("library")],
     [createFile("page", "a")],
@@ -54,7 +70,7 @@ function generateDeployment(random: Random): Deployment {
   const early = groups.splice(0, random.below(groups.length + 1));
   early.splice(random.below(early.length + 1), 0, [createFile("certificate"), createFile("key")]);
   return [
-    ...early.flatMap((files) => place(files, false)),
+    ...early.flatMap((files) => vary(files, false)),
     {
       kind: "service",
       name,
@@ -62,22 +78,29 @@ function generateDeployment(random: Random): Deployment {
       hasCheck: name === "nginx" || random.chance(50),
       version: 1,
     },
-    ...groups.flatMap((files) => place(files, true)),
+    ...groups.flatMap((files) => vary(files, true)),
   ];
 }
 
 const selectFiles = (deployment: Deployment, ...roles: readonly File["role"][]) =>
   listFiles(deployment).filter(({ role }) => roles.includes(role));
 
-const findModule = (deployment: Deployment, member: File | Obstacle): Module | undefined =>
-  listModules(deployment).find(({ members }) => members.includes(member));
+const findParent = (deployment: Deployment, member: File | Obstacle): Module | Bundle | undefined =>
+  deployment.filter((one) => "members" in one).find(({ members }) => members.some((one) => one === member));
 
-function describePlace(deployment: Deployment, member: File | Obstacle): string {
-  const module = findModule(deployment, member);
-  return module ? `(module with ${module.hasHandler ? "handler" : "notify"})` : "(inline)";
+function hasOwnHandler(deployment: Deployment, member: File | Obstacle): boolean {
+  const parent = findParent(deployment, member);
+  return parent?.kind === "module" && parent.hasHandler;
 }
 
-const describeFile = (deployment: Deployment, file: File) => `${file.id} ${describePlace(deployment, file)}`;
+function describePlace(deployment: Deployment, member: File | Obstacle): string {
+  const parent = findParent(deployment, member);
+  if (parent?.kind !== "module") return `(${parent?.kind ?? "inline"})`;
+  return `(module with ${parent.hasHandler ? "handler" : "notify"})`;
+}
+
+const describeFile = (deployment: Deployment, file: File) =>
+  `${file.edit ? `${file.edit} ` : ""}${file.id} ${describePlace(deployment, file)}`;
 
 /** Inserts a step at any position, and describes the place. */
 function insert(random: Random, deployment: Deployment, member: File | Obstacle): string {
@@ -87,13 +110,13 @@ function insert(random: Random, deployment: Deployment, member: File | Obstacle)
   return describePlace(deployment, member);
 }
 
-/** Removes a file, and its module if that has no other step. */
+/** Removes a file, and its module or bundle if that has no other member. */
 function remove(deployment: Deployment, file: File): string {
-  const module = findModule(deployment, file);
+  const parent = findParent(deployment, file);
   const description = describeFile(deployment, file);
-  if (module === undefined || module.members.length === 1)
-    deployment.splice(deployment.indexOf(module ?? file), 1);
-  else module.members.splice(module.members.indexOf(file), 1);
+  if (parent === undefined || parent.members.length === 1)
+    deployment.splice(deployment.indexOf(parent ?? file), 1);
+  else parent.members.splice(parent.members.indexOf(file), 1);
   return description;
 }
 
@@ -145,7 +168,7 @@ function damage(
 /** Lists the pages whose handler requests them. The handler of the `nginx` module only checks ports. */
 const listVerifiedPages = (deployment: Deployment) =>
   selectFiles(deployment, "page").filter(
-    (file) => findService(deployment).name === "shop" || findModule(deployment, file)?.hasHandler,
+    (file) => findService(deployment).name === "shop" || hasOwnHandler(deployment, file),
   );
 
 const badEdits = {
@@ -180,11 +203,13 @@ export function generateCommits(count: number, seed: number): readonly Commit[] 
     const goodCount =
       name === "failing step" || name === "Ctrl-C" ? 1 + random.below(2) : random.pick([0, 1, 1, 2, 2])!;
     const good = Array.from({ length: goodCount }, () => random.pick(goodEdits)!(random, after));
+    const fixed = good.some(Boolean) && random.chance(50) ? structuredClone(after) : undefined;
     const edits = [`${name} ${badEdit(random, after)}`, ...good.filter((edit) => edit !== undefined)];
     return {
-      description: `${findService(before).name}: ${edits.join(", ")}`,
+      description: `${findService(before).name}: ${edits.join(", ")}, then ${fixed ? "fix" : "revert"}`,
       before,
       after,
+      fixed,
       isInterrupted: name === "Ctrl-C",
     };
   });

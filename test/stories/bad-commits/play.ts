@@ -1,4 +1,4 @@
-/** @module Applies a bad commit to a working service, reverts it, and judges the host after both applies. */
+/** @module Applies a bad commit to a working service, reverts or fixes it, and judges the host after both applies. */
 import { setTimeout } from "node:timers/promises";
 import type { Engine } from "../edits/engines.ts";
 import { openWorkspace } from "../edits/workspace.ts";
@@ -16,10 +16,10 @@ export const verdicts = [
   "down",
   "cannot restart",
   "down after restart",
-  "failed revert",
-  "wrong files",
+  "failed repair",
   "wrong pages",
   "non-empty next plan",
+  "wrong files",
   "announced lost handler",
   "ok",
 ] as const;
@@ -36,7 +36,7 @@ const summarize = ({ status, output }: Awaited<ReturnType<Engine["run"]>>): stri
 
 /** Plays a commit on a clean host. The findings are in the order of the checks, and empty if the commit passes. */
 export async function playCommit(
-  { before, after, isInterrupted }: Commit,
+  { before, after, fixed, isInterrupted }: Commit,
   stage: Stage,
   engine: Engine,
 ): Promise<{ readonly findings: readonly Finding[]; readonly transcript: string }> {
@@ -85,6 +85,15 @@ export async function playCommit(
     }
   }
 
+  async function applyToFreshHost(deployment: Deployment) {
+    await stage.enter(badCommitsTheme);
+    const fresh = openWorkspace(engine);
+    fresh.write(renderFiles(deployment, await readTlsFiles(host), stage));
+    const result = await fresh.run(["apply", "-auto-approve"]);
+    if (result.status !== 0) report("failed setup", `on a fresh host: ${summarize(result)}`);
+    return stage.snapshot();
+  }
+
   const setup = await apply("first apply", before);
   if (setup.status === 0) await checkPages("failed setup", before);
   else report("failed setup", summarize(setup));
@@ -105,12 +114,14 @@ export async function playCommit(
   if (failure === undefined) await checkPages("down after restart", before, after);
   else report("cannot restart", failure);
 
-  const revert = await apply("revert", before);
-  if (revert.status !== 0) report("failed revert", summarize(revert));
-  const differences = await compareSnapshots(stage.inspector, oldFiles, await stage.snapshot());
-  if (differences.length > 0) report("wrong files", differences.map(({ key }) => key).join(", "));
-  await checkPages("wrong pages", before);
+  const repair = await apply(fixed ? "fix" : "revert", fixed ?? before);
+  if (repair.status !== 0) report("failed repair", summarize(repair));
+  const newFiles = await stage.snapshot();
+  await checkPages("wrong pages", fixed ?? before);
   const plan = await workspace.run(["plan", "-detailed-exitcode"]);
   if (plan.status !== 0) report("non-empty next plan", summarize(plan));
+  const expected = fixed ? await applyToFreshHost(fixed) : oldFiles;
+  const differences = await compareSnapshots(stage.inspector, expected, newFiles);
+  if (differences.length > 0) report("wrong files", differences.map(({ key }) => key).join(", "));
   return finish();
 }

@@ -13,7 +13,7 @@ function renderContent({ role, id, version, defect }: File, service: Service["na
   const body = `${id}-${defect === "unhealthy" ? "error" : version}`;
   const typo = defect === "typo" ? "retrun 200;\n" : "";
   if (service === "shop")
-    return `${role === "library" ? `provides=true # ${body}` : `page ${body}`}\n${id === "a" ? "needs=true\n" : ""}${typo}`;
+    return `${role === "library" ? `provides=true; : ${body}` : `page ${body}`}\n${id === "a" ? "needs=true\n" : ""}${typo}`;
   if (role === "library") return `map $host $library { default ${body}; }\n${typo}`;
   const header = id === "a" ? " add_header Library $library;" : "";
   return `server { listen 80; listen [::]:80; server_name ${id}.localhost;${header} return 200 ${body}; }\n${typo}`;
@@ -57,6 +57,7 @@ export function renderFiles(
 ): Readonly<Record<string, string>> {
   const files: Record<string, string> = {};
   const service = findService(deployment);
+  const directory = `/etc/${service.name}/conf.d`;
   const action = service.name === "nginx" ? "reload" : "restart";
   const localHandler = `handler.${action}`;
   const mainHandler = service.isModule ? `module.${service.name}.${localHandler}` : localHandler;
@@ -94,9 +95,32 @@ export function renderFiles(
     return renderBlock('module "shop"', [source, `release = ${version}`]);
   }
 
+  function renderEdit(file: File, kind: "line" | "block", handler: string | undefined): string {
+    const content = renderContent(file, service.name);
+    const line = `${content.trim().replaceAll("\n", service.name === "shop" ? "; " : " ")} # ${file.name}`;
+    const settings = kind === "line" ? { line } : { name: file.name, content };
+    return renderStep(file.step, kind, { path: `${directory}/edited-${file.id}.conf`, ...settings }, handler);
+  }
+
   function renderMember(member: Member, handler: string | undefined): string {
     switch (member.kind) {
+      case "tree":
+        for (const file of member.members)
+          files[`${member.name}/${file.name}.conf`] = renderContent(file, service.name);
+        return renderStep(member.name, "tree", { path: directory, source: member.name }, handler);
+      case "fragments": {
+        const parts = Object.fromEntries(
+          member.members.map((file) => [file.name, renderContent(file, service.name)]),
+        );
+        return renderStep(
+          member.name,
+          "fragments",
+          { path: `${directory}/${member.name}.conf`, parts },
+          handler,
+        );
+      }
       case "file": {
+        if (member.edit) return renderEdit(member, member.edit, handler);
         const pem = tlsFiles[`${member.role}-${member.version}`];
         const settings = {
           path: `/etc/${service.name}/${pem ? `${member.name}.pem` : `conf.d/${member.name}.conf`}`,

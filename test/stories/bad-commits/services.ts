@@ -41,6 +41,7 @@ export const badCommitsTheme: Theme = {
   templates: [],
   manualChanges: [],
   prepare: `mkdir -p /etc/shop/conf.d
+for id in library a b c; do echo "# Edited by steps" | tee /etc/shop/conf.d/edited-$id.conf >/etc/nginx/conf.d/edited-$id.conf; done
 cat >/usr/local/bin/shop <<'END'\n${shop}END
 chmod 755 /usr/local/bin/shop
 for version in ${tlsVersions.join(" ")}; do

@@ -9,6 +9,7 @@
 #   ENTRY.path          The path. It is written last, so an entry without it is incomplete.
 # A restore leaves only ENTRY.restored, which holds the path, and ENTRY.before.
 # Each step has a marker named STATE.STEP.FROM.TO, which lists its entries. restore-markers.ts describes the name.
+# The removal of an edit also has the file STEP.removal, from which Conn3x can repeat it.
 # These files describe the whole directory:
 #   started  The actions that may have run since the service was last known to be healthy: "restart" or "reload".
 #   kept     Exists if the old versions may no longer suit the host.
@@ -68,6 +69,14 @@ c3x_find_marker() {
   done
 }
 
+# c3x_find_removal MARKER
+# Sets $c3x_removal to the path of a marker's STEP.removal. Fails if there is none.
+c3x_find_removal() {
+  c3x_removal=${1%.*.*}
+  c3x_removal=${1%/*}/${c3x_removal##*.}.removal
+  [ -e "$c3x_removal" ]
+}
+
 # c3x_is_own MARKER
 # Succeeds if a marker belongs to the current configuration, or has no revision that could identify it.
 c3x_is_own() {
@@ -76,11 +85,10 @@ c3x_is_own() {
   case " $c3x_owned passed " in *" $1 "* | *" ${2%.*} "* | *" ${2#*.} "*) ;; *) [ "$2" = none.gone ] ;; esac
 }
 
-# c3x_list_own_entries TO
-# Prints the entries of the current configuration's markers whose TO matches a pattern.
+# c3x_list_own_entries
+# Prints the entries of the current configuration's markers.
 c3x_list_own_entries() {
-  # shellcheck disable=SC2231 # The argument is a pattern.
-  for c3x_marker in "$c3x_store"/*.*.*.$1; do [ ! -f "$c3x_marker" ] || ! c3x_is_own "$c3x_marker" || cat "$c3x_marker"; done
+  for c3x_marker in "$c3x_store"/*.*.*.*; do [ ! -f "$c3x_marker" ] || ! c3x_is_own "$c3x_marker" || cat "$c3x_marker"; done
 }
 
 # c3x_has_entry MARKER SUFFIX
@@ -92,11 +100,11 @@ c3x_has_entry() {
 
 # c3x_save_files STEP FROM MODE [ENTRY PATH]...
 # Saves the files that a step is about to change, unless an older version is saved already. MODE is "write", "remove", or
-# "edit" if the step keeps the rest of a file, which may then include someone else's change.
+# "edit" or "remove-edit" if the step keeps the rest of a file, which may then include someone else's change.
 c3x_save_files() {
-  c3x_own=$c3x_store/saved.$1.$2.none c3x_save_mode=$3
+  c3x_own=$c3x_store/saved.$1.$2.none c3x_save_mode=${3#remove-}
   if c3x_find_marker "$1"; then c3x_own=$c3x_store/saved.${c3x_marker#"$c3x_store"/*.}; else c3x_marker=; fi
-  [ "$3" != remove ] || c3x_own=${c3x_own%.*}.gone
+  [ "${3%-edit}" != remove ] || c3x_own=${c3x_own%.*}.gone
   [ "${c3x_marker:-$c3x_own}" = "$c3x_own" ] || mv -f "$c3x_marker" "$c3x_own" || return
   shift 3
   while [ $# -gt 0 ]; do
@@ -162,14 +170,16 @@ c3x_finish_step() {
     c3x_entry=$c3x_store/$c3x_entry
     if c3x_read_entry "$c3x_entry.restored"; then
       [ "${2-}" != reverted ] || c3x_is_fingerprint "$c3x_entry.before" || set -- "$1" saved "$3" "$4"
-    elif [ ! -e "$c3x_entry.after" ] && c3x_read_entry "$c3x_entry.path"; then
+    elif [ -e "$c3x_entry.after" ]; then
+      [ "${2-}" != reverted ] || set -- "$1" saved "$3" "$4"
+    elif c3x_read_entry "$c3x_entry.path"; then
       # The copy of an unchanged file would be out of date if someone else edited the file before the next attempt.
       if c3x_is_fingerprint "$c3x_entry.before"; then rm -f "$c3x_entry.path" "$c3x_entry" "$c3x_entry".*
       else echo "$c3x_now" >"$c3x_entry.after" || return; fi
     fi
   done <"$c3x_marker"
   if [ $# = 1 ]; then
-    c3x_has_entry "$c3x_marker" before || { rm -f "$c3x_marker" && rmdir "$c3x_store" "${c3x_store%/*}" 2>/dev/null; }
+    c3x_has_entry "$c3x_marker" before || { rm -f "$c3x_marker" "$c3x_store/$1.removal" && rmdir "$c3x_store" "${c3x_store%/*}" 2>/dev/null; }
     return 0
   fi
   case $2:${c3x_marker##*/} in reverted:saved.*) set -- "$1" saved "$3" "$4" ;; reverted:*) echo reverted ;; esac
@@ -187,7 +197,7 @@ c3x_has_copy() { [ -e "$1.saved" ] && { [ -e "$1" ] || [ -L "$1" ] || [ ! -e "$1
 # deleted it), "deleted", "foreign" (someone else has changed it), "moved" (its directory has been replaced) or "failed", a
 # space and the path. It prints "private" if an old version is not world-readable, and "started" with each started action.
 c3x_restore_files() {
-  for c3x_entry in $(c3x_list_own_entries '*'); do
+  for c3x_entry in $(c3x_list_own_entries); do
     c3x_entry=$c3x_store/$c3x_entry c3x_outcome=restored
     c3x_read_entry "$c3x_entry.path" || continue
     if c3x_is_fingerprint "$c3x_entry.before"; then
@@ -216,7 +226,7 @@ c3x_restore_files() {
 # c3x_print_changed
 # Prints "changed" and the path of each saved file.
 c3x_print_changed() {
-  for c3x_entry in $(c3x_list_own_entries '*'); do
+  for c3x_entry in $(c3x_list_own_entries); do
     ! c3x_read_entry "$c3x_store/$c3x_entry.path" || printf 'changed %s\n' "$c3x_path"
   done
 }
@@ -229,13 +239,21 @@ c3x_reload_units() {
 
 # c3x_print_returned
 # Prints "returned" or "changed" and the path of each file that a restore has brought back after its removal, and
-# "directory" and the path of each directory that was created for such a file.
+# "directory" and the path of each directory that was created for such a file. It prints "edit" and the record of each
+# edit that has returned.
 c3x_print_returned() {
-  for c3x_entry in $(c3x_list_own_entries gone); do
-    c3x_entry=$c3x_store/$c3x_entry c3x_now=missing
-    { ! c3x_is_fingerprint "$c3x_entry.before" && c3x_read_entry "$c3x_entry.restored" && [ "$c3x_now" != missing ]; } || continue
-    if c3x_is_fingerprint "$c3x_entry.before"; then c3x_outcome=returned; else c3x_outcome=changed; fi
-    printf '%s %s\n' "$c3x_outcome" "$c3x_path"
+  for c3x_marker in "$c3x_store"/*.*.*.gone; do
+    { [ -f "$c3x_marker" ] && c3x_is_own "$c3x_marker"; } || continue
+    if c3x_find_removal "$c3x_marker"; then
+      case ${c3x_marker##*/} in restored.*) sed 's/^/edit /' "$c3x_removal" ;; esac
+      continue
+    fi
+    while read -r c3x_entry; do
+      c3x_entry=$c3x_store/$c3x_entry c3x_now=missing
+      { ! c3x_is_fingerprint "$c3x_entry.before" && c3x_read_entry "$c3x_entry.restored" && [ "$c3x_now" != missing ]; } || continue
+      if c3x_is_fingerprint "$c3x_entry.before"; then c3x_outcome=returned; else c3x_outcome=changed; fi
+      printf '%s %s\n' "$c3x_outcome" "$c3x_path"
+    done <"$c3x_marker"
   done
   [ ! -e "$c3x_store/created" ] || sed 's/^[^ ]*/directory/' "$c3x_store/created"
 }
@@ -268,6 +286,7 @@ c3x_hand_over() (
     { [ -f "$c3x_old" ] && c3x_is_own "$c3x_old"; } || continue
     case $c3x_old in *.gone) c3x_x="remove" ;; *) c3x_x="write" ;; esac
     c3x_open_store "$1" y && c3x_save_files "${c3x_step%%.*}" passed "$c3x_x" && cat "$c3x_old" >>"$c3x_own" || exit
+    ! c3x_find_removal "$c3x_old" || mv -f "$c3x_removal" "$c3x_store" || exit
     while read -r c3x_entry; do
       if [ ! -e "$c3x_source/$c3x_entry.after" ]; then :
       elif [ -e "$c3x_store/$c3x_entry.path" ]; then mv -f "$c3x_source/$c3x_entry.after" "$c3x_store"
@@ -284,8 +303,8 @@ c3x_discard_store() {
   for c3x_marker in "$c3x_store"/*.*.*.*; do
     { [ -f "$c3x_marker" ] && ! c3x_is_own "$c3x_marker"; } || continue
     case $c3x_marker in *.gone) ;; *) c3x_has_entry "$c3x_marker" path || continue ;; esac
-    for c3x_entry in $(c3x_list_own_entries '*'); do rm -f "$c3x_store/$c3x_entry.path" "$c3x_store/$c3x_entry"*; done
-    for c3x_x in "$c3x_store"/*.*.*.*; do ! c3x_is_own "$c3x_x" || rm -f "$c3x_x"; done
+    for c3x_entry in $(c3x_list_own_entries); do rm -f "$c3x_store/$c3x_entry.path" "$c3x_store/$c3x_entry"*; done
+    for c3x_x in "$c3x_store"/*.*.*.*; do ! c3x_is_own "$c3x_x" || { c3x_find_removal "$c3x_x"; rm -f "$c3x_x" "$c3x_removal"; }; done
     return 0
   done
   rm -f "$c3x_store"/*.path && rm -rf "$c3x_store" && { rmdir "${c3x_store%/*}" 2>/dev/null || :; }
@@ -305,7 +324,7 @@ c3x_print_edited() {
 c3x_mark_restored() {
   for c3x_marker in "$c3x_store"/*.*.*.*; do
     grep -qsx "$1" "$c3x_marker" || continue
-    case $c3x_marker in *.gone) c3x_outcome=returned ;; esac
+    case $c3x_marker in *.gone) c3x_find_removal "$c3x_marker" || c3x_outcome=returned ;; esac
     case ${c3x_marker##*/} in saved.*) mv -f "$c3x_marker" "$c3x_store/restored.${c3x_marker#"$c3x_store"/saved.}" || return ;; esac
   done
 }

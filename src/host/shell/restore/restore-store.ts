@@ -35,15 +35,17 @@ export interface SavingStep {
   readonly step: string;
   /** See `RestoreMarker.from`. */
   readonly from: string;
-  /** Whether the step writes whole files, changes only a part of each, or deletes them because it is removed. */
-  readonly mode: "write" | "edit" | "remove";
+  /** Whether the step writes whole files or only a part of each, or removes one of these for good. */
+  readonly mode: "write" | "edit" | "remove" | "remove-edit";
+  /** One line from which the removal of an edit can be repeated. A delivering step has none, and keeps that of the edit. */
+  readonly record?: string;
   readonly paths: readonly string[];
 }
 
-export const saveFiles = (stores: Stores, { step, from, mode, paths }: SavingStep): Script =>
+export const saveFiles = (stores: Stores, { step, from, mode, paths, record = "" }: SavingStep): Script =>
   inStores(
     stores,
-    script`c3x_save_files ${step} ${from} ${mode} ${paths.flatMap((path) => [computeShortHash(path), path])}`,
+    script`${mode === "remove-edit" ? script`echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal && ` : []}c3x_save_files ${step} ${from} ${mode} ${paths.flatMap((path) => [computeShortHash(path), path])}`,
     true,
   );
 

@@ -259,6 +259,7 @@ function removeEntries(tree: PlannedTreeSettings, names: readonly string[]): rea
       purpose: `remove copied files from ${getRootPath(tree)}`,
       dedicatedChannel: true,
       changedPaths: names.map((name) => `${getRootPath(tree)}/${name}`),
+      releasesPaths: true,
     },
   ];
 }
