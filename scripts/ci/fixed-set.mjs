@@ -22,6 +22,7 @@ export const fixedSet = findTestFiles([
   "test/integration/kinds/directory-purge",
   "test/integration/shell/remove-tree",
   "test/e2e/engines/lifecycle",
+  "test/e2e/faults/lost-connection",
   "test/e2e/kinds/shared-homes",
   "test/e2e/kinds/tree-removal",
   "test/e2e/removal/modified-content",

@@ -318,7 +318,7 @@ export interface ApplyResponse {
   readonly idle?: IdleReason | undefined;
   /** Why a handler was not needed, unless it is the obstacle that the plan has found. The clause can follow "because". */
   readonly skipReason?: string;
-  /** Whether a failed create may have brought the object up to date or must be resumed, although it returns no object. */
+  /** Whether a failed step may have finished or must be resumed. It returns no new object, and its journal entry must stay. */
   readonly mayBeComplete?: true;
   /** Whether a step has failed before it could change anything, for example in `validate`. */
   readonly isHostUntouched?: boolean;

@@ -46,6 +46,8 @@ export interface FixtureRunOptions {
   readonly before?: string;
   /** Additional settings for the circuit's `ssh` block. */
   readonly ssh?: string;
+  /** The port of a proxy in front of the host. */
+  readonly port?: number;
   readonly mode?: Plan["mode"];
   /** The part of the circuit that the run selects. Default: all of it. */
   readonly selection?: RunFilterOptions;
@@ -168,11 +170,11 @@ const circuitText = (
   host: DemoHost,
   directory: string,
   circuit: string,
-  { before = "", ssh = "", key = "key" }: FixtureRunOptions,
+  { before = "", ssh = "", key = "key", port = host.port }: FixtureRunOptions,
 ): string => `${before}
 circuit "web" {
   hosts = {
-    h1 = { address = "${host.address}", port = ${host.port}, host_key = "${host.hostKey}" }
+    h1 = { address = "${host.address}", port = ${port}, host_key = "${host.hostKey}" }
   }
   ssh {
     user             = "${host.user}"

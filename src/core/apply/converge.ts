@@ -23,7 +23,6 @@ import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/igno
 import { assertAdoptable, assertPlannedRecipient, plansAdoption } from "../adoption/verify-adopted-object.ts";
 import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
-import { mayStillBeRunning } from "../operations/partial-failure.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { getUpdateOwnership, isWrittenByAnother, leavesPriorObject } from "../ownership/get-ownership.ts";
 import { getHostRecord } from "../ownership/step-scope.ts";
@@ -141,11 +140,8 @@ const getFileWrites = (
  * Checks whether a failed step may have performed all its operations, so that the next plan would find nothing to do.
  * A plan makes no such forecast for a command or a plug-in program.
  */
-export async function mayHaveConverged(work: DecodedStep, error: unknown): Promise<boolean> {
+export async function mayHaveConverged(work: DecodedStep, found: ReadResult<unknown>): Promise<boolean> {
   if (work.kind.program !== undefined || !isObservable(work.kind.schema)) return false;
-  if (mayStillBeRunning(error)) return true;
-  const found = await readAfterApply(work, work.desired).catch(() => undefined);
-  if (found === undefined) return true;
   return decideOperations(work, found).then(
     ({ operations }) => operations.length === 0,
     () => false,

@@ -1,7 +1,15 @@
 import { expect, test } from "vitest";
 import { decideFailureOutcome, type FailedStep, type FailureOutcome } from "./failure-outcome.ts";
 
-const usual = { hasEffect: true, resumes: false, hasIgnored: false, isKept: false, hasJournal: true };
+const usual = {
+  hasEffect: true,
+  isUnknown: false,
+  isObservable: true,
+  resumes: false,
+  hasIgnored: false,
+  isKept: false,
+  hasJournal: true,
+};
 
 test.each<[FailedStep["attempt"], Partial<FailedStep>, FailureOutcome]>([
   ["update", { hasEffect: false }, "unchanged"],
@@ -9,6 +17,11 @@ test.each<[FailedStep["attempt"], Partial<FailedStep>, FailureOutcome]>([
   ["create", { hasEffect: false, resumes: true }, "unchanged"],
   ["update", { resumes: true, hasIgnored: true }, "unsettled"],
   ["adopt", { hasJournal: false }, "resumable"],
+  ["create", { isUnknown: true, hasEffect: false }, "unchanged"],
+  ["create", { isUnknown: true, hasJournal: false }, "resumable"],
+  ["update", { isUnknown: true }, "resumable"],
+  ["enable", { isUnknown: true }, "partial"],
+  ["enable", { isUnknown: true, isObservable: false }, "resumable"],
   ["create", {}, "partial"],
   ["create", { isKept: true }, "partial"],
   ["enable", {}, "partial"],

@@ -5,7 +5,7 @@ export type FailureOutcome =
   | "unchanged"
   /** The prior object stays, and the next apply notifies the handlers even if it finds the host up to date. */
   | "unsettled"
-  /** No object is stored, and the next apply continues the create like an interrupted one. */
+  /** No new object is stored, and the next apply reads the host and continues as it would after a kill. */
   | "resumable"
   /** The incomplete object is stored, so that it can be replaced or destroyed. */
   | "partial"
@@ -20,6 +20,10 @@ export interface FailedStep {
   readonly attempt: "update" | "adopt" | "create" | "enable" | "move";
   /** Whether the attempt may have left something on the host that the next apply must account for. */
   readonly hasEffect: boolean;
+  /** Whether the result is unknown, because the connection was lost or the object cannot be read again. */
+  readonly isUnknown: boolean;
+  /** Whether the kind has an object that can be read, unlike a command. */
+  readonly isObservable: boolean;
   /** See `resumesFailedCreate`. */
   readonly resumes: boolean;
   /** Whether the step has ignored settings, which only the creation of its object writes (rule D2). */
@@ -33,6 +37,11 @@ export interface FailedStep {
 /** The first matching row applies. */
 const decisionTable: readonly (readonly [Partial<FailedStep>, FailureOutcome])[] = [
   [{ hasEffect: false }, "unchanged"],
+  // The step may have finished, so a replacement could delete an object that is already in use.
+  [{ isUnknown: true, attempt: "create" }, "resumable"],
+  [{ isUnknown: true, attempt: "update" }, "resumable"],
+  // An existing instance is never tainted, and the next refresh reads its object. A command would count as done.
+  [{ isUnknown: true, isObservable: false }, "resumable"],
   [{ attempt: "update" }, "unsettled"],
   // A stored object would be tainted, and an object that Conn3x did not create must not be replaced.
   [{ attempt: "adopt" }, "resumable"],

@@ -1,18 +1,22 @@
-import { HostError } from "../../host/ssh/index.ts";
+import { HostError, UnresponsiveHostError } from "../../host/ssh/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { assignRevision } from "../../revision/revision.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { isObservable } from "../../values/schema/schema.ts";
 import { isNull, nullValue, objectValue } from "../../values/value.ts";
 import { resumesFailedCreate } from "../guards/kind-safeguards.ts";
+import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import {
   applyDiagnostic,
   hasTouchedHost,
   hasUnfinishedRun,
   mayStillBeRunning,
+  needsReadAfterFailure,
 } from "../operations/partial-failure.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
+import { toDiagnostic } from "../provider-context.ts";
 import { countsAsExisting } from "../read/step-facts.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
 import { createdObject, encodePrivate } from "../stored/private-data.ts";
@@ -43,40 +47,49 @@ export async function buildStepFailure(work: DecodedStep, error: unknown): Promi
   return { ...response, private: updatePrivate(kind.schema, response.private, { changeRecords }) };
 }
 
-/** Determines what the step attempted and left behind. Only a create that has touched the host reads it again. */
+/** Determines what the step attempted and left behind. It reads the object again if the error does not show that. */
 async function inspectFailure(work: DecodedStep, error: unknown): Promise<FailedStep> {
   const { context, kind, request, progress } = work;
   const step: FailedStep = {
-    attempt: isNull(request.prior)
-      ? "create"
-      : work.isCreate
-        ? "enable"
-        : isStarted(work) && work.recreate
-          ? "move"
-          : "update",
+    attempt: getAttempt(work),
     hasEffect: hasTouchedHost(kind, error, progress),
+    isUnknown: isConnectionFailure(toDiagnostic(error)) || error instanceof UnresponsiveHostError,
+    isObservable: isObservable(kind.schema),
     resumes: resumesFailedCreate(kind),
     hasIgnored: listIgnored(request).size > 0,
     isKept: false,
     hasJournal: context.engine === "embedded",
   };
-  if (step.attempt === "update")
-    return { ...step, hasEffect: step.hasEffect || hasUnfinishedRun(kind, progress) };
-  if (!step.hasEffect) return step;
+  if (step.attempt === "update" && (step.hasEffect || hasUnfinishedRun(kind, progress)))
+    return { ...step, hasEffect: true };
+  if (!step.hasEffect && (step.isUnknown || !needsReadAfterFailure(kind, progress))) return step;
   const data = buildPrivateData(work);
-  // If operations remain on an adopted object, the next plan finds them and notifies the handlers anyway.
-  if (!createdObject(data))
+  const attempt = step.attempt === "update" || createdObject(data) ? step.attempt : "adopt";
+  const found = step.isUnknown ? undefined : await readAfterApply(work, work.desired).catch(() => undefined);
+  if (found === undefined) return { ...step, attempt, hasEffect: true, isUnknown: true };
+  // If operations remain on an existing object, the next plan finds them and notifies the handlers anyway.
+  if (attempt === "update" || attempt === "adopt")
     return {
       ...step,
-      attempt: "adopt",
-      hasEffect: isStarted(work) && (await mayHaveConverged(work, error)),
+      attempt,
+      hasEffect: isStarted(work) && (mayStillBeRunning(error) || (await mayHaveConverged(work, found))),
     };
   const keeps = getKeepReason(kind, work.desired, data);
+  // A tree exists as soon as the step has created its directory, even if the upload wrote no file.
+  const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";
   return {
     ...step,
-    hasEffect: mayStillBeRunning(error) || (await mayExistOnHost(work)),
+    hasEffect:
+      mayStillBeRunning(error) ||
+      countsAsExisting(kind, found, work.desired, step.hasEffect && hasCreatedPath),
     isKept: keeps !== undefined && keeps !== "no_object",
   };
+}
+
+function getAttempt(work: DecodedStep): FailedStep["attempt"] {
+  if (isNull(work.request.prior)) return "create";
+  if (work.isCreate) return "enable";
+  return isStarted(work) && work.recreate ? "move" : "update";
 }
 
 function recordOutcome(work: DecodedStep, outcome: FailureOutcome, failure: ApplyResponse): ApplyResponse {
@@ -86,7 +99,10 @@ function recordOutcome(work: DecodedStep, outcome: FailureOutcome, failure: Appl
     case "unsettled":
       return partialUpdateResponse(work, failure);
     case "resumable":
-      return { ...failure, mayBeComplete: true };
+      return {
+        ...(isNull(work.request.prior) ? failure : partialUpdateResponse(work, failure)),
+        mayBeComplete: true,
+      };
     case "partial":
       return partialCreateResponse(work, failure);
     case "partial_without_ignored":
@@ -111,7 +127,8 @@ function withIgnoredAdvice(failure: ApplyResponse, ignored: ReadonlySet<string>)
  * the next apply notifies handlers, even if the host is up to date by then.
  */
 function partialUpdateResponse(work: DecodedStep, failure: ApplyResponse): ApplyResponse {
-  const added = isStarted(work) ? listAddedKeys(work, listCreatedKeys(work)) : [];
+  const isInPlace = isStarted(work) && getAttempt(work) === "update";
+  const added = isInPlace ? listAddedKeys(work, listCreatedKeys(work)) : [];
   return { ...failure, private: toUnsettledPrivate(work, added) };
 }
 
@@ -130,18 +147,4 @@ function partialCreateResponse(work: DecodedStep, { diagnostics }: ApplyResponse
   // The mark lets the replacement find this private data, which external engines withhold from a tainted instance.
   const stored = isNull(request.prior) ? { ...data, unsettled: true } : data;
   return { state, private: encodePrivate(kind.schema, stored), diagnostics };
-}
-
-/**
- * Checks whether a failed create has left a file, package or other object on the host. Returns true if the host cannot
- * be queried. A tree exists as soon as the step has created its directory, even if the upload wrote no file.
- */
-async function mayExistOnHost(work: DecodedStep): Promise<boolean> {
-  const { kind, desired } = work;
-  const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";
-  try {
-    return countsAsExisting(kind, await readAfterApply(work, desired), desired, hasCreatedPath);
-  } catch {
-    return true;
-  }
 }

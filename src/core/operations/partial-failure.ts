@@ -16,6 +16,8 @@ export interface OperationProgress {
   done: number;
   /** Whether a command was started, regardless of its outcome. */
   beganCommand?: boolean;
+  /** Whether a script was started, regardless of its outcome. */
+  beganScript?: boolean;
   /** Whether a script with `isCompound` was started, regardless of its outcome. */
   beganCompoundScript?: boolean;
   /** Whether a wait was started, regardless of its outcome. */
@@ -28,6 +30,10 @@ export interface OperationProgress {
  */
 export const hasUnfinishedRun = ({ schema }: StepKind, progress: OperationProgress): boolean =>
   !isObservable(schema) && (progress.beganCommand === true || progress.beganWait === true);
+
+/** Checks whether only a new read can show what a failed script or command has done, such as `useradd` before its error. */
+export const needsReadAfterFailure = ({ schema }: StepKind, progress: OperationProgress): boolean =>
+  isObservable(schema) && (progress.beganScript === true || progress.beganCommand === true);
 
 /**
  * Checks whether a failed step may have changed its host. This is assumed as soon as a compound script or a plug-in's

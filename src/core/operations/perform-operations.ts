@@ -167,6 +167,7 @@ async function performOne(
       );
       const [outcome] = await Promise.allSettled([running]);
       const wasSkipped = outcome.status === "rejected" && outcome.reason instanceof PipelineAbortedError;
+      if (!wasSkipped) progress.beganScript = true;
       if (operation.isCompound && !wasSkipped) progress.beganCompoundScript = true;
       return reportScriptWarnings(session, operation, progress, unwrapSettled(outcome));
     }

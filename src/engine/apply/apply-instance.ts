@@ -182,15 +182,7 @@ export function handleApplyResponse(
     ...checkProviderResult(instance, response),
   ];
   const hasFailed = hasErrors(problems);
-  const hasObject = !isNull(response.state) && isWhollyKnown(response.state);
-  if (hasObject) storeInstance(context, instance, response, plan.marks, hasFailed && !updates);
-  else if (!updates) {
-    // The journal entry is the only record that a create has changed the host, and that its handlers must still run.
-    const mayExist =
-      response.mayBeComplete || instance.resumesCreate || context.shard?.repeated.has(instance);
-    if (!mayExist) context.store.settle(resource, key);
-  } else if (isNull(response.state)) context.store.remove(resource, key);
-  if (deposedKey !== undefined && !hasObject) restoreDeposed(context, instance, deposedKey);
+  storeResponse(context, instanceApply, response, hasFailed);
   if (hasFailed) {
     if (response.isHostUntouched) context.invalidation.withdraw(instance);
     emitEnd("apply_errored");
@@ -228,6 +220,34 @@ export function handleApplyResponse(
       !performedNoOperation(response.idle),
     ...(isSkippedHandler && { as: "update" }),
   });
+}
+
+/** Saves the result of a create or update. A step that may have finished keeps its journal entries, as after a kill (rule X7). */
+function storeResponse(
+  context: ApplyContext,
+  { instance, plan, deposedKey }: InFlightInstanceApply,
+  response: ApplyResponse,
+  hasFailed: boolean,
+): void {
+  const { store } = context;
+  const { decision, resource, key } = instance;
+  const updates = decision.action === "update";
+  const isUnfinished = hasFailed && response.mayBeComplete === true;
+  if (!isNull(response.state) && isWhollyKnown(response.state)) {
+    const begun = store.begun.resources.get(resource)?.instances.get(key);
+    storeInstance(context, instance, response, plan.marks, hasFailed && !updates);
+    if (!(isUnfinished && updates && begun)) return;
+    // Storing the prior object has ended the record of the object with a new ID that the update may have created.
+    const { module, type, name } = splitResourceAddress(resource);
+    store.beginUpdate(resource, key);
+    store.begin(type, name, begun, module);
+  } else if (updates) {
+    if (isNull(response.state)) store.remove(resource, key);
+  } else if (!isUnfinished) {
+    // The journal entry is the only record that a create has changed the host, and that its handlers must still run.
+    if (!instance.resumesCreate && !context.shard?.repeated.has(instance)) store.settle(resource, key);
+    if (deposedKey !== undefined) restoreDeposed(context, instance, deposedKey);
+  }
 }
 
 /**

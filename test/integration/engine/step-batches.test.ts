@@ -253,7 +253,7 @@ test("fails a step whose result cannot be recorded", async () => {
   expect(failed.map(({ address }) => address)).toEqual(['conn3x_file.c__s1["a"]']);
 });
 
-test("records all steps of a transaction if the connection is lost before the result is verified", async () => {
+test("journals all steps of a transaction if the connection is lost before the result is verified", async () => {
   const merging: typeof linkKind = {
     ...linkKind,
     execution: {
@@ -278,10 +278,8 @@ test("records all steps of a transaction if the connection is lost before the re
   });
   expect(onHost("echo *")).toBe("l m\n");
   expect([failed.length, notDone]).toEqual([2, []]);
-  expect(JSON.parse(readFileSync(statePath(), "utf8")).resources).toMatchObject([
-    { name: "c__s0", instances: [{ status: "tainted" }] },
-    { name: "c__s1", instances: [{ status: "tainted" }] },
-  ]);
+  expect(readFileSync(journalPath(statePath()), "utf8")).toMatch(/c__s0.*c__s1/s);
+  expect(existsSync(statePath()) ? readFileSync(statePath(), "utf8") : "").not.toContain("tainted");
 });
 
 test.each([

@@ -12,6 +12,8 @@ export interface FaultProxy {
   thaw(): void;
   /** Closes all connections without an SSH disconnect message. */
   cut(): void;
+  /** Calls a function for each chunk from the host. If it returns true, the chunk is lost and all connections are cut. */
+  cutWhen(test: () => boolean): void;
   close(): Promise<void>;
 }
 
@@ -24,6 +26,7 @@ export async function startFaultProxy(target: number, dropFirst = 0): Promise<Fa
   const pairs = new Set<readonly [Socket, Socket]>();
   let accepted = 0;
   let frozen = false;
+  let isLost = (): boolean => false;
   const server = createServer((near) => {
     accepted++;
     // The drops alternate between a TCP reset and a normal close.
@@ -40,7 +43,7 @@ export async function startFaultProxy(target: number, dropFirst = 0): Promise<Fa
       [near, far],
       [far, near],
     ] as const) {
-      from.on("data", (chunk) => to.write(chunk));
+      from.on("data", (chunk) => (from === far && isLost() ? cut() : to.write(chunk)));
       from.on("close", end);
       from.on("error", end);
       if (frozen) from.pause();
@@ -51,6 +54,7 @@ export async function startFaultProxy(target: number, dropFirst = 0): Promise<Fa
   const each = (act: (socket: Socket) => void): void => {
     for (const pair of pairs) pair.forEach(act);
   };
+  const cut = (): void => each((socket) => socket.destroy());
   return {
     port: (server.address() as AddressInfo).port,
     accepted: () => accepted,
@@ -62,11 +66,14 @@ export async function startFaultProxy(target: number, dropFirst = 0): Promise<Fa
       frozen = false;
       each((socket) => socket.resume());
     },
-    cut: () => each((socket) => socket.destroy()),
+    cut,
+    cutWhen(test) {
+      isLost = test;
+    },
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
-        each((socket) => socket.destroy());
+        cut();
       }),
   };
 }

@@ -1,0 +1,116 @@
+/**
+ * Cuts the connection after each command of a step batch in turn, and puts data into the objects between the applies. The
+ * host must end as it would without the cuts (rule X7). `contract/lost-connection.test.ts` covers the kinds for files.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { publicKey } from "../../contract/public-keys.ts";
+import { findEngines } from "../../engines/engine.ts";
+import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
+import { conn3xJson } from "../conn3x.ts";
+import { renderHostBlocks } from "./interrupted-circuit.ts";
+
+/** Runs the real tool. The first time that it changes an object, it kills its ancestors up to the login's sshd. */
+const cuttingTool = `#!/bin/sh
+"/opt/real/\${0##*/}" "$@" || exit
+for last; do :; done
+case "\${0##*/} $*" in
+  "useradd -D" | apt-get*--simulate* | apt-get*" -s "* | crontab*" -l"*) exit ;;
+  useradd* | groupadd* | systemctl*enable\\ * | apt-get*install* | crontab*) ;;
+  mv* | perl*rename*) case $last in *authorized_keys | *cut[01] | *.conf) ;; *) exit ;; esac ;;
+  *) exit 0 ;;
+esac
+key="\${0##*/} $PWD $last"
+[ "$(id -u)" = 0 ] || exit 0
+grep -qxF -- "$key" /opt/cuts && exit
+echo "$key" >>/opt/cuts
+pid=$$ all=
+until grep -q ^sshd /proc/$pid/comm; do pid=$(sed -n 's/^PPid:\\s*//p' /proc/$pid/status); all="$pid $all"; done
+kill -9 $all`;
+
+const loops = {
+  user: 'name = "cut${each.key}"\nremove_home = true',
+  group: 'name = "cut-team${each.key}"',
+  authorized_key: `user = "cut\${each.key}"\nkey = "${publicKey(1)}"`,
+  sudoers: 'name = "cut${each.key}"\nusers = ["cut${each.key}"]\ncommands = ["/usr/bin/id"]',
+  cron: 'name = "cut${each.key}"\nschedule = "0 3 29 2 *"\ncommand = "true"\ncrontab = "root"',
+  sysctl: 'name = "net.ipv4.tcp_keepalive_${["time", "intvl"][each.key]}"\nvalue = "60"',
+  package: 'name = ["conn3x-lib", "conn3x-demo"][each.key]',
+  systemd_unit: `name = "cut\${each.key}.service"\nenabled = true
+content = "[Service]\\nExecStart=/bin/true\\n[Install]\\nWantedBy=multi-user.target\\n"`,
+};
+
+const renderLoop = ([kind, settings]: readonly [string, string]) => `step "${kind}" {
+for_each = toset(["0", "1"])
+${kind} {\n${settings}\non_remove = "delete"\n}
+notify = [handler.${kind}]
+}
+handler "${kind}" {\ncommand { run = "touch /opt/handled/${kind}" }\n}\n`;
+
+const external = findEngines().map(({ program }) => ({
+  engine: program,
+  kinds: Object.entries(loops).slice(0, 1),
+}));
+
+for (const { engine, kinds } of [{ engine: undefined, kinds: Object.entries(loops) }, ...external]) {
+  describeLab(`an unknown result under ${engine ?? "the embedded engine"}`, () => {
+    const lab = labHosts(1);
+    const must = (script: string) => lab.hosts[0].must(script);
+    function createProject() {
+      const directory = mkdtempSync(join(tmpdir(), "conn3x-lost-"));
+      onTestFinished(() => rmSync(directory, { recursive: true }));
+      return (steps: string) => {
+        const text = `circuit "c" {\n${renderHostBlocks(lab.lab, lab.hosts)}${steps}}\n`;
+        writeFileSync(join(directory, "main.circuit.hcl"), text);
+        return conn3xJson(directory, "apply", "-auto-approve", ...(engine ? [`-engine=${engine}`] : []));
+      };
+    }
+
+    test("an account that useradd adds before it fails is removed with its step", async () => {
+      const apply = createProject();
+      const failed = await apply(
+        'step "u" {\nuser {\nname = "half"\nhome = "/proc/no/x"\non_remove = "delete"\n}\n}\n',
+      );
+      expect([failed.status, await must("grep -c ^half: /etc/passwd; :")], failed.output).toEqual([1, "1\n"]);
+      const removed = await apply("");
+      expect([removed.status, await must("grep -c ^half: /etc/passwd; :")], removed.output).toEqual([
+        0,
+        "0\n",
+      ]);
+    });
+
+    test("lost connections replace nothing, and lose no data and no handler", {
+      timeout: 400_000,
+    }, async () => {
+      await must(`mkdir /opt/real /opt/handled; : >/opt/cuts; cat >/opt/cut <<'END'\n${cuttingTool}\nEND
+for tool in useradd groupadd mv perl systemctl apt-get crontab; do
+  path=$(command -v $tool); cp -p $path /opt/real/; rm $path; install /opt/cut $path
+done`);
+      const apply = createProject();
+      const steps = kinds.map(renderLoop).join("");
+      const listData = "find /home -name data | sort";
+      let [applies, data] = [0, ""];
+      for (;;) {
+        const { status, output, diagnostics } = await apply(steps);
+        const replacements = output.split("\n").filter((line) => /"action":"(replace|delete)"/.test(line));
+        expect(replacements.filter((line) => !line.includes("handler"))).toEqual([]);
+        expect(await must(listData)).toBe(data);
+        if (status === 0) break;
+        expect(
+          diagnostics.map(({ code }) => code),
+          output,
+        ).toContain("connection-lost");
+        expect(++applies).toBeLessThan(30);
+        data = await must(`for home in /home/cut*; do [ ! -d $home ] || touch $home/data; done; ${listData}`);
+      }
+      const names = kinds.map(([kind]) => kind);
+      // An external engine reconnects for the next instance, so one apply can be cut several times.
+      expect(Number(await must("wc -l </opt/cuts"))).toBeGreaterThan(names.length);
+      expect(data).toBe("/home/cut0/data\n/home/cut1/data\n");
+      expect(await must("ls /opt/handled")).toBe(`${names.sort().join("\n")}\n`);
+      expect((await apply(steps)).output).not.toContain('"type":"planned_change"');
+    });
+  });
+}
