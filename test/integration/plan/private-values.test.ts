@@ -86,6 +86,13 @@ test("shows the value of a world-readable file", async () => {
   expect(renderDrift(await circuit.drift(ini("ours")), plainStyle)).toContain("hunter2");
 });
 
+test("reports the expected value, but not the length of a hidden one", async () => {
+  const circuit = await editedByHand(ini("ours"), "pw = @\n");
+  const drift = renderDrift(await circuit.drift(ini("ours")), plainStyle);
+  expect(drift).toContain('value: expected "ours", found another value (not shown');
+  expect(await circuit.shown(ini("ours"))).toContain("- (another value on the host, not shown");
+});
+
 test("hides an imported value", async () => {
   const circuit = createLocalCircuit();
   writeFileSync(circuit.path("f"), "pw = hunter2\n", { mode: 0o600 });

@@ -104,7 +104,7 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
     return [
       expectedLine(
         name,
-        (typeof before?.data !== "string" && formatInlineValue(before)) ||
+        (!isContentPlaceholder(before) && formatInlineValue(before)) ||
           formatContentSize(asString(before) ?? ""),
         `${formatContentSize(asString(after)!)} (${describeHiding(asString(after)!)})`,
       ),

@@ -12,7 +12,8 @@ import { knownAfterApply } from "../value-lines.ts";
 /** Formats the size of a string, such as `120 bytes` or `4 lines`. */
 export function formatContentSize(text: string): string {
   const unfetched = parsePlaceholderSize(text);
-  if (unfetched !== undefined) return unfetched;
+  // A private value without a line break may be a password, and its length would help an attacker to guess it.
+  if (unfetched !== undefined) return /^[1-9].*, 0 lines$/.test(unfetched) ? "another value" : unfetched;
   if (isBinary(text) || !text.includes("\n")) return formatCount(Buffer.byteLength(text), "byte");
   return formatCount(text.split("\n").length - (text.endsWith("\n") ? 1 : 0), "line");
 }
