@@ -6,41 +6,51 @@ import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { selectLines } from "../../host/shell/restore/restore-store.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
+import { fromJson, jsonText, toJson } from "../../values/json/json.ts";
+import { asObject, objectAt, textAt } from "../../values/json/json-tree.ts";
 import { getFields, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
+import { getEffectiveUser } from "../hosts/effective-user.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { decodePrivate, encodePrivate } from "../stored/private-data.ts";
-import { plainObject } from "../terraform-value-conversion.ts";
+import {
+  decodePrivate,
+  decodePrivateField,
+  encodePrivateField,
+  privateToJson,
+} from "../stored/private-data.ts";
 import { getStoreName, listStores, ownsFiles, savesFiles } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { getRestoreName, listGroup, queryReturned } from "./restoring-handlers.ts";
 
-interface RemovedEdit {
-  readonly type: string;
-  /** The stored instance, without its login. */
-  readonly object: PlainObject;
-  /** The private data, in Base64. */
-  readonly data: string;
-  /** The ID of the edit that an update has put in its place. */
-  readonly successor: string | undefined;
-}
-
-/** Returns the record of an edit that a request removes, or replaces with the edit that has the ID `successor`. */
+/**
+ * Returns the record of an edit that a request removes, or replaces with the edit that has the ID `successor`. It has the
+ * instance as the state stores it, without its login.
+ */
 export function encodeRemovedEdit(
   { type, schema }: StepKind,
   { prior, plannedPrivate }: Pick<ApplyRequest, "prior" | "plannedPrivate">,
   successor?: string,
 ): string {
+  const stored = asObject(toJson(prior, schemaType(schema)));
   // An update replaces the old text even if the step had only adopted it.
-  const object = { ...plainObject(prior), ssh: null, ...(successor && { on_remove: "delete" }) };
-  const data = Buffer.from(encodePrivate(schema, decodePrivate(schema, plannedPrivate))).toString("base64");
-  return Buffer.from(JSON.stringify({ type, object, data, successor } satisfies RemovedEdit)).toString(
-    "base64",
-  );
+  const object = { ...stored, ssh: null, ...(successor && { on_remove: "delete" }) };
+  const data = privateToJson(schema, decodePrivate(schema, plannedPrivate));
+  return Buffer.from(jsonText({ type, object, data, successor: successor ?? null })).toString("base64");
+}
+
+/** Returns undefined unless a record describes an edit that a handler can restore. The host may have forged it. */
+function decodeRemovedEdit({ kinds }: ProviderContext, line: string) {
+  const record = decodePrivateField(Buffer.from(line, "base64")) ?? {};
+  const kind = kinds.get(textAt(record, "type") ?? "");
+  if (kind?.role !== "step" || ownsFiles(kind)) return undefined;
+  const result = fromJson(objectAt(record, "object"), schemaType(kind.schema));
+  const id = textAt(record.object, "id");
+  if (!("value" in result) || id === undefined || !savesFiles(kind, result.value)) return undefined;
+  const plannedPrivate = encodePrivateField(objectAt(record, "data"));
+  return { kind, prior: result.value, id, plannedPrivate, successor: textAt(record, "successor") };
 }
 
 /** Returns the edits in the output of {@link queryReturned} that no step manages. */
@@ -48,25 +58,16 @@ export function listReturnedEdits(context: ProviderContext, { session }: Restori
   const { instances } = context.plannedChanges.on(getHostIdentity(session));
   const hasId = (object: Value, id: unknown) =>
     !isNull(object) && !isSkipped(object) && getFields(object)!.get("id")!.data === id;
-  return selectLines(output, "edit")
-    .filter(Boolean)
-    .flatMap((line) => {
-      const { type, object, data, successor }: RemovedEdit = JSON.parse(
-        Buffer.from(line, "base64").toString(),
-      );
-      const kind = context.kinds.get(type);
-      if (kind?.role !== "step" || ownsFiles(kind)) return [];
-      const prior = fromPlain(object, schemaType(kind.schema));
-      // A successor that has survived the refresh finds the old text itself, and keeps its position.
-      const isManaged = instances.some(
+  const edits = selectLines(output, "edit").flatMap((line) => decodeRemovedEdit(context, line) ?? []);
+  // A successor that has survived the refresh finds the old text itself, and keeps its position.
+  return edits.filter(
+    ({ kind, id, successor }) =>
+      !instances.some(
         (one) =>
-          one.kind.type === type &&
-          (hasId(one.planned, object.id) || (one.stage === "planned" && hasId(one.prior, successor))),
-      );
-      return isManaged || !savesFiles(kind, prior)
-        ? []
-        : { kind, prior, id: String(object.id), plannedPrivate: Buffer.from(data, "base64") };
-    });
+          one.kind.type === kind.type &&
+          (hasId(one.planned, id) || (one.stage === "planned" && hasId(one.prior, successor))),
+      ),
+  );
 }
 
 /**
@@ -91,6 +92,8 @@ export async function removeReturnedEdits(
   for (const handler of stores.flatMap((one) =>
     listGroup(context, context.restores.getHandler(session, one)),
   )) {
+    // A user can write to its own store, so nobody else may act on its records.
+    if (getEffectiveUser(handler.session.login) !== getEffectiveUser(session.login)) continue;
     const { store, progress } = handler;
     await context.locks.withLock(`${getHostIdentity(session)} restore ${store}`, async () => {
       if (progress.hasRemovedEdits || progress.outcome) return;
