@@ -70,15 +70,34 @@ for (const { engine, kinds } of [{ engine: undefined, kinds: Object.entries(loop
 
     test("an account that useradd adds before it fails is removed with its step", async () => {
       const apply = createProject();
+      // The step would delete the incomplete account at once.
+      await must("chmod 0 /usr/sbin/userdel");
       const failed = await apply(
         'step "u" {\nuser {\nname = "half"\nhome = "/proc/no/x"\non_remove = "delete"\n}\n}\n',
       );
       expect([failed.status, await must("grep -c ^half: /etc/passwd; :")], failed.output).toEqual([1, "1\n"]);
+      await must("chmod 755 /usr/sbin/userdel");
       const removed = await apply("");
       expect([removed.status, await must("grep -c ^half: /etc/passwd; :")], removed.output).toEqual([
         0,
         "0\n",
       ]);
+    });
+
+    test("an account whose home could not be created gets it in a later apply, and keeps its group", async () => {
+      const apply = createProject();
+      // useradd creates the first home, and Conn3x creates the one in a user's directory.
+      const step = `step "u" {\nfor_each = { early = "root", late = "plain" }
+user {\nname = each.key\nhome = "/srv/\${each.value}/\${each.key}"\n}\n}\n`;
+      await must(`groupadd -g 4321 early; cd /srv; mkdir root plain
+for owner in root plain; do mount -t tmpfs -o ro,mode=755,uid=$(id -u $owner) none $owner; done`);
+      for (const owner of ["root", "plain"]) {
+        expect((await apply(step)).status).toBe(1);
+        await must(`mount -o remount,rw /srv/${owner}`);
+      }
+      const { status, output } = await apply(step);
+      const homes = await must("stat -c %U:%g /srv/root/early; stat -c %U /srv/plain/late; :");
+      expect([status, homes], output).toEqual([0, "early:4321\nlate\n"]);
     });
 
     test("lost connections replace nothing, and lose no data and no handler", {

@@ -59,6 +59,15 @@ ${usermod} || {
 
 const ageingOptions = { min: "-m", max: "-M", warn: "-W", inactive: "-I" };
 
+/**
+ * Returns a script that deletes a new account whose home directory could not be created. The next apply would otherwise
+ * find the account up to date. userdel(8) also deletes an existing primary group that has the user's name.
+ */
+const undoAddUser = (name: string, gid: number | undefined): Script =>
+  gid === undefined
+    ? script`userdel -- ${name} || :`
+    : script`{ userdel -- ${name} && { getent group ${gid} >/dev/null || groupadd -g ${gid} -- ${name}; }; } || :`;
+
 export const shadowUtils: AccountScriptBuilder = {
   prologue: script``,
   homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
@@ -71,10 +80,13 @@ export const shadowUtils: AccountScriptBuilder = {
     ];
     const add = (homeFlag: string) => script`useradd ${homeFlag} ${flags} -p '*' -- ${name}`;
     if (!createsHome) return add("-M");
-    if (fields.home === undefined) return add("-m");
-    return script`if [ ! -e ${fields.home} ] && ${isPrivate(fields.home)}; then ${add("-m")}; else
+    const undo = undoAddUser(name, fields.gid);
+    // useradd(8) exits with 12 if it cannot create the home directory.
+    const addWithHome = script`${add("-m")} || { c3x_status=$?; [ "$c3x_status" != 12 ] || ${undo}; exit "$c3x_status"; }`;
+    if (fields.home === undefined) return addWithHome;
+    return script`if [ ! -e ${fields.home} ] && ${isPrivate(fields.home)}; then ${addWithHome}; else
 ${add("-M")}
-${createHome(fields.home, script`"$(id -u -- ${name}):$(id -g -- ${name})"`)}
+${createHome(fields.home, script`"$(id -u -- ${name}):$(id -g -- ${name})"`)} || { ${undo}; exit 1; }
 fi`;
   },
   changeUser({ name, home }, fields, movesHome) {
