@@ -38,6 +38,7 @@ describe.each([
     const circuit = await editedByHand(steps, content);
     const drift = renderDrift(await circuit.drift(steps), plainStyle);
     expect(drift).toContain(name);
+    expect(drift).not.toContain("expected 0 bytes");
     expect(drift + render(await circuit.plan(steps))).not.toContain("hunter2");
     await circuit.apply(steps, "refresh-only");
     expect(circuit.read("terraform.tfstate")).not.toContain("hunter2");

@@ -7,6 +7,7 @@ import { getRootName } from "../../../revision/edits-and-drift.ts";
 import type { PropertyChange } from "../../../revision/plan-decision.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { formatPath } from "../../../values/path.ts";
+import { toPlain } from "../../../values/plain-data.ts";
 import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
@@ -105,7 +106,7 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
       expectedLine(
         name,
         (!isContentPlaceholder(before) && formatInlineValue(before)) ||
-          formatContentSize(asString(before) ?? ""),
+          formatContentSize(asString(before) ?? JSON.stringify(toPlain(before!))),
         `${formatContentSize(asString(after)!)} (${describeHiding(asString(after)!)})`,
       ),
     ];
