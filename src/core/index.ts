@@ -93,6 +93,7 @@ export { plansAdoption } from "./adoption/verify-adopted-object.ts";
 export { configuredWithId } from "./objects/object-identity.ts";
 export { describeDataLoss, removalDeletesData } from "./objects/data-loss-warning.ts";
 export { hasIdentityError } from "./guards/kind-safeguards.ts";
+export { findRepairRisk } from "./guards/repair-risk.ts";
 export {
   isKeptOnRemoval,
   keepObject,
@@ -128,7 +129,6 @@ export {
   isOpenAssertion,
   isReboot,
   runsRole,
-  isUpstreamAttribute,
   leavesHostUnchanged,
   makesLastingChanges,
 } from "./guards/kind-safeguards.ts";

@@ -92,10 +92,6 @@ export const leavesHostUnchanged = (type: string): boolean =>
 /** Checks whether a resource type runs an Ansible role. It can do anything, like a command, although it can also drift. */
 export const runsRole = isTypeOf("ansible");
 
-/** Checks whether an attribute drifts because a newer commit or package is available, and not because the host has changed. */
-export const isUpstreamAttribute = (name: string): boolean =>
-  name === "upstream" || name === "pending_changes";
-
 /** Checks whether a resource type reboots its host. */
 export const isReboot = isTypeOf("reboot");
 

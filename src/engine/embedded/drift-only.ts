@@ -3,22 +3,15 @@
  * that they notify.
  */
 
-import {
-  describeDataLoss,
-  isLiveReadType,
-  isReboot,
-  isUpstreamAttribute,
-  leavesHostUnchanged,
-  runsRole,
-} from "../../core/index.ts";
+import { describeDataLoss, findRepairRisk, isLiveReadType, leavesHostUnchanged } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isIdle } from "../../revision/forecast.ts";
-import { type ChangeReasonKind, getPendingWork } from "../../revision/plan-decision.ts";
+import { type ChangeReasonKind, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { displayName } from "../../values/step-name.ts";
 import { withoutReads } from "../event.ts";
 import { isStateUpkeep, type PlannedChange } from "../plan.ts";
@@ -34,8 +27,8 @@ interface Obstacle {
 /**
  * Starts a run that only repairs drift. It plans again without each host that needs a review, until no such host is left.
  *
- * The first plan skips the refresh, which would hide the edit of a deleted object and an unfinished handler that a repair
- * also notifies.
+ * The first plan skips the refresh, which would hide the edit of a deleted object, and an unfinished or newly notified
+ * handler that a repair also notifies.
  *
  * @param start starts one attempt with a provider of its own
  */
@@ -83,10 +76,11 @@ const reasons = {
   machine: "is on a machine that was replaced",
   unfinished: "is pending after a failed, restored or interrupted change",
   edit: "has a configuration change",
-  upgrade: "would install a newer commit or package",
+  content: "could install a newer commit, package or other content",
   reboot: "would reboot the host",
   dataLoss: "would delete data",
-  command: "would run a command or a role",
+  data: "would be created again without its data",
+  script: "would run a script or a role",
   unknown: "depends on a value that is known only after the apply",
 };
 const reasonOrder = Object.values(reasons);
@@ -105,7 +99,7 @@ const repairReasons: readonly ChangeReasonKind[] = [
 
 /** Returns the reason why a change needs a review, or undefined if it can be applied unattended. */
 function findReason(change: PlannedChange, isRefreshed: boolean): string | undefined {
-  const { decision, type, role, movedFrom, importing } = change;
+  const { decision, type, movedFrom, importing } = change;
   if (movedFrom !== undefined || importing !== undefined) return reasons.edit;
   if (decision.action === "none" || isStateUpkeep(change)) return undefined;
   const has = (...wanted: ChangeReasonKind[]) => decision.reasons.some(({ kind }) => wanted.includes(kind));
@@ -118,13 +112,28 @@ function findReason(change: PlannedChange, isRefreshed: boolean): string | undef
     repairReasons.includes(kind) || (isReplacedForDrift && ["cannot_update", "identity"].includes(kind));
   if (!decision.reasons.every(isRepair)) return reasons.edit;
   const doesNothing = isIdle(decision) || wasSkipped(getFields(change.after)) || leavesHostUnchanged(type);
-  // Without a refresh, a live condition may be out of date.
-  if (doesNothing || (!isRefreshed && has("condition"))) return undefined;
-  if (decision.drift.some(({ path }) => isUpstreamAttribute(getRootName(path)))) return reasons.upgrade;
-  if (isReboot(type)) return reasons.reboot;
+  if (doesNothing) return undefined;
+  if (has("triggers") && hidesEdit(change, isRefreshed)) return reasons.edit;
+  if (!isRefreshed) return undefined;
   if (describeDataLoss(change) !== undefined) return reasons.dataLoss;
-  if (runsRole(type) || (role !== "handler" && has("triggers", "condition"))) return reasons.command;
+  const risk = findRepairRisk(change);
+  if (risk !== undefined) return reasons[risk];
   return has("unknown_input") ? reasons.unknown : undefined;
+}
+
+/**
+ * Checks whether a triggered change stems from an edit, such as an added `notify`. A repair makes the revision of its step
+ * unknown (rule C2), and changes no known setting.
+ */
+function hidesEdit({ decision, isShared }: PlannedChange, isRefreshed: boolean): boolean {
+  if (decision.action === "create") return true;
+  const [triggers, others] = [true, false].map((wanted) =>
+    decision.edits.filter(({ path }) => (getRootName(path) === "triggers") === wanted),
+  );
+  const isKnown = ({ after }: PropertyChange) => after === undefined || isWhollyKnown(after);
+  if (others!.some(isKnown)) return true;
+  // The triggers of a shared handler still include the hosts that the first plan excludes.
+  return isShared ? isRefreshed && triggers!.every(isKnown) : triggers!.some(isKnown);
 }
 
 function withObstacles(run: RunAwaitingApply, obstacles: readonly Obstacle[]): RunAwaitingApply {

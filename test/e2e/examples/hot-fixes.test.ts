@@ -130,6 +130,123 @@ ${body}
     expect(await host.must("cat /etc/only")).toBe("good\n");
   });
 
+  test("-drift-only runs no script but the handlers and maintenance actions of a repair", async () => {
+    const [host] = lab.hosts;
+    const project = createProject();
+    const log = (name: string) => `echo ${name} >>/srv/runs`;
+    const write = (notify = "", reload = "reload") =>
+      project.write(
+        "main.circuit.hcl",
+        circuit(
+          "web",
+          `${step("marker", "command", [`run = "touch /srv/marker; ${log("marker")}"`, 'creates = "/srv/marker"'])}
+          ${step("guard", "command", [`run = "touch /srv/guard; ${log("guard")}"`, 'unless = "test -e /srv/guard"'])}
+          ${step("later", "command", [`run = "${log("later")}"`, 'only_if = "test -e /srv/later"'])}
+          ${step("own", "custom", ['name = "own"', 'read = "cat /srv/own"', 'want = "a"', 'create = "echo a >/srv/own"', 'update = "echo a >/srv/own"'])}
+          ${step("quiet", "file", ['path = "/srv/quiet"', 'content = "a"'], notify)}
+          ${step("loud", "file", ['path = "/srv/loud"', 'content = "a"'], "notify = [handler.reload]")}
+          ${step("joined", "fragments", ['path = "/srv/joined"', 'parts = { a = "a" }', "triggers = { loud = step.loud.revision }"])}
+          handler "reload" {
+            command { run = "${log(reload)}" }
+          }
+          maintenance "pool" {
+            before "drain" {
+              command { run = "${log("drain")}" }
+            }
+            after "enable" {
+              command { run = "${log("enable")}" }
+            }
+          }`,
+        ),
+      );
+    const repair = (status: number) => project.run(status, "apply", "-drift-only", "-auto-approve");
+    write();
+    await project.apply();
+    await host.must(": >/srv/runs");
+
+    for (const [name, change, undo] of [
+      ["marker", "rm /srv/marker", "touch /srv/marker"],
+      ["guard", "rm /srv/guard", "touch /srv/guard"],
+      ["later", "touch /srv/later", "rm /srv/later"],
+      ["own", "echo b >/srv/own", "echo a >/srv/own"],
+    ] as const) {
+      await host.must(change);
+      expect(await repair(4)).toContain(`web / ${name} would run a script`);
+      await host.must(undo);
+    }
+    write("notify = [handler.reload]");
+    expect(await repair(4)).toContain("reload has a configuration change");
+    // Drift in the state replaces the handler even without a refresh, which must not hide its edit.
+    await host.must("echo b >/srv/loud");
+    write();
+    await project.run(0, "apply", "-refresh-only", "-auto-approve");
+    write("", "edited");
+    expect(await repair(4)).toContain("reload has a configuration change");
+    expect(await host.must("cat /srv/runs")).toBe("");
+
+    write();
+    await repair(0);
+    await host.must("rm /srv/loud");
+    await repair(0);
+    expect(await host.must("cat /srv/runs")).toBe("drain\nreload\nenable\n".repeat(2));
+  });
+
+  test("-drift-only runs a shared handler only for a repair", async () => {
+    const [web1, web2] = lab.hosts;
+    const project = createProject();
+    const notify = "notify = [handler.sync]";
+    const write = (options: string) =>
+      project.write(
+        "main.circuit.hcl",
+        circuit(
+          "web",
+          `${step("one", "file", ['path = "/srv/one"', 'content = "a"'], notify)}
+          ${step("two", "file", ['path = "/srv/two"', 'content = "a"'], options)}
+          handler "sync" {
+            run_on = "web1"
+            command { run = "echo sync >>/srv/syncs" }
+          }`,
+        ).replace(/hosts = \{/, `$& web2 = "${web2.address}",`),
+      );
+    write("");
+    await project.apply();
+    await web2.must("rm /srv/one");
+    await project.run(0, "apply", "-drift-only", "-auto-approve");
+    write(notify);
+    await project.run(4, "apply", "-drift-only", "-auto-approve");
+    expect(await web1.must("cat /srv/syncs")).toBe("sync\nsync\n");
+  });
+
+  test("-drift-only fetches content again only if it is pinned", async () => {
+    const [host] = lab.hosts;
+    const project = createProject();
+    const commit = await host.must(`apt-get install -qy --no-install-recommends git >/dev/null
+      git init -q -b main /srv/source && cd /srv/source && echo a >a && git add a
+      git -c user.name=a -c user.email=a@example.com commit -qm a && git archive -o /srv/a.tar HEAD
+      git rev-parse HEAD`);
+    const checksum = `checksum = "${(await host.must("sha256sum /srv/a.tar")).slice(0, 64)}"`;
+    const steps = [
+      step("branch", "git", ['url = "/srv/source"', 'path = "/srv/branch"', 'local_changes = "discard"']),
+      step("commit", "git", ['url = "/srv/source"', 'path = "/srv/commit"', `ref = "${commit.trim()}"`]),
+      step("loose", "archive", ['host_source = "/srv/a.tar"', 'path = "/srv/loose"']),
+      step("pinned", "archive", ['host_source = "/srv/a.tar"', 'path = "/srv/pinned"', checksum]),
+      step("package", "package", ['name = "nftables"']),
+    ];
+    project.write("main.circuit.hcl", circuit("app", steps.join("")));
+    const repair = (status: number) => project.run(status, "apply", "-drift-only", "-auto-approve");
+    await project.apply();
+
+    await host.must("rm -r /srv/commit /srv/pinned && echo b >/srv/branch/a && dpkg -r nftables");
+    await repair(0);
+    expect(await host.must("cat /srv/commit/a /srv/pinned/a /srv/branch/a")).toBe("a\na\na\n");
+    await host.must("test -x /usr/sbin/nft");
+    for (const name of ["loose", "branch"]) {
+      await host.must(`rm -r /srv/${name}`);
+      expect(await repair(4)).toContain(`app / ${name} could install a newer commit`);
+      await host.must(`! test -e /srv/${name}`);
+    }
+  });
+
   test("-drift-only deploys no new commit, and a plan names each hold that an edit overwrites", async () => {
     const [web1] = lab.hosts;
     const project = createProject();
