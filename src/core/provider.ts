@@ -12,6 +12,7 @@ import type { Key } from "../model/key.ts";
 import type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 import type { RealNames } from "../resources/framework/fact-query.ts";
 import type { EditedFiles } from "../resources/framework/text/file-diffs.ts";
+import type { DriftMode } from "../revision/drift-policy.ts";
 import type { IdleReason } from "../revision/forecast.ts";
 import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
@@ -76,6 +77,8 @@ export interface ReadRequest {
    * not send this information.
    */
   readonly sensitivePaths?: readonly Path[];
+  /** The configured drift mode, which only the embedded engine can send. The default is the stored mode. */
+  readonly driftMode?: DriftMode | undefined;
   /** Whether the instance is about to be destroyed, so that a missing object is not created again. Defaults to false. */
   readonly isEnding?: boolean;
   /**

@@ -6,7 +6,7 @@
 
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../diagnostics/diagnostic.ts";
 import { findClosestName, suggestName } from "../diagnostics/suggestions.ts";
-import { isWhollyKnown, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
+import { getFields, isWhollyKnown, type ResourceAttributesAndBlocks } from "../values/nested-values.ts";
 import { at } from "../values/path.ts";
 import { isPlainObject, toPlain } from "../values/plain-data.ts";
 import {
@@ -42,6 +42,9 @@ export function parseDriftPolicy(object: ResourceAttributesAndBlocks): DriftPoli
     ignore: new Set(Array.isArray(ignore) ? ignore.filter((name) => typeof name === "string") : []),
   };
 }
+
+/** Returns the drift mode of a configured or stored object that is not null. */
+export const getDriftMode = (object: Value): DriftMode => parseDriftPolicy(getFields(object)!).mode;
 
 /** The configuration to plan with. Settings whose drift is ignored are set to their current values on the host. */
 export interface ConfigWithIgnoredDrift {
@@ -149,7 +152,8 @@ export function findExternallyManagedSettings(
   return new Set([...externallyManaged, ...following.map(([name]) => name)]);
 }
 
-const driftWarning = (name: string): Diagnostic =>
+/** Creates the warning for a setting whose drift is only reported. */
+export const driftWarning = (name: string): Diagnostic =>
   warningDiagnostic(
     "setting-changed-on-host",
     "Setting changed outside Conn3x",

@@ -207,6 +207,8 @@ export interface Decision {
    * enforces nothing, but still owns its object.
    */
   readonly isSuspended?: true;
+  /** Set if a held step is updated in the state only, whatever its host has (rule D1). */
+  readonly isHeld?: true;
   /** The effect of `-adopt` on the instance, if it has one (rule C18). Only an engine sets it. */
   readonly onboarding?: OnboardingDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */

@@ -6,11 +6,14 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
+import { kinds } from "../../src/resources/index.ts";
 import { createDriver, type StoredInstance } from "../../src/sdk/testing/engine-simulator.ts";
 import type { ContractHost } from "../../src/sdk/testing/fixture.ts";
 import { fromPlain, type PlainObject } from "../../src/values/plain-data.ts";
 import { schemaType } from "../../src/values/schema/schema.ts";
 import type { OwnershipCase } from "./kind-contract.ts";
+import { type CaseFixture, createCaseFixture } from "./suites/case-fixture.ts";
+import { defineHoldTests } from "./suites/check-hold.ts";
 
 /**
  * Defines the ownership tests for the given cases.
@@ -24,8 +27,9 @@ export function ownershipSuite(
   checksCore = false,
 ): void {
   let provider: Provider;
+  const sessions = createSessionPool();
   beforeAll(() => {
-    provider = createProvider({ sessions: createSessionPool() });
+    provider = createProvider({ sessions });
   });
   afterAll(() => provider.close());
 
@@ -33,6 +37,16 @@ export function ownershipSuite(
     const { type, setting } = row;
     test("ignore", () => check("ignore", { ignore: [setting] }));
     if (checksCore) test("warn", () => check("warn", { mode: "warn" }));
+    const standard = kinds.get(type)!.schema.attributes[setting]!.default;
+    if (standard !== undefined && standard === row.settings("/root")[setting])
+      defineHoldTests(withDefault, "a change of the default", row.byHand);
+
+    async function withDefault(): Promise<CaseFixture> {
+      const root = await stage().makeRoot();
+      expect(await stage().shell(row.prepare?.(root) ?? "true")).toBe(0);
+      const settings = () => ({ ...row.settings(root), [setting]: null });
+      return createCaseFixture(stage(), sessions, { type, settings }, root);
+    }
 
     async function check(mode: "ignore" | "warn", drift: PlainObject): Promise<void> {
       const root = await stage().makeRoot();

@@ -11,6 +11,7 @@ import { bundleProvider } from "../../provider/testing/bundle.ts";
 import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
+import type { PlainObject } from "../../src/values/plain-data.ts";
 import { demoUnits } from "../contract/demo-units.ts";
 import { lifecycleCases } from "../contract/kinds.ts";
 import { type Engine, findEngines, withTitles } from "../engines/engine.ts";
@@ -72,7 +73,12 @@ type SettingsVariant = "settings" | "edited" | "another";
  *
  * @param later whether the settings come from another resource, which makes them unknown during the plan
  */
-function configuration(all: readonly Instance[], which: SettingsVariant, later = false): string {
+function configuration(
+  all: readonly Instance[],
+  which: SettingsVariant,
+  later = false,
+  more: PlainObject = {},
+): string {
   const ssh = {
     address: host.address,
     port: host.port,
@@ -85,7 +91,7 @@ function configuration(all: readonly Instance[], which: SettingsVariant, later =
     all.map(({ row, name, root }) => ({
       type: row.type,
       name,
-      settings: { ...(row[which] ?? row.edited ?? row.settings)(root), ssh },
+      settings: { ...(row[which] ?? row.edited ?? row.settings)(root), ssh, ...more },
       ...(later ? { later: Object.keys(row.settings(root)) } : {}),
     })),
   );
@@ -158,6 +164,30 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     const destroyed = await destroy();
     expect(destroyed.status, destroyed.stderr).toBe(0);
     expect(proofs(all)).toEqual(all.map(() => false));
+  });
+
+  it("keeps edits and deletions under a hold, and repairs them when it ends", async () => {
+    const [edited, deleted] = [
+      instances(),
+      instances().map((one) => ({ ...one, name: `${one.name}_deleted` })),
+    ];
+    const all = [...edited, ...deleted];
+    const { run, write } = open(engine, all);
+    await apply();
+    // A refresh cannot see a hold that has not been applied, which only matters for a deletion.
+    for (const { row, root } of edited) expect(shell(row.drift.script(root))).toBe(0);
+    write("main.tf.json", configuration(all, "settings", false, { drift: { mode: "warn" } }));
+    await apply();
+    for (const { row, root } of deleted) expect(shell(row.vanish(root))).toBe(0);
+    await apply();
+    expect(proofs(all)).toEqual(all.map(() => false));
+    const { status, stdout } = await run(["plan", "-detailed-exitcode", "-json"]);
+    expect(status, stdout).toBe(0);
+    for (const { name } of all) expect(stdout).toMatch(new RegExp(`"warning".*"address":"\\w+\\.${name}"`));
+    write("main.tf.json", configuration(all, "settings"));
+    await apply();
+    expect(proofs(all)).toEqual(all.map(() => true));
+    await nothingToDo();
   });
 });
 

@@ -39,7 +39,10 @@ export function referencePages(): ReadonlyMap<string, string> {
       "ssh.md",
       page("# The `ssh` block", sshBlock.description, settingsTable(sshBlock), ...blockSections(sshBlock)),
     ],
-    ["drift.md", page("# The `drift` block", driftBlock.description, settingsTable(driftBlock))],
+    [
+      "drift.md",
+      page("# The `drift` block", driftBlock.description, settingsTable(driftBlock), holdsSection),
+    ],
     ...rulePages(),
     ["errors.md", errorsPage()],
     ["data.md", dataPage()],
@@ -137,3 +140,22 @@ function section({ name, description, example, params, variadic }: ProviderFunct
     table(["Parameter", "Description"], rows),
   ];
 }
+
+const holdsSection = `## Holds
+
+The modes \`warn\` and \`disabled\` *hold* a step: a difference on the host causes no operation, even if the object was deleted.
+Ending the hold repairs the object and runs its handlers. [Handle a hot-fix](../guides/hot-fixes.md) has an example.
+
+- Changed settings, source files, secrets, triggers and conditions still apply, and so do \`-replace\` and unfinished work. Under \`warn\`,
+  the plan warns if an edit overwrites a change or creates a missing object. The \`drift\` block is not an edit, and \`moved\` keeps the hold.
+- Under \`warn\`, a replaced machine gets every object again. \`disabled\` notices neither that nor a deletion.
+- Removing a step whose object is missing only removes it from the state.
+- A later step or a handler that needs a held, missing object is skipped with a warning. Examples are a file in a deleted directory and
+  the restart of a deleted unit. It is applied when the hold ends.
+
+OpenTofu and Terraform refresh a step without its configuration, and a provider cannot decline a change. These engines therefore differ:
+
+- A hold only keeps a deletion if it was applied before the object was deleted.
+- A held, missing object is created again by a replacement, which \`prevent_destroy\` forbids.
+- A step or handler that needs such an object fails the plan, with an error that names the object.
+- After the apply that ends \`disabled\`, it takes another one to repair the object.`;

@@ -142,7 +142,15 @@ function renderNoChanges(plan: Plan, colors: Colors): string {
   return `\n${colors.bold(heading)} ${describeEmptyPlan(plan)}${describeCoverage(plan)}\n`;
 }
 
-function describeEmptyPlan({ changes, mode, isPartial, coverage, needsReview }: Plan): string {
+/** The warnings about held drift. Every engine reports them, whereas only the embedded one reveals its decisions. */
+const heldDriftCodes = [
+  "setting-changed-on-host",
+  "object-missing-on-host",
+  "needs-held-object",
+  "package-upgrades-available",
+];
+
+function describeEmptyPlan({ changes, mode, isPartial, coverage, needsReview, diagnostics }: Plan): string {
   if (changes.length === 0 && coverage?.failed) return "Every selected step depends on a failed host.";
   if (changes.length === 0 && (coverage?.skipped || needsReview)) return "No other host is selected.";
   if (mode === "destroy") return "There is nothing to destroy.";
@@ -150,6 +158,8 @@ function describeEmptyPlan({ changes, mode, isPartial, coverage, needsReview }: 
     return isPartial
       ? "No step or resource matches the selection."
       : "The configuration does not manage any objects.";
+  if (diagnostics.some(({ code }) => heldDriftCodes.includes(code)))
+    return 'The hosts differ from the configuration, but the drift mode "warn" keeps those differences.';
   const read = selectComparedChanges(changes);
   if (read.length === 0) return "The state matches the configuration, but drift was not checked.";
   const subject =

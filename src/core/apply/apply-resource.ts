@@ -8,7 +8,8 @@ import { applyHandler } from "../handlers/apply-handler.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { applyLiveRead } from "../read/apply-live-read.ts";
-import { extractRemovedPrivateData } from "../stored/planned-private-data.ts";
+import { decodePlanned, extractRemovedPrivateData } from "../stored/planned-private-data.ts";
+import { applyHeldStep } from "./apply-held-step.ts";
 import { stoppedDiagnostic } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import { applySkipped } from "./apply-skipped-resource.ts";
@@ -26,5 +27,6 @@ export async function applyResource(context: ProviderContext, request: ApplyRequ
   }
   const skipped = wasSkipped(getFields(request.planned));
   if (skipped) return applySkipped(context, kind, request);
+  if (decodePlanned(request.plannedPrivate).isHeld) return applyHeldStep(kind, request);
   return isLiveRead(kind) ? applyLiveRead(context, kind, request) : applyStep(context, kind, request);
 }

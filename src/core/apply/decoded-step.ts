@@ -5,6 +5,7 @@ import type { Claim } from "../../model/claim.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { hidesValidationOutput } from "../../resources/framework/text/file-content.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
+import { revealDrift } from "../../revision/hold.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -49,9 +50,10 @@ const noSettings: ReadonlySet<string> = new Set();
 
 /** @throws InstanceFailure if the host's address is unknown */
 export function decodeStep(context: ProviderContext, kind: StepKind, request: ApplyRequest): DecodedStep {
-  const { prior, planned, config, plannedPrivate } = request;
+  const { planned, config, plannedPrivate } = request;
   const session = getSession(context, getSshBlock(planned));
   const data = decodePrivate(kind.schema, plannedPrivate);
+  const prior = isNull(request.prior) ? request.prior : revealDrift(request.prior, data);
   const isCreate = isNull(prior) || wasSkipped(getFields(prior));
   const step = { context, session, kind, request, data, isCreate, creation: {} };
   const hidesOutput =

@@ -112,5 +112,7 @@ function privateDataAfterApply({ request, ignored, data: planned }: DecodedStep)
   return {
     ...data,
     applied: new Map([...data.applied].filter(([name]) => isTolerated && ignored.has(name))),
+    hidden: undefined,
+    isMissing: undefined,
   };
 }

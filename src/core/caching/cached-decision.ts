@@ -3,7 +3,8 @@
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
-import type { InstancePlanInput, PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
+import type { HeldPlanInput } from "../../revision/hold.ts";
 import { RecentResults } from "../../values/caching/recent-results.ts";
 import { isSameData } from "../../values/caching/same-data.ts";
 import { withEntry } from "../../values/compact-entries.ts";
@@ -14,7 +15,7 @@ import { valuesEqual } from "../../values/value-equality.ts";
 import { cachesResults, getSettingsGroup, haveSameSettings } from "./same-settings.ts";
 
 interface DecisionKey {
-  readonly input: InstancePlanInput;
+  readonly input: HeldPlanInput;
   readonly local: LocalFiles;
   /** The scan of the source directory, which all hosts of a plan share. */
   readonly tree: LocalTree | undefined;
@@ -24,16 +25,18 @@ export type DecisionCache = RecentResults<DecisionKey, PlannedValuesAndAction>;
 
 export const createDecisionCache = (): DecisionCache => new RecentResults(isSameKey);
 
-type InputCheck = (a: InstancePlanInput, b: InstancePlanInput) => boolean;
+type InputCheck = (a: HeldPlanInput, b: HeldPlanInput) => boolean;
 
 /** The type requires a comparison for every field of the input. */
-const checksByField: Record<keyof InstancePlanInput, InputCheck> = {
+const checksByField: Record<keyof HeldPlanInput, InputCheck> = {
   config: (a, b) => haveSameSettings(a.config, b.config),
   prior: (a, b) => haveSameSettings(a.prior, b.prior),
   lastApplied: (a, b) =>
     (a.lastApplied === a.prior && b.lastApplied === b.prior) ||
     haveSameSettings(a.lastApplied, b.lastApplied),
   unsettled: (a, b) => a.unsettled === b.unsettled,
+  isMissing: (a, b) => a.isMissing === b.isMissing,
+  hidden: (a, b) => isSameData(a.hidden, b.hidden),
   imported: (a, b) => a.imported === b.imported,
   elsewhere: (a, b) => a.elsewhere === b.elsewhere,
   hasNewHostId: (a, b) => a.hasNewHostId === b.hasNewHostId,
@@ -79,7 +82,7 @@ export const haveSameField = (name: "ssh" | "revision", a: Value, b: Value): boo
   valuesEqual(getFields(a)!.get(name)!, getFields(b)!.get(name)!);
 
 /** Gives the planned object of another instance the login of this instance, and its revision if that stays the same. */
-function moveToInstance({ schema }: Kind, planned: Value, { config, prior }: InstancePlanInput): Value {
+function moveToInstance({ schema }: Kind, planned: Value, { config, prior }: HeldPlanInput): Value {
   let fields = withEntry(
     getFields(planned)!,
     "ssh",

@@ -62,11 +62,11 @@ export function keepObject(
 export function getKeepReason(
   kind: StepKind,
   prior: PlainObject,
-  { created, abandoned }: PrivateData,
+  { created, abandoned, isMissing }: PrivateData,
   next?: Value,
 ): KeepOnHostReason | undefined {
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
-  if (prior.on_remove === undefined) return "no_object";
+  if (prior.on_remove === undefined || isMissing) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (abandoned !== undefined) return abandoned;
   if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";

@@ -5,6 +5,7 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { listDirectories } from "../../model/created-keys.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, nullValue } from "../../values/value.ts";
 import type { Value } from "../../values/value-representation.ts";
@@ -77,6 +78,10 @@ export function recordPlannedInstance(
   if (kind.role === "action") return;
   const from = isNull(prior) ? undefined : findSession(context, login ?? getSshBlock(prior));
   const to = isNull(planned) ? undefined : findSession(context, getSshBlock(planned));
+  if (to && data.isMissing && !isNull(prior) && !wasSkipped(getFields(planned))) {
+    const held = { kind, object: planned };
+    getHostRecord({ context, session: to, kind }).heldMissing.push({ ...held, held });
+  }
   const record = (
     session: ReadOnlySession | undefined,
     objects: Pick<RecordedInstance, "prior" | "planned">,

@@ -12,12 +12,11 @@ import type { Kind } from "../../resources/framework/kind.ts";
 import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { LocalTree } from "../../resources/framework/local-tree.ts";
 import {
-  decide,
   decideDelete,
-  type InstancePlanInput,
   type PlannableResourceType,
   type PlannedValuesAndAction,
 } from "../../revision/decide-instance-action.ts";
+import { decideWithHold, type HeldPlanInput } from "../../revision/hold.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -77,13 +76,13 @@ const localFlags = ["localDirectory", "localFile", "localInputs"] as const;
 function decideWith(
   context: ProviderContext,
   kind: Kind,
-  input: InstancePlanInput,
+  input: HeldPlanInput,
   data: PrivateData,
   local: LocalFiles,
   tree: LocalTree | undefined,
 ): PlannedValuesAndAction {
   const schema = getPlanSchema(kind, input.prior, input.config, data);
-  const compute = () => decide({ ...toPlannable(kind, local, tree), schema }, input);
+  const compute = () => decideWithHold({ ...toPlannable(kind, local, tree), schema }, input);
   return schema === kind.schema
     ? decideOnce(context.cache(kind).decisions, kind, { input, local, tree }, compute)
     : compute();
@@ -100,11 +99,13 @@ const toPlanInput = (
   }: PlanRequest,
   data: PrivateData,
   edits: readonly PropertyChange[],
-): InstancePlanInput => ({
+): HeldPlanInput => ({
   config,
   prior,
   lastApplied: isNull(prior) ? prior : lastApplied(prior, data),
   unsettled: unsettled || data.unsettled === true,
+  isMissing: data.isMissing,
+  hidden: data.hidden,
   imported: data.imported === true,
   elsewhere: !isNull(prior) && (isMissing || mayBeElsewhere(prior, config, data)),
   hasNewHostId: data.abandoned === "host_replaced",

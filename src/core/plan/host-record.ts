@@ -1,9 +1,16 @@
 /** @module Records the instances that a run has seen on one host. */
 
 import type { RealNames } from "../../resources/framework/fact-query.ts";
+import type { StepKind } from "../../resources/framework/kind.ts";
+import type { Value } from "../../values/value.ts";
 import type { HostDeliveries } from "../later-edits/host-deliveries.ts";
 import { HostOwners, type RecordedInstance } from "../ownership/host-owners.ts";
 import { EarlierChanges } from "./earlier-changes.ts";
+
+interface StepObject {
+  readonly kind: StepKind;
+  readonly object: Value;
+}
 
 /** The instances of one host. Recording is cheap, because most hosts of a large plan have no change that needs them. */
 export class HostRecord {
@@ -14,6 +21,8 @@ export class HostRecord {
   readonly createdDirectories = new Set<string>();
   /** The paths of the directories whose own step this run has deleted. They remain if they were not empty yet. */
   readonly releasedDirectories = new Set<string>();
+  /** The objects that stay missing, each with the held step that is the cause (rule D1). */
+  readonly heldMissing: (StepObject & { readonly held: StepObject })[] = [];
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
   deliveries: HostDeliveries | undefined;

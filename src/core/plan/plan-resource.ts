@@ -28,10 +28,12 @@ import { deferFacts, mustDeferFacts } from "../read/facts-after-waits.ts";
 import { inspectLocalFiles, noLocalFiles } from "../read/local-files.ts";
 import { planLiveRead } from "../read/plan-live-read.ts";
 import { recordHandler } from "../restore/index.ts";
+import { updatePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { recordCompletedChange } from "./completed-changes.ts";
 import { decideAtOnce, decideChange } from "./decide-change.ts";
 import { findInvalidatedAspect } from "./find-invalidated-aspect.ts";
+import { checkHeldNeeds } from "./held-needs.ts";
 import { checkPlan } from "./plan-check.ts";
 import { buildPlanResponse, getSecretAdder, withShownRemovals } from "./plan-response.ts";
 import { checkRemoval } from "./removal-check.ts";
@@ -58,6 +60,8 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
       : await inspectLocalFiles(kind, request.config, context.localTrees, () => startLogin(context, request));
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
+    const held = planHeld(context, kind, request, own, data);
+    if (held !== undefined) return held;
     const isNew = isNull(request.prior) && request.priorPrivate.length === 0;
     const tainted = isNew ? findTaintedPrivate(context, kind, own.planned) : undefined;
     // The second plan waits for all open decisions, so this one must end without awaiting it.
@@ -151,6 +155,32 @@ function planUnchanged(context: ProviderContext, kind: Kind, request: PlanReques
     requiresReplace: decision.requiresReplace,
     private: withShownRemovals(kind, priorPrivate, undefined),
     ...getSecretAdder(kind, planned, config),
+  };
+}
+
+/** Returns the response for a change that a hold limits to the state or prevents, so that it needs no other check. */
+function planHeld(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  outcome: PlannedValuesAndAction,
+  data: PrivateData,
+): PlanResponse | undefined {
+  const { isHeld, action, requiresReplace } = outcome.decision;
+  const response = { ...outcome, requiresReplace, private: request.priorPrivate };
+  // The engine plans the new object of a replacement next.
+  if (data.isMissing && action === "replace") return response;
+  if (!isHeld) {
+    const error = hasErrors(outcome.diagnostics)
+      ? undefined
+      : checkHeldNeeds(context, kind, request.prior, outcome);
+    return error && { ...response, diagnostics: [error] };
+  }
+  recordPlanned(context, kind, request, outcome.planned, data);
+  return {
+    ...response,
+    private: updatePlanned(kind.schema, request.priorPrivate, { isHeld }),
+    ...getSecretAdder(kind, outcome.planned, request.config),
   };
 }
 

@@ -1,10 +1,10 @@
 /** @module Determines what an edit does to a change that was made on the host. */
 
-import { warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { isContentPlaceholder } from "../../revision/content-placeholder.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { isUpToDate } from "../../revision/forecast.ts";
+import { overwriteWarning } from "../../revision/hold.ts";
 import { getFields, getPath } from "../../values/nested-values.ts";
 import { pathEquals } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
@@ -32,13 +32,6 @@ export function reviewDrift(
   const isKept = ({ code, attribute }: (typeof diagnostics)[number]) =>
     code === "setting-changed-on-host" &&
     reasons.some(({ paths = [] }) => paths.some((path) => attribute && pathEquals(path, attribute)));
-  // Warnings without a location would be merged, so that only one step is named.
   const warning = { ...overwriteWarning, attribute: reverted.paths![0]! };
   return { ...outcome, diagnostics: [...diagnostics.filter((one) => !isKept(one)), warning] };
 }
-
-const overwriteWarning = warningDiagnostic(
-  "held-change-overwritten",
-  "Change on the host will be overwritten",
-  'The drift mode "warn" has kept a change that was made on the host, but the configuration of the same setting was edited, so this plan overwrites it. To keep the change, add it to the configuration, or exclude the host with -limit.',
-);

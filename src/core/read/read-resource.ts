@@ -22,7 +22,8 @@ import { toReadRequest } from "../../resources/framework/hook-requests.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { isLiveRead, type StepKind } from "../../resources/framework/kind.ts";
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getDriftMode } from "../../revision/drift-policy.ts";
+import { hideDrift } from "../../revision/hold.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { withoutWriteOnly } from "../../values/schema/attribute-flags.ts";
@@ -83,16 +84,19 @@ import { hasUnsavedChange } from "./unsaved-changes.ts";
  */
 export function readResource(
   context: ProviderContext,
-  request: ReadRequest,
+  given: ReadRequest,
   why: "refresh" | "again" = "refresh",
   config?: Value,
 ): Promise<ReadResponse> {
+  const request =
+    config === undefined || isNull(config) ? given : { ...given, driftMode: getDriftMode(config) };
   const kind = context.kinds.get(request.type)!;
   if (kind.role === "action") return Promise.resolve(unchangedResponse(request));
   const stored = getSshBlock(request.current);
   if (compareHostIds(stored, request.login) === "different")
     return Promise.resolve(replacedMachineResponse(request, []));
-  if (skipsRefresh(request.current)) return Promise.resolve(unchangedResponse(request));
+  if (wasSkipped(getFields(request.current)) || getReadMode(request) === "disabled")
+    return Promise.resolve(unchangedResponse(request));
   return credentialSettings(kind.schema).length === 0
     ? readFromHost(context, kind, request, why)
     : readWithCredentials(context, kind, request, why, config);
@@ -135,7 +139,11 @@ async function readFromHost(
     const read = startRead(context, kind, request, why);
     const [found, identity] = await read.pending;
     const response = compareWithState(read, found, identity.machine);
-    return finishRead(read, response instanceof Promise ? await response : response, identity.warning);
+    return finishRead(
+      read,
+      withHold(read, response instanceof Promise ? await response : response),
+      identity.warning,
+    );
   } catch (error) {
     return unreadResponse(request, readFailureDiagnostic(error));
   }
@@ -270,10 +278,21 @@ export const machineChangedWarning = ({ login }: ReadOnlySession): Diagnostic =>
     `The /etc/machine-id of ${login.host} has changed since the last apply, so Conn3x treats it as a new machine. All objects will be created again, and commands and reboots will run again.`,
   );
 
-/** Checks whether an instance is exempt from refresh, because it is skipped or has `drift { mode = "disabled" }`. */
-function skipsRefresh(stored: Value): boolean {
-  const fields = getFields(stored)!;
-  return wasSkipped(fields) || parseDriftPolicy(fields).mode === "disabled";
+const getReadMode = ({ driftMode, current }: ReadRequest) => driftMode ?? getDriftMode(current);
+
+/** Keeps the drift of a held step out of its stored object where an engine would otherwise have to revert it (rule D1). */
+function withHold({ kind, request, data, applied }: StartedRead, response: ReadResponse): ReadResponse {
+  if (getReadMode(request) !== "warn" || response.rebuilt || request.isEnding || isLiveRead(kind))
+    return response;
+  if (!isNull(response.state)) {
+    const { state, hidden } = hideDrift(kind.schema, applied, response.state);
+    if (hidden.size === 0) return response;
+    return { ...response, state, private: updatePrivate(kind.schema, response.private, { hidden }) };
+  }
+  const hasNeverExisted = data.imported || decodePlanned(request.private).creating !== undefined;
+  if (hasNeverExisted) return response;
+  const missing = updatePrivate(kind.schema, request.private, { isMissing: true });
+  return { ...response, state: request.current, private: missing };
 }
 
 /**

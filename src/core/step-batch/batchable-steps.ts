@@ -66,7 +66,7 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (isTransaction && oldId && oldId !== newId) return undefined;
   try {
     const step = decodeStep(context, kind, request);
-    return hasMoved(step) || isOnlyRecorded(step) ? undefined : step;
+    return hasMoved(step) || isOnlyRecorded(step) || step.plannedData.isHeld ? undefined : step;
   } catch (error) {
     if (error instanceof InstanceFailure) return undefined;
     throw error;

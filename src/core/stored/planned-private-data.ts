@@ -37,6 +37,8 @@ export interface PlannedPrivateData {
   readonly successor?: readonly string[];
   /** See `Decision.cover`. */
   readonly cover?: string | undefined;
+  /** See `Decision.isHeld`. */
+  readonly isHeld?: boolean;
 }
 
 /**
@@ -48,7 +50,7 @@ export function encodePlanned(
   data: PrivateData,
   planned: PlannedPrivateData,
 ): Uint8Array {
-  const { creating, begun, replaced, shown, successor, cover } = planned;
+  const { creating, begun, replaced, shown, successor, cover, isHeld } = planned;
   return encodePrivateField({
     ...privateToJson(schema, data),
     ...(creating !== undefined && { creating }),
@@ -57,6 +59,7 @@ export function encodePlanned(
     ...(shown !== undefined && { shown }),
     ...(successor !== undefined && { successor }),
     ...(cover !== undefined && { cover }),
+    ...(isHeld && { held: true }),
   });
 }
 
@@ -76,7 +79,7 @@ export const updatePlanned = (
 
 /** Decodes the plan-to-apply part of the private data. Invalid JSON fields are ignored. */
 export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
-  const { creating, begun, replaced, shown, successor, cover } = decodePrivateField(bytes) ?? {};
+  const { creating, begun, replaced, shown, successor, cover, held } = decodePrivateField(bytes) ?? {};
   return {
     ...(typeof creating === "string" && { creating }),
     ...(begun === true && { begun }),
@@ -84,6 +87,7 @@ export function decodePlanned(bytes: Uint8Array): PlannedPrivateData {
     ...(isStringArray(shown) && { shown }),
     ...(isStringArray(successor) && { successor }),
     ...(typeof cover === "string" && { cover }),
+    ...(held === true && { isHeld: true }),
   };
 }
 

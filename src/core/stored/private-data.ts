@@ -8,6 +8,7 @@
 import { ownObject } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { includesKey } from "../../model/key.ts";
+import type { HiddenDrift } from "../../revision/hold.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { fromJson, jsonText, parseJson, toJson } from "../../values/json/json.ts";
 import type { Json } from "../../values/json/json-tree.ts";
@@ -27,7 +28,7 @@ const abandonReasons = ["host_gone", "host_removed", "host_replaced", "module_ke
  * The provider's private state for one instance. It records whether Conn3x created the object, and which values were
  * last applied.
  */
-export interface PrivateData {
+export interface PrivateData extends HiddenDrift {
   /** The last applied values of the attributes that have drifted, keyed by attribute name. */
   readonly applied: ReadonlyMap<string, Value>;
   /** The keys that were missing before Conn3x created them. See `src/model/created-keys.ts`. */
@@ -103,11 +104,12 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
   if (data.editedFiles?.size) json.edited_files = editedFilesToJson(data.editedFiles);
   if (data.changeRecords !== undefined) json.change_records = data.changeRecords;
-  if (data.applied.size > 0) {
-    json.applied = Object.fromEntries(
-      [...data.applied].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
-    );
-  }
+  if (data.isMissing) json.missing = true;
+  for (const field of ["applied", "hidden"] as const)
+    if (data[field]?.size)
+      json[field] = Object.fromEntries(
+        [...data[field]].map(([name, value]) => [name, toJson(value, schema.attributes[name]!.type)]),
+      );
   return json;
 }
 
@@ -134,15 +136,21 @@ const getDecoder = memoize((schema: ResourceSchema) =>
   memoize((json: JsonObject) => privateFromJson(schema, json)),
 );
 
-function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData {
-  const applied = new Map<string, Value>();
-  for (const [name, inner] of Object.entries(asObject(json.applied))) {
+function attributesFromJson(schema: ResourceSchema, json: Json | undefined): ReadonlyMap<string, Value> {
+  const values = new Map<string, Value>();
+  for (const [name, inner] of Object.entries(asObject(json))) {
     const attribute = schema.attributes[name];
     const value = attribute === undefined ? undefined : fromJson(inner, attribute.type);
-    if (value !== undefined && "value" in value) applied.set(name, value.value);
+    if (value !== undefined && "value" in value) values.set(name, value.value);
   }
+  return values;
+}
+
+function privateFromJson(schema: ResourceSchema, json: JsonObject): PrivateData {
   return {
-    applied,
+    applied: attributesFromJson(schema, json.applied),
+    ...(json.hidden !== undefined && { hidden: attributesFromJson(schema, json.hidden) }),
+    ...(json.missing === true && { isMissing: true }),
     created: Array.isArray(json.created) ? json.created.filter(isStoredKey) : [],
     secrets: toStringMap(json.secrets),
     ...(json.exact === undefined ? {} : { exact: toStringMap(json.exact) }),

@@ -81,7 +81,8 @@ export async function applyInstance(
     emitEnd("apply_complete", { object: existing!.object, unchanged: true });
     return;
   }
-  if (updates) journalUpdate(context, instance, plan);
+  // The next run would repair a held step whose update is recorded as unfinished.
+  if (updates && !decision.isHeld) journalUpdate(context, instance, plan);
   const skipResponse = context.provider.hasDeferredStart?.(type.name, plan.planned)
     ? undefined
     : await skipUntriggeredHandler(context, instance, plan);

@@ -31,7 +31,7 @@ export async function runPreflightCheck(
   provider: Provider,
 ): Promise<readonly PreflightFailure[]> {
   const changing = instances.filter(
-    ({ decision }) => decision.action !== "none" && decision.keeps !== "host_removed",
+    ({ decision }) => decision.action !== "none" && !decision.isHeld && decision.keeps !== "host_removed",
   );
   const window = createHostLimiter();
   const failures = await Promise.all(
@@ -57,6 +57,7 @@ export function readAgain(instance: PlannedInstance, provider: Provider): Promis
     type: type.name,
     current: existing!.object,
     private: existing!.private,
+    ...(existing!.driftMode && { driftMode: existing!.driftMode }),
     ...(login === undefined || isNull(login) || !isWhollyKnown(login) ? {} : { login }),
     sensitivePaths: existing!.marks.map(({ path }) => path),
   });

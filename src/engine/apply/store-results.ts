@@ -62,12 +62,21 @@ function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyConte
         decided.others.flatMap(({ decision, existing }) => (decision.action === "none" ? [] : existing)),
       ),
   );
+  // An instance that is skipped because of a hold stays in the state, even without its object (rule D1).
+  const staying = once(
+    () =>
+      new Set(
+        decided.others.flatMap(({ decision, existing }) =>
+          decision.action === "none" && !isNull(existing!.object) ? existing!.stored : [],
+        ),
+      ),
+  );
   // An invalid object of an unselected host is left as it is. A run that includes the host reports it.
   const outdated = decided.bypassed.loadOutdated(new DiagnosticCollector());
   for (const instances of [...[...decided.refreshed.values()].map((byKey) => byKey.values()), outdated]) {
     for (const refreshed of instances) {
       const { resource: address, key, type, object, changed, importing } = refreshed;
-      if (!changed) continue;
+      if (!changed || (isNull(object) && staying().has(refreshed.stored))) continue;
       if (importing !== undefined) counter.count("imported");
       const { module, name } = splitResourceAddress(address);
       if (isNull(object)) {

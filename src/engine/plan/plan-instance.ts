@@ -15,10 +15,11 @@ import type { Decision, DependencyChange, Reason } from "../../revision/plan-dec
 import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getFields, isWhollyKnown, rebuild, setPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { findSensitivePaths } from "../../values/schema/sensitive-paths.ts";
-import { isNull, nullValue, type Value } from "../../values/value.ts";
+import { boolValue, isNull, nullValue, type Value } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedResource, ResourceTypeInfo } from "../evaluate/load-configuration.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
@@ -42,7 +43,7 @@ import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { withRequestedRun } from "./requested-handlers.ts";
 import { hostAddressChangedWarning } from "./stored/host-address-changes.ts";
 import { destroyPreventedError } from "./stored/plan-instance-deletion.ts";
-import type { RefreshedInstance } from "./stored/refresh.ts";
+import { isHeldMissing, type RefreshedInstance } from "./stored/refresh.ts";
 
 /** The inputs for planning one resource instance. */
 export interface InstanceToPlan {
@@ -115,7 +116,7 @@ export async function planInstance(
   const configured = instance.validated ?? evaluateCachedConfig(instance, evaluator, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
-  const existing = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
+  const stored = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
   const config = internLogin(configured.config, subject.host, instance.share);
   const hide = (reported: readonly Diagnostic[]) => withoutSecrets(reported, config, marks);
   if (instance.validated === undefined && !report(hide(provider.validateResourceConfig(type.name, config))))
@@ -123,9 +124,15 @@ export async function planInstance(
 
   const addressWarning = refreshed === undefined ? undefined : hostAddressChangedWarning(refreshed);
   if (addressWarning !== undefined) problems.report(addressWarning);
-  const dependencies = existing === undefined ? [] : instance.dependencies({ accesses, subject });
-  const forced = existing && forcedReplacement(existing, getReplaceReason(instance, existing.object, config));
-  const responses = await requestPlans(provider, { forced, instance, config, marks, existing, dependencies });
+  const dependencies = stored === undefined ? [] : instance.dependencies({ accesses, subject });
+  const forced = stored && forcedReplacement(stored, getReplaceReason(instance, stored.object, config));
+  const input = { forced, instance, config, marks, existing: stored, dependencies };
+  const { existing, ...responses } = await requestPlans(provider, input);
+  const unmet = [...responses.first.diagnostics, ...responses.final.diagnostics].find(isHeldNeed);
+  if (unmet !== undefined) {
+    reportAny(hide([{ ...unmet, severity: "warning", summary: "Skipped because of a hold" }]));
+    return skipInstance(instance, { config, marks }, { scopes, evaluator, provider }, problems);
+  }
   if (
     !reportFromHost(hide(responses.first.diagnostics)) ||
     !reportFromHost(hide(responses.final.diagnostics))
@@ -144,6 +151,29 @@ export async function planInstance(
   if (!reportFromHost(withLocation(conditionErrors(after)))) return undefined;
   const conditions = plannedCheckResult(loaded, subject.address, [...before, ...after]);
   return conditions === undefined ? planned : { ...planned, conditions };
+}
+
+const isHeldNeed = ({ code }: Diagnostic): boolean => code === "needs-held-object";
+
+/**
+ * Plans an instance that needs a held, missing object (rule D1). A stored one stays as it is, even if its own object is
+ * missing, so that its handlers do not run. A new one is planned as if its `when` were false.
+ */
+function skipInstance(
+  instance: InstanceToPlan,
+  { config, marks }: EvaluatedInstanceConfig,
+  planner: InstancePlanner,
+  problems: DiagnosticCollector,
+): PlannedInstance | Promise<PlannedInstance | undefined> | undefined {
+  const { refreshed } = instance;
+  if (refreshed !== undefined) {
+    const object = isNull(refreshed.object) ? refreshed.before : refreshed.object;
+    return planUnselectedInstance({ ...instance, refreshed: { ...refreshed, object } });
+  }
+  // The apply would evaluate the condition again if any value were unknown.
+  const known = rebuild(config, (value) => (isWhollyKnown(value) ? value : nullValue(value.type)));
+  const validated = { config: setPath(known, at("when"), () => boolValue(false)), marks };
+  return planInstance({ ...instance, validated }, planner, problems);
 }
 
 /**
@@ -295,18 +325,15 @@ function priorPrivateData(
  */
 async function requestPlans(
   provider: Provider,
-  {
-    instance,
-    config,
-    marks,
-    existing,
-    forced,
-    dependencies,
-  }: ProviderPlanInput & {
+  input: ProviderPlanInput & {
     readonly forced: Reason | undefined;
     readonly dependencies: readonly DependencyChange[];
   },
-): Promise<ProviderPlanResponses> {
+): Promise<ProviderPlanResponses & Pick<ProviderPlanInput, "existing">> {
+  const { instance, config, marks, existing, forced, dependencies } = input;
+  const isMissing = existing !== undefined && isHeldMissing(existing);
+  const planCreate = () => requestPlans(provider, { ...input, existing: undefined, forced: undefined });
+  if (isMissing && forced !== undefined) return planCreate();
   const createRequest: PlanRequest = {
     type: instance.loaded.type.name,
     config,
@@ -327,19 +354,24 @@ async function requestPlans(
     // Plan against the existing object first, so that a swapped disk is reported as an error.
     if (existing !== undefined && hasIdentityError(existing.object)) {
       const checked = await provider.planResource({ ...createRequest, prior: existing.object });
-      if (hasErrors(checked.diagnostics)) return { first: checked, final: checked };
+      if (hasErrors(checked.diagnostics)) return { first: checked, final: checked, existing };
     }
     const response = await provider.planResource(createRequest);
-    return { first: response, final: response };
+    return { first: response, final: response, existing };
   }
   const { unsettled } = instance;
   const request = { ...createRequest, prior: existing.object, unsettled };
   let first = await provider.planResource(request);
+  // Only the plugin protocol needs a replacement to create the missing object of a stored instance.
+  if (isMissing && first.requiresReplace.length > 0) {
+    const created = await planCreate();
+    return { ...created, first: { ...created.first, diagnostics: first.diagnostics } };
+  }
   // The checks and side effects of a removal do not apply to an object that stays.
   if (first.requiresReplace.length > 0 && instance.loaded.lifecycle.skipDestroy)
     first = await provider.planResource({ ...request, forgets: true });
   const replaces = first.requiresReplace.length > 0 && !hasErrors(first.diagnostics);
-  return { first, final: replaces ? await provider.planResource(createRequest) : first };
+  return { first, final: replaces ? await provider.planResource(createRequest) : first, existing };
 }
 
 /**

@@ -28,6 +28,7 @@ import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./pla
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { toPlanPart } from "./planning-result.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { isHeldMissing } from "./stored/refresh.ts";
 import { evaluateReplaceTriggers } from "./triggered-replacement.ts";
 import { setUnappliedValue } from "./unapplied-instances.ts";
 
@@ -47,12 +48,16 @@ export async function planResources(
       isLiveReadType(type.name) || mayCover(type.name) ? [address] : [],
     ),
   );
+  // The provider must know which objects stay missing before it plans the steps that follow them (rule D1).
+  const isSequential = [...planning.refreshed.values()].some((all) => [...all.values()].some(isHeldMissing));
   for (const [address, resource] of planning.loaded.resources) {
     // A data source can be read during planning only if its dependencies have no pending changes, so plan them first.
     const needed = resource.resource.mode === "data" ? resource.after : resource.references;
     const earlier = [
       ...orphans.listPrerequisites(resource),
-      ...listInvalidators(planning, resource),
+      ...(isSequential
+        ? listEarlierResources(planning.loaded, resource)
+        : listInvalidators(planning, resource)),
       ...listReadPrerequisites(planning, resource, reads),
       ...(listWaits(planning, resource) ?? []),
     ];

@@ -4,6 +4,7 @@
  */
 
 import { getEndpoint, type SshEndpoint, trustSettings } from "../../host/login/index.ts";
+import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
@@ -11,7 +12,8 @@ import { memoize } from "../../values/memoize.ts";
 import { getPath, isElements, isWhollyKnown, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { markedStrings, registerSensitiveSettings } from "../../values/secrets/secret-registry.ts";
-import { objectValue, type Value } from "../../values/value.ts";
+import { dynamicType } from "../../values/type.ts";
+import { objectValue, unknownValue, type Value } from "../../values/value.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import { getEarlyScopes } from "../evaluate/names/early-scopes.ts";
 import { CachingEvaluator } from "../evaluate/resources/cached-evaluation.ts";
@@ -28,10 +30,12 @@ import {
   type InstanceIdentity,
 } from "../evaluate/resources/instance-identity.ts";
 
-/** Looks up the `ssh` settings in the current configuration. */
+/** Looks up the `ssh` settings and the drift mode with which a refresh reads an instance. */
 export interface SshSettingsLookup {
   /** Returns an instance's configured SSH settings, or undefined if they cannot be evaluated before planning. */
   forInstance(resource: string, key: InstanceKey): Value | undefined;
+  /** Returns an instance's configured drift mode, or undefined if the instance is not configured. */
+  findDriftMode(resource: string, key: InstanceKey): DriftMode | "unknown" | undefined;
   /**
    * Returns the SSH settings for a host in the named `circuit` block, taken from the first step in which they are fully
    * known. The name may omit the module path.
@@ -122,6 +126,20 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
   };
   return {
     forInstance: evaluateLogin,
+    findDriftMode(address, key) {
+      const resource = loaded.resources.get(address);
+      if (resource === undefined) return undefined;
+      const [hasBlock, expansion] = [hasDriftBlock(resource), getExpansion(resource)];
+      if (expansion !== undefined && !hasKey(expansion, key)) return undefined;
+      if (!hasBlock || expansion === undefined) return hasBlock ? "unknown" : "enabled";
+      const scope = scopes.scope(getInstanceBindings(expansion, key), [], resource.module);
+      let value = unknownValue(dynamicType);
+      resource.decoder.decodeFields((name, read) => {
+        if (name === "drift") value = unmarkDeep(read(scope, () => undefined)).value;
+        return value;
+      });
+      return isWhollyKnown(value) ? parseDriftPolicy(new Map([["drift", value]])).mode : "unknown";
+    },
     forHost(circuit, host) {
       const [first] = evaluateLogins(instancesByHost(circuit).get(host));
       return first;
@@ -146,6 +164,12 @@ export function createLoginLookup(loaded: LoadedConfiguration): SshSettingsLooku
     },
   };
 }
+
+const hasDriftBlock = memoize(({ resource }: LoadedResource) =>
+  resource.body.items.some(
+    (item) => item.kind === "block" && (item.labels[0]?.value ?? item.type) === "drift",
+  ),
+);
 
 const toUsableLogin = memoize((login: Value) => (isWhollyKnown(login) ? withoutMarks(login) : undefined));
 

@@ -22,7 +22,7 @@ export const driftBlock: BlockSchema = {
     mode: oneOf(["enabled", "warn", "disabled"], {
       optional: true,
       description:
-        "How drift is handled. `enabled` (the default) reverts it, `warn` reports it without reverting it, and `disabled` does not read the host.",
+        "How drift is handled. `enabled` (the default) reverts it, `warn` reports it without reverting it, and `disabled` does not read the host. Neither of the last two creates a deleted object again.",
     }),
     ignore: stringList({
       optional: true,

@@ -22,7 +22,7 @@ export const contract: KindContract = {
       another: (root) => ({ ...retention(root), path: `${root}/other` }),
       drift: {
         script: (root) =>
-          `cd '${records(root)}' && printf '1\\n2\\n3\\n' >healthy && for v in 1 2; do mkdir ../$v && echo id >$v.release; done`,
+          `cd '${records(root)}' && printf '1\\n2\\n3\\n' >healthy && for v in 1 2; do mkdir -p ../$v && echo id >$v.release; done`,
         paths: ["expired[0]"],
       },
       proof: (root) => `[ "$(tail -n 1 '${records(root)}/healthy')" = 3 ]`,

@@ -1,4 +1,4 @@
-/** @module Runs all tests for a contract case of a built-in kind: the lifecycle, an import and killed runs. */
+/** @module Runs all tests for a contract case of a built-in kind: the lifecycle, holds, an import and killed runs. */
 
 import { afterAll, test } from "vitest";
 import { runsRole } from "../../../src/core/index.ts";
@@ -8,6 +8,7 @@ import type { ContractHost, ContractTestFixture } from "../../../src/sdk/testing
 import { type ContractTestOptions, defineContractTests } from "../../../src/sdk/testing/lifecycle.ts";
 import type { LifecycleCase } from "../../../src/sdk/testing/lifecycle-case.ts";
 import { type CaseFixture, createCaseFixture } from "./case-fixture.ts";
+import { defineHoldTests } from "./check-hold.ts";
 import { checkImport } from "./check-import.ts";
 import { checkKills } from "./check-kills.ts";
 
@@ -16,7 +17,7 @@ export interface FullSuiteOptions extends Pick<ContractTestOptions, "isRepeated"
   readonly defineImportTests?: (subject: () => CaseFixture, type: string) => void;
 }
 
-/** Defines the lifecycle, import and kill tests for the given cases. */
+/** Defines the lifecycle, hold, import and kill tests for the given cases. */
 export function fullSuite(
   stage: () => ContractHost,
   cases: readonly LifecycleCase[],
@@ -27,10 +28,14 @@ export function fullSuite(
   const defineExtraTests = ({ row, root }: ContractTestFixture): void => {
     const kind = kinds.get(row.type)!;
     const subject = () => createCaseFixture(stage(), sessions, row, root());
-    const isImported =
-      kind.role === "step" && kind.import && row === cases.find(({ type }) => type === row.type);
+    const isFirst = row === cases.find(({ type }) => type === row.type);
+    const isImported = kind.role === "step" && kind.import && isFirst;
     if (isImported) defineImportTests?.(subject, row.type);
     if (options.isRepeated?.(row)) return;
+    if (kind.schema.blocks.drift) {
+      if (row.drift) defineHoldTests(subject, "an edit", row.drift.script, !isFirst);
+      if (row.vanish) defineHoldTests(subject, "a deletion", row.vanish, !isFirst);
+    }
     if (isImported)
       test("is imported without being replaced, and kept when it is removed", () => checkImport(subject()));
     // The kills follow the writes of the session, which Ansible does not use.

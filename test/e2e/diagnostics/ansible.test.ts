@@ -18,12 +18,6 @@ describeLab("diagnostic codes of Ansible roles", () => {
     settings: 'role = "a"; check = true',
     detail: "To see its message",
   });
-  triggers("ansible", "setting-changed-on-host", {
-    files: withTask("debug: {}, changed_when: true"),
-    earlier: 'role = "a"; check = true',
-    settings: 'role = "a"; check = true; }; drift {; mode = "warn"',
-    detail: "These tasks would change the host",
-  });
   triggers("ansible", "ansible-login-unsupported", {
     files: withTask("debug: {}"),
     settings: 'role = "a"; }; ssh {; become = false; exec_command = ["env"]',

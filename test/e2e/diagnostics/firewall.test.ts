@@ -63,14 +63,6 @@ describeLab("diagnostic codes of firewall rules", () => {
       settings: `port = "22"; action = "deny"; ${nftables}`,
       detail: "Conn3x logs in on port 22",
     });
-    const watched = `port = "80"; ${nftables}`;
-    triggers("firewall_rule", "setting-changed-on-host", {
-      earlier: watched,
-      drift: "nft flush table inet conn3x",
-      // The drift block belongs to the step, so the settings close the block of the kind first.
-      settings: `${watched}; }; drift {; mode = "warn"`,
-      detail: "missing from the live ruleset",
-    });
     triggers("firewall_rules", "firewall-rule-ineffective", {
       settings: 'rules = ["allow 81/tcp"]; backend = "ufw"',
       detail: "ufw is disabled on the host",
@@ -78,13 +70,6 @@ describeLab("diagnostic codes of firewall rules", () => {
     triggers("firewall_rules", "login-access-removed", {
       settings: `rules = ["deny 22/tcp", "allow 22/tcp from 192.0.2.0/24"]; ${nftables}`,
       detail: "Conn3x logs in on port 22",
-    });
-    const watchedList = `rules = ["allow 81/tcp"]; ${nftables}`;
-    triggers("firewall_rules", "setting-changed-on-host", {
-      earlier: watchedList,
-      drift: "nft flush table inet conn3x",
-      settings: `${watchedList}; }; drift {; mode = "warn"`,
-      detail: "live firewall rules differ from the saved rules",
     });
   });
 });

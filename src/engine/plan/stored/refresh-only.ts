@@ -1,8 +1,9 @@
 /** @module Builds a refresh-only plan, which updates the state from the hosts without changing them. */
 
-import { isLiveReadType } from "../../../core/index.ts";
+import { decodePrivate, isLiveReadType } from "../../../core/index.ts";
+import { revealDrift } from "../../../revision/hold.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
-import { isNull } from "../../../values/value.ts";
+import { isNull, nullValue } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { storableVariables } from "../../evaluate/variables/ephemeral-values.ts";
 import type { Plan } from "../../plan.ts";
@@ -34,7 +35,10 @@ export function refreshOnlyPlan(
 }
 
 function toDriftInstance(instance: RefreshedInstance, loaded: LoadedConfiguration): PlannedInstance {
-  const { subject, resource, key, type, before, object } = instance;
+  const { subject, resource, key, type, before } = instance;
+  const data = decodePrivate(type.schema, instance.private);
+  const object =
+    data.isMissing || isNull(instance.object) ? nullValue(before.type) : revealDrift(instance.object, data);
   const gone = isNull(object);
   const drift = gone || isLiveReadType(type.name) ? [] : findDifferences(before, object);
   return {

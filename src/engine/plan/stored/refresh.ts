@@ -16,6 +16,7 @@ import {
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import type { SshEndpoint } from "../../../host/login/index.ts";
 import { adaptOptimization } from "../../../platform/v8/flags.ts";
+import { type DriftMode, getDriftMode } from "../../../revision/drift-policy.ts";
 import { findDifferences } from "../../../revision/value-differences.ts";
 import type { InstanceKey } from "../../../values/address.ts";
 import { isSameData } from "../../../values/caching/same-data.ts";
@@ -66,6 +67,8 @@ export interface RefreshedInstance {
   readonly private: Uint8Array;
   /** The currently configured `ssh` block for the host, or undefined if it cannot be evaluated before planning. */
   readonly login: Value | undefined;
+  /** The drift mode of the refresh, if it is not the stored one. */
+  readonly driftMode?: DriftMode;
   /** The sensitive paths of the stored object. */
   readonly marks: readonly ValuePathWithMarks[];
   /** The endpoint at which the object was created, if the host's configured address has changed since then. */
@@ -219,7 +222,11 @@ export function loadStoredInstance(
   const configured = login && share(loginKey(subject.host), login);
   const from = previousEndpoint(object, configured);
   const usesOldAddress = ends && from !== undefined;
+  const [mode, storedMode] = [logins.findDriftMode(address, stored.key), getDriftMode(object)];
+  // The plan can still repair what a read has held, but it cannot hold an object that the read has dropped.
+  const driftMode = mode !== "unknown" ? mode : storedMode === "enabled" ? "warn" : undefined;
   return {
+    ...(driftMode && driftMode !== storedMode && { driftMode }),
     subject,
     resource: address,
     key: stored.key,
@@ -291,6 +298,7 @@ function readInstance(
     private: unread.private,
     sensitivePaths: listPaths(unread.marks),
     ...(login && { login }),
+    ...(unread.driftMode && { driftMode: unread.driftMode }),
     ...(isEnding && { isEnding }),
     ...(isFinal && { isFinal }),
     precedesPlan: !isEnding && !isFinal && unread.importing === undefined,
@@ -387,6 +395,10 @@ const unknownTypeError = (address: string): Diagnostic => ({
 /** Returns the stored object of an instance without the drift that earlier refreshes have saved. */
 export const getLastAppliedObject = ({ before, stored, type }: RefreshedInstance): Value =>
   lastApplied(before, decodePrivate(type.schema, stored.private));
+
+/** Checks whether a hold keeps an instance in the state although its object is missing (rule D1). */
+export const isHeldMissing = ({ type, private: data }: RefreshedInstance): boolean =>
+  decodePrivate(type.schema, data).isMissing === true;
 
 /** Checks whether any refreshed object differs from its stored version. */
 export function hasStateChanged(refreshed: RefreshedInstances): boolean {

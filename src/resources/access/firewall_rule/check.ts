@@ -112,7 +112,7 @@ export function reportUnreadableFirewall({
   phase,
 }: ReadFailureRequest<FirewallRuleSettings>): readonly (Diagnostic | Refusal)[] {
   if (phase !== "plan") {
-    const changesNothing = phase === "delete" ? isDesiredAbsent(settings) : settings.in_sync === false;
+    const changesNothing = phase === "delete" && isDesiredAbsent(settings);
     return changesNothing ? [] : [readFailureRefusal("The rule", failure)];
   }
   if (!isRuleKnown(settings) || failure.state !== "unreadable") return [];

@@ -13,7 +13,6 @@
 import {
   asAbsent,
   asRefusal,
-  at,
   type Claim,
   claimIfMissing,
   type Desired,
@@ -25,8 +24,6 @@ import {
   formatMatch,
   formatRule,
   isDesiredAbsent,
-  isPlainObject,
-  type ModifyRequest,
   matchFromSettings,
   nftablesFiles,
   type Operation,
@@ -111,12 +108,11 @@ step "close_the_rest" {
   preconditions: ({ known, facts }) =>
     known && !isDesiredAbsent(known) ? checkActions("action", [ruleFromSettings(known)], facts) : [],
   plan: {
-    modify: planInSync,
+    modify: ({ diff }) => diff.setNew("in_sync", true),
     check: checkRulePlan,
     sideEffects: ({ planned, facts }) => ({ text: describeResync(planned, facts) }),
   },
   apply({ desired, facts, prior }) {
-    if (desired.in_sync === false) return [];
     return facts === null ? [asRefusal(firewallNotFoundError(desired))] : applyRule(desired, facts, prior);
   },
   delete: ({ prior, facts }) =>
@@ -148,26 +144,6 @@ function parseImportId({ id }: { readonly id: string }): PartialValues<FirewallR
     zone: zone || undefined,
     backend: backend || undefined,
   } as PartialValues<FirewallRuleSettings>;
-}
-
-/**
- * Sets `in_sync` to true in the plan, so that the apply fixes any mismatch between the active and saved firewall rules.
- * If the step sets `drift.mode = "warn"`, it reports a warning instead. That mode needs special handling here because
- * `in_sync` is a computed attribute.
- */
-function planInSync({ diff }: ModifyRequest<FirewallRuleSettings>): void {
-  const drift = diff.config(at("drift"));
-  const isEdited = (["port", "protocol", "source", "action", "state"] as const).some((name) =>
-    diff.hasChange(name),
-  );
-  if (diff.prior("in_sync") === false && !isEdited && isPlainObject(drift) && drift.mode === "warn")
-    diff.warn(
-      "in_sync",
-      "setting-changed-on-host",
-      "Setting changed on the host",
-      'The firewall rule is missing from the live ruleset, the saved ruleset, or both. Conn3x leaves it unchanged because the step sets drift { mode = "warn" }.',
-    );
-  else diff.setNew("in_sync", true);
 }
 
 function readValues({

@@ -9,7 +9,6 @@
 
 import {
   asRefusal,
-  at,
   type CheckRequest,
   type Claim,
   claimIfMissing,
@@ -24,7 +23,6 @@ import {
   formatRule,
   ignored,
   isBlocking,
-  isPlainObject,
   knownStrings,
   lines,
   listClaimedNames,
@@ -115,24 +113,12 @@ export const firewallRulesKind = defineStep({
   },
   preconditions: ({ planned, facts }) => checkActions("rules", parseRules(planned.rules), facts),
   plan: {
-    modify({ diff }) {
-      const drift = diff.config(at("drift"));
-      const onlyWarns = isPlainObject(drift) && drift.mode === "warn" && !diff.hasChange("rules");
-      if (diff.prior("in_sync") === false && onlyWarns)
-        diff.warn(
-          "in_sync",
-          "setting-changed-on-host",
-          "Setting changed on the host",
-          'The live firewall rules differ from the saved rules. Conn3x leaves them unchanged because the step sets drift { mode = "warn" }.',
-        );
-      else diff.setNew("in_sync", true);
-    },
+    modify: ({ diff }) => diff.setNew("in_sync", true),
     check: checkListPlan,
     sideEffects: ({ known, facts }) =>
       known && { text: describeReplacedRules(parseRules(known.rules), facts) },
   },
   apply({ desired, facts }) {
-    if (desired.in_sync === false) return [];
     if (facts === null) return [asRefusal(firewallNotFoundError(desired))];
     const { list } = facts.firewall;
     return replaceList(list, desired.rules === ignored ? list.stored : parseRules(desired.rules));

@@ -10,7 +10,6 @@
 
 import {
   type ApplyRequest,
-  at,
   type CheckRequest,
   computeSha256,
   type Diagnostic,
@@ -126,21 +125,10 @@ const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): RoleRe
   isCheck,
 });
 
-/** Plans the repair of the tasks that the refresh has found. A role that runs anyway repairs them in any drift mode. */
+/** Plans the repair of the tasks that the refresh has found. */
 function planRun(request: ModifyRequest<AnsibleSettings>): void {
-  const { diff } = request;
   planHash(request);
-  const runs = ([...condition.decisive, "sha256", "credentials"] as const).some(
-    (name) => name !== "secret_vars" && diff.hasChange(name),
-  );
-  const pending = knownStrings(diff.prior("pending_tasks"));
-  const drift = diff.config(at("drift"));
-  if (runs || pending.length === 0 || !isPlainObject(drift) || drift.mode !== "warn")
-    diff.setNew("pending_tasks", []);
-  else {
-    const detail = `These tasks would change the host: ${pending.map((task) => excerpt(task)).join(", ")}. Conn3x does not run the role for them, because the drift mode is "warn".`;
-    diff.warn("check", "setting-changed-on-host", "Setting changed on the host", detail);
-  }
+  request.diff.setNew("pending_tasks", []);
 }
 
 function planHash({ diff, localFiles }: ModifyRequest<AnsibleSettings>): void {
