@@ -21,6 +21,11 @@ describeLab("diagnostic codes of file edits", () => {
     beforeApply: "rm /srv/vanishing",
     detail: "/srv/vanishing does not exist",
   });
+  triggers("ini", "private-file-hidden", {
+    setUp: "install -m 0600 /dev/null /srv/private.ini",
+    settings: 'path = "/srv/private.ini"; key = "password"; value = "(other content, 7 bytes, 0 lines)"',
+    detail: "is only a placeholder",
+  });
   triggers("line", "lines-removed", {
     setUp: "printf 'k=1\\nk=2\\n' >/srv/removed",
     settings: 'path = "/srv/removed"; regexp = "^k="; state = "absent"',

@@ -100,12 +100,3 @@ test("hides an imported value", async () => {
   const steps = `import {\nto = conn3x_ini.c__f["h1"]\nid = "c/h1:ROOT/f:pw"\n}\ncircuit "c" {\nhosts = { h1 = "h1" }\nssh {\ntransport = "local"\n}\n${ini("ours")}}\n`;
   expect(render(await circuit.plan(steps))).not.toContain("hunter2");
 });
-
-test("refuses a placeholder that was copied into the configuration", async () => {
-  const circuit = createLocalCircuit();
-  writeFileSync(circuit.path("f"), "", { mode: 0o600 });
-  const steps = ini("(other content, 7 bytes, 0 lines)");
-  expect(await circuit.diagnostics(steps)).toMatchObject([
-    { code: "private-file-hidden", severity: "error" },
-  ]);
-});
