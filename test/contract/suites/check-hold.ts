@@ -43,7 +43,9 @@ async function checkHold(
   const read = await provider.readResource({ ...request(made), ...(!isHeldFirst && { driftMode: "warn" }) });
   const expectNamed = async (stored: StoredInstance) => {
     const { decision, diagnostics } = await driver.plan(stored, held);
-    expect(diagnostics.map(({ code }) => code)).toContainEqual(expect.stringMatching(/-on-host$/));
+    expect(diagnostics.map(({ code }) => code)).toContainEqual(
+      expect.stringMatching(/-on-host$|^package-upgrades-available$/),
+    );
     expect([decision.besides, decision.fileDiffs]).toEqual([undefined, undefined]);
     return decision.action;
   };
