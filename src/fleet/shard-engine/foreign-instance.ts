@@ -90,6 +90,7 @@ export function decodeStored(
     forInstance: () => undefined,
     forHost: () => undefined,
     forRemovedInstance: () => undefined,
+    findDriftMode: () => undefined,
   };
   const options = { loaded, provider, logins, resources: new Map(), reads: () => false, events: () => {} };
   return (
