@@ -1,6 +1,6 @@
 /** @module Declares the commands that connect to hosts. */
 
-import { adHocOptions, batchOptions, hostListOptions } from "./ad-hoc/ad-hoc-options.ts";
+import { adHocOptions, batchOptions, freezeOptions, hostListOptions } from "./ad-hoc/ad-hoc-options.ts";
 import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
@@ -13,6 +13,7 @@ import {
   fleetOptions,
   hostLogOptions,
   htmlOutOption,
+  includeFrozen,
   json,
   keepGoing,
   limit,
@@ -77,7 +78,7 @@ export const hostCommands: readonly CommandDefinition[] = [
         description: "Plan file created by plan -out. A saved plan is applied without a prompt",
       },
     ],
-    options: [...runOptions, ...planModes, ...analyzerOptions, autoApprove, confirmCanary],
+    options: [...runOptions, ...planModes, ...analyzerOptions, autoApprove, confirmCanary, includeFrozen],
     load: async () => (await import("./commands/apply.ts")).runApply,
   }),
   command({
@@ -85,7 +86,7 @@ export const hostCommands: readonly CommandDefinition[] = [
     summary: "Destroy the managed objects on the hosts",
     description:
       'By default, objects that existed before Conn3x managed them stay on the hosts. Objects with on_remove = "keep" also stay.',
-    options: [...runOptions, ...analyzerOptions, autoApprove, confirmCanary],
+    options: [...runOptions, ...analyzerOptions, autoApprove, confirmCanary, includeFrozen],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
@@ -124,6 +125,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       ...analyzerOptions,
       flag("dry-run", "Show the plan without running the procedure"),
       autoApprove,
+      includeFrozen,
     ],
     load: async () => (await import("./commands/procedure.ts")).runProcedure,
   }),
@@ -144,6 +146,22 @@ export const hostCommands: readonly CommandDefinition[] = [
     args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
     options: [...adHocOptions, ...batchOptions],
     load: async () => (await import("./commands/run.ts")).runRun,
+  }),
+  command({
+    name: "freeze",
+    summary: "Keep all applies from changing some hosts",
+    description:
+      "This command writes /var/lib/conn3x-freeze on the hosts that -limit or -circuit selects, which requires root privileges. " +
+      "Applies, destroys and procedures then leave these hosts out, and exit with code 4 if they had changes. It does not lock the state.",
+    options: [...freezeOptions, ...adHocOptions],
+    load: async () => (await import("./commands/freeze.ts")).runFreeze,
+  }),
+  command({
+    name: "unfreeze",
+    summary: "Lift the freeze of some hosts",
+    description: "This command deletes /var/lib/conn3x-freeze on the hosts that -limit or -circuit selects.",
+    options: adHocOptions,
+    load: async () => (await import("./commands/freeze.ts")).runUnfreeze,
   }),
   command({
     name: "fetch",

@@ -2,7 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import type { RunSummary } from "../engine/history/index.ts";
-import { type ApplyOutcome, type Plan, planHasChanges } from "../engine/index.ts";
+import { type ApplyOutcome, listFrozenHosts, type Plan, planHasChanges } from "../engine/index.ts";
 import { defaultWorkspace } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import type { BooleanOptionSpec, ParsedOptions } from "./command-line/option.ts";
@@ -100,8 +100,9 @@ export async function showApply(
   view.report(outcome.diagnostics);
   if (outcome.isUnknown) return 1;
   view.applied(plan, outcome);
-  const complete = outcome.failed.length === 0 && outcome.notDone.length === 0;
-  return complete && !hasErrors(outcome.diagnostics) && wereAllHostsReachedByApply(plan, outcome) ? 0 : 1;
+  const { failed, notDone, diagnostics } = outcome;
+  if (failed.length > 0 || hasErrors(diagnostics) || !wereAllHostsReachedByApply(plan, outcome)) return 1;
+  return notDone.length === 0 ? 0 : listFrozenHosts(diagnostics).length > 0 ? 4 : 1;
 }
 
 /** Names the workspace in the question, so that a change is not approved for the wrong environment. */

@@ -23,7 +23,12 @@ import { createUrnResolver } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import { getActiveAnalyzerOptions, lacksSecurityAnalyzer } from "./command-line/analyzer-options.ts";
 import type { BooleanOptionSpec } from "./command-line/option.ts";
-import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
+import type {
+  includeFrozen,
+  PlanModeOption,
+  RunOption,
+  RunSessionOption,
+} from "./command-line/shared-options.ts";
 import { readConfiguration } from "./configuration/configuration.ts";
 import { selectProcedure } from "./configuration/procedures.ts";
 import {
@@ -228,6 +233,7 @@ async function startEngineRun(
     replace: options.declaring<RunOption>("replace")?.list("replace") ?? [],
     adopts: options.declaring<PlanModeOption>("adopt")?.flag("adopt"),
     repairsOnly: options.declaring<PlanModeOption>("drift-only")?.flag("drift-only"),
+    includesFrozen: options.declaring<typeof includeFrozen>("include-frozen")?.flag("include-frozen"),
     keepsGoing: getKeepGoing(context),
     lockTimeout: getLockTimeout(options),
     parallelism: parallelism === undefined ? undefined : Number(parallelism),

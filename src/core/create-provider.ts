@@ -27,6 +27,7 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
+import { frozenHostWarning, withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
@@ -230,7 +231,18 @@ export function createProvider({
     async readResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
-      return maskSecrets(await refreshInstance(context, request), requestSecrets);
+      const response = await refreshInstance(context, request);
+      return maskSecrets(
+        withFreezeWarning(context, response, request.current, request.login),
+        requestSecrets,
+      );
+    },
+    async readFreeze(login, isFresh) {
+      const session = findSession(context, login);
+      if (session === undefined) return undefined;
+      if (!isFresh || !context.machines.isIdentified(session)) await context.machines.refreshFreeze(session);
+      const freeze = context.machines.freezes.get(session);
+      return freeze && secrets.hide([frozenHostWarning(session.login.host, freeze)], [])[0];
     },
     findSession: ({ type, current, private: data, login }) =>
       findSession(context, login ?? getCurrentLogin(context, type, current, data) ?? getSshBlock(current)),
@@ -240,7 +252,8 @@ export function createProvider({
         ...secrets.register(schema, request.config, request.sensitivePaths),
         ...secrets.register(schema, request.prior),
       ];
-      const planned = maskSecrets(await planOnCurrentHost(context, request), requestSecrets);
+      const unmasked = withFreezeWarning(context, await planOnCurrentHost(context, request), request.config);
+      const planned = maskSecrets(unmasked, requestSecrets);
       const besides = planned.decision.besides?.map(secrets.createTextMask(requestSecrets));
       const response = besides ? { ...planned, decision: { ...planned.decision, besides } } : planned;
       if (response.deferredErrors === undefined && response.removalErrors === undefined) return response;

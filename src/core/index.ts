@@ -34,6 +34,8 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers for interpreting provider responses and resource state.
 export { hostChangedError } from "./apply/preflight-check.ts";
+export { failureResponse } from "./apply/apply-response.ts";
+export { frozenHostWarning } from "./hosts/frozen-host.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { getEffectiveUser } from "./hosts/effective-user.ts";
 export {

@@ -422,6 +422,12 @@ export interface Provider {
   findSession?(request: ReadRequest): ReadOnlySession | undefined;
   planResource(request: PlanRequest): Promise<PlanResponse>;
   /**
+   * Reads whether the machine behind an `ssh` block is frozen (rule P8). A machine that cannot be read is not.
+   * @param isFresh whether the result of the plan can be used, if the plan has read the machine
+   * @returns the warning that describes the freeze
+   */
+  readFreeze?(login: Value, isFresh: boolean): Promise<Diagnostic | undefined>;
+  /**
    * Registers an instance for which `planResource` is not called, because it comes from a saved plan or is not
    * targeted. This prevents the apply from deleting list items, such as SSH keys, that the instance still declares. No
    * host is contacted.

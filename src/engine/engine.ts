@@ -273,6 +273,8 @@ export interface RunRequest extends DriftRequest {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether frozen hosts are changed like any other (`-include-frozen`). */
+  readonly includesFrozen?: boolean | undefined;
   /** Whether to select only the hosts that need nothing but drift repairs (`-drift-only`). Only the embedded engine can. */
   readonly repairsOnly?: boolean | undefined;
   /** Whether the plan is applied without a prompt (`-auto-approve`). Defaults to false. */

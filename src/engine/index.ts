@@ -7,6 +7,7 @@
  */
 
 // Engines and their operations.
+export { listFrozenHosts } from "./apply/freeze-gate.ts";
 export type { ExpressionConsole } from "./inspect/console.ts";
 export { createFunctions } from "./evaluate/names/functions.ts";
 export { embeddedEngine } from "./embedded/embedded-engine.ts";

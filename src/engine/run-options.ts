@@ -34,6 +34,8 @@ export interface RunOptions extends RunFilterOptions {
   readonly replace?: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether frozen hosts are changed like any other (`-include-frozen`). */
+  readonly includesFrozen?: boolean | undefined;
   /** Whether the plan is applied without a prompt (`-auto-approve`). Defaults to false. */
   readonly isApproved?: boolean | undefined;
   /** The operation that the state lock records, such as `OperationTypePlan`. The default is `OperationTypeApply`. */

@@ -76,7 +76,7 @@ systemctl restart ssh`),
     expect(steps).toHaveLength(60);
     configure(steps);
     await run("apply", "-auto-approve");
-    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 53 }, "plan", "-detailed-exitcode");
+    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 54 }, "plan", "-detailed-exitcode");
   });
 
   test("a login sends one query and one signature, and sshd does not sign with its other host keys", async () => {

@@ -1,7 +1,9 @@
 /** @module Declares the options of `conn3x run`, `fetch` and `hosts`, which use the hosts without a plan or a state. */
+
 import { splitPatterns } from "../../engine/index.ts";
+import { maxReasonLength } from "../../host/shell/freeze-file.ts";
 import { parseHostCount } from "../../values/host-batches.ts";
-import type { OptionSpec } from "../command-line/option.ts";
+import { type OptionSpec, parseDuration } from "../command-line/option.ts";
 import {
   askBecomePass,
   flag,
@@ -64,6 +66,31 @@ export const hostListOptions = [
   flag("check", "Log in to each host, and test privilege escalation if the host uses it"),
 ] as const satisfies readonly OptionSpec[];
 
+/** The additional options of `conn3x freeze`. */
+export const freezeOptions = [
+  {
+    kind: "value",
+    name: "reason",
+    value: "TEXT",
+    description: "Reason for the freeze, which plans show and every user of the host can read (required)",
+    check: (text) =>
+      text.length > maxReasonLength || /\p{Cc}/u.test(text)
+        ? `must be one line of at most ${maxReasonLength} characters`
+        : undefined,
+  },
+  {
+    kind: "value",
+    name: "for",
+    value: "DURATION",
+    description: "End the freeze after this time by the host's clock, such as 30m or 2h (default: no expiry)",
+    check: (text) =>
+      /[smh]$/.test(text) && (parseDuration(text) ?? 0) >= 1000
+        ? undefined
+        : `must be a duration such as 30m or 2h, not "${text}"`,
+  },
+] as const satisfies readonly OptionSpec[];
+
+export type FreezeOption = (typeof freezeOptions)[number];
 export type HostListOption = (typeof hostListOptions)[number];
 export type AdHocOption = (typeof adHocOptions)[number];
 export type BatchOption = (typeof batchOptions)[number];

@@ -320,6 +320,8 @@ export const confirmCanary = flag(
   "On workers, wait for conn3x runs approve after the first batch of each rollout",
 );
 
+export const includeFrozen = flag("include-frozen", "Also change the hosts that are frozen");
+
 export const autoApprove = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];

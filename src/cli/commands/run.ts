@@ -1,7 +1,9 @@
 /** @module Implements `conn3x run -- COMMAND`, which runs an ad hoc command on the hosts. */
 
+import { frozenHostWarning } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { TargetHost } from "../../engine/index.ts";
+import { parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
 import { formatLogLine } from "../../host/ssh/index.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { assignBatches, parseHostCount } from "../../values/host-batches.ts";
@@ -42,7 +44,10 @@ async function runInBatches(context: RunContext, runner: HostRunner): Promise<re
   const task: HostTask = {
     async run(target, session) {
       session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: adHocStep }));
+      const reading = session.query(printFreeze, { purpose: "check for a freeze" }).catch(() => undefined);
       const { status, stdout, stderr } = await session.run({ script: args.join(" ") });
+      const freeze = parseFreeze((await reading)?.stdout.toString("utf8") ?? "");
+      if (freeze !== undefined) report([{ ...frozenHostWarning(target.host, freeze), host: target.host }]);
       outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr });
     },
     finished: finish,

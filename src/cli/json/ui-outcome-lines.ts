@@ -1,5 +1,5 @@
 /** @module Formats the summary and outputs of an apply as lines of OpenTofu's machine-readable UI. */
-import { type ApplyOutcome, isComplete, type Plan } from "../../engine/index.ts";
+import { type ApplyOutcome, isComplete, listFrozenHosts, type Plan } from "../../engine/index.ts";
 import { exactJson, objectJson, plainJson } from "../../engine/json/index.ts";
 import { typeToJson } from "../../values/json/json.ts";
 import { isMarked, type Value } from "../../values/value.ts";
@@ -30,6 +30,7 @@ function formatSummaryLine(
   const title = `${operation === "destroy" ? "Destroy" : "Apply"} ${isComplete(outcome) && !plan.coverage?.failed ? "complete!" : "incomplete:"}`;
   const imports = imported === 0 ? "" : `${imported} imported, `;
   const text = `${title} Resources: ${imports}${counts.add} added, ${counts.change} changed, ${counts.remove} destroyed.`;
+  const frozen = listFrozenHosts(outcome.diagnostics);
   const conn3x = {
     created,
     updated,
@@ -42,6 +43,7 @@ function formatSummaryLine(
     ...(outcome.inMaintenance && { in_maintenance: outcome.inMaintenance.hosts }),
     ...(plan.coverage?.skipped && { skipped_hosts: plan.coverage.skipped }),
     ...(plan.coverage?.failed && { failed_hosts: plan.coverage.failed }),
+    ...(frozen.length > 0 && { frozen_hosts: frozen }),
   };
   return line("info", text, "change_summary", { changes: plainJson({ ...counts, operation, conn3x }) });
 }

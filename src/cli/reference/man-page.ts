@@ -31,7 +31,10 @@ export function manPage(version: string): string {
       "3",
       "No changes were found but a host could not be read (`plan -detailed-exitcode`, `drift`), or a file needs formatting (`fmt -check`)",
     ),
-    item("4", "Some hosts need a review (`plan -drift-only`, `apply -drift-only`)"),
+    item(
+      "4",
+      "Some hosts need a review (`plan -drift-only`, `apply -drift-only`), or a freeze has kept changes from being applied",
+    ),
     ".SH SEE ALSO",
     toRoff("`ssh`(1), `ssh_config`(5)"),
     "",

@@ -84,7 +84,7 @@ function indexPage(all: readonly KindReference[]): string {
         `${command.summary}.`,
       ]),
     ),
-    "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply` and `destroy` exit with code 1 if a host could not be read. With `-drift-only`, `plan` and `apply` exit with code 4 if a host needs a review.",
+    "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply` and `destroy` exit with code 1 if a host could not be read. With `-drift-only`, `plan` and `apply` exit with code 4 if a host needs a review. `apply`, `destroy` and `procedure` exit with code 4 if they have left out the changes of [a frozen host](freeze.md).",
     "You can write options with one or two dashes, so `-json` and `--json` are equivalent.",
   );
 }

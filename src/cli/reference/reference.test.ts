@@ -59,6 +59,7 @@ const handwrittenPages = [
   "language-server.md",
   "survey.md",
   "drift-only.md",
+  "freeze.md",
   "unmanaged.md",
   "kind-api.md",
   "untrusted.md",

@@ -4,7 +4,13 @@ import type { Colors } from "picocolors/types";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeText, wrap, wrapToString } from "../../diagnostics/terminal-text.ts";
-import type { ApplyOutcome, FailedInstance, Plan, PlannedChange } from "../../engine/index.ts";
+import {
+  type ApplyOutcome,
+  type FailedInstance,
+  listFrozenHosts,
+  type Plan,
+  type PlannedChange,
+} from "../../engine/index.ts";
 import { type AppliedChangeResult, classifyEffect } from "../../engine/json/index.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
 import { withKey } from "../../values/address.ts";
@@ -82,12 +88,16 @@ export function outcomeSummary(
       : formatResultCounts(results, imported);
   const changed =
     plan.mode === "refresh-only" ? "Nothing was changed on any host." : done + ignoredText(results ?? []);
-  const counts = changed + describeSkippedHosts(plan.coverage);
+  const frozen = listFrozenHosts(diagnostics);
+  const leftOut =
+    frozen.length === 0 ? "" : ` Left out because of a freeze: ${sanitizeText(formatNameList(frozen))}.`;
+  const counts = changed + describeSkippedHosts(plan.coverage) + leftOut;
   const unread = describeUnreadAfterApply(plan, outcome);
   const failure = (why: string) => ({ verdict: `${verb} ${why}`, isSuccess: false, counts: counts + unread });
   if (failed.length > 0)
     return failure(`incomplete: ${failed.length} failed, ${notDone.length} not applied.`);
-  if (notDone.length > 0) return failure(`stopped: ${notDone.length} not applied.`);
+  if (notDone.length > 0)
+    return failure(`${leftOut ? "incomplete" : "stopped"}: ${notDone.length} not applied.`);
   if (hasErrors(diagnostics)) return failure("incomplete because of errors.");
   if (unread !== "") return { ...failure("incomplete:"), counts: `${unread.trim()} ${counts}` };
   return { verdict: `${verb} complete!`, isSuccess: true, counts };

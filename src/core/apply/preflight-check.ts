@@ -5,12 +5,14 @@
  * The embedded engine checks all resources on a host at once and sets `checked` in its requests. With OpenTofu or
  * Terraform, each resource is checked just before it is applied, as long as the host has not been changed yet.
  */
+
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import { findChangesSincePlan } from "../../revision/changes-since-plan.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
+import { assertNotFrozen } from "../hosts/frozen-host.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -21,12 +23,13 @@ import { plainObject } from "../terraform-value-conversion.ts";
 /**
  * Verifies that a resource that is about to be updated or deleted has not changed on the host since the plan was
  * created.
- * @throws InstanceFailure if the host has changed since the plan
+ * @throws InstanceFailure if the host has changed since the plan, or is frozen
  */
-export async function assertUnchangedSincePlan(
-  { context, session, kind }: StepScope,
-  request: ApplyRequest,
-): Promise<void> {
+export async function assertUnchangedSincePlan(scope: StepScope, request: ApplyRequest): Promise<void> {
+  await Promise.all([assertNotFrozen(scope.context, scope.session), compareWithPlan(scope, request)]);
+}
+
+async function compareWithPlan({ context, session, kind }: StepScope, request: ApplyRequest): Promise<void> {
   const host = getHostIdentity(session);
   assertWritesAllowed(context.writes.refusal(host));
   const { prior, planned, checked = false, plannedPrivate } = request;

@@ -13,6 +13,7 @@ import type { Value } from "../../values/value.ts";
 import { assertWritesAllowed } from "../apply/preflight-check.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
 import type { ChangeProgress, HostChange } from "../change/host-change.ts";
+import { assertNotFrozen } from "../hosts/frozen-host.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
@@ -77,6 +78,7 @@ export async function runAction(
   const session = getSession(context, login);
   const host = getHostIdentity(session);
   assertWritesAllowed(context.writes.refusal(host));
+  await assertNotFrozen(context, session);
   const service = kind.restarts?.(toObjectRequest(kind, settings));
   const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;
   const restore = createHandlerRestore(change, restoring, service);

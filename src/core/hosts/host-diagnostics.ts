@@ -73,7 +73,10 @@ export const hostWarning = (error: HostError): Diagnostic =>
     joinSentences(messageWithHost(error), error.advice, storedStateNote),
   );
 
-const hostLevelCodes: ReadonlySet<string> = new Set(Object.values(titles).map(({ code }) => code));
+const hostLevelCodes: ReadonlySet<string> = new Set([
+  ...Object.values(titles).map(({ code }) => code),
+  "host-frozen",
+]);
 
 /** Checks whether a diagnostic concerns a host as a whole rather than a single request. */
 export const isHostLevelDiagnostic = ({ code }: Pick<Diagnostic, "code">): boolean =>

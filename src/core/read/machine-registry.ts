@@ -8,6 +8,7 @@ import { createHmac } from "node:crypto";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { listChangeRecords, parseChangeRecords } from "../../host/shell/change-records.ts";
+import { type Freeze, parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
 import { parseRestoreMarkers, type RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { raw, script, tidy } from "../../host/shell/script.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
@@ -42,6 +43,10 @@ export interface MachineRegistry {
   getChangeRecords(session: ReadOnlySession): ChangeRecords;
   /** Returns the markers of saved and restored changes, from the same query. */
   getRestoreMarkers(session: ReadOnlySession): readonly RestoreMarker[];
+  /** The freezes that the latest queries have found. The identity query includes them (rule P8). */
+  readonly freezes: ReadonlyMap<ReadOnlySession, Freeze>;
+  /** Reads a freeze again, together with other pending queries. If that fails, the earlier result is kept. */
+  refreshFreeze(session: ReadOnlySession): Promise<void>;
   /** Discards the cached identity, because the machine may be replaced before the session is used again. */
   forget(session: ReadOnlySession): void;
   /**
@@ -76,6 +81,7 @@ export interface MachineRegistry {
 const identityScript = tidy(script`{ read -r m </etc/machine-id; read -r b </proc/sys/kernel/random/boot_id
 k=; for n in ed25519 ecdsa rsa; do [ -n "$k" ] || read -r _ k _ <"/etc/ssh/ssh_host_$n""_key.pub"; done; } 2>/dev/null
 n=$(readlink /proc/self/ns/net); echo "machine $m,$b,$n"; echo "host key $k"
+${printFreeze}
 ${listChangeRecords}`);
 
 interface MachineIdentity {
@@ -87,6 +93,7 @@ interface MachineIdentity {
   readonly running: string | undefined;
   readonly changeRecords: ChangeRecords;
   readonly restoreMarkers: readonly RestoreMarker[];
+  readonly freeze: Freeze | undefined;
 }
 
 export function createMachineRegistry(): MachineRegistry {
@@ -97,13 +104,19 @@ export function createMachineRegistry(): MachineRegistry {
   const latest = new Map<ReadOnlySession, MachineIdentity>();
   /** The first session that was registered for each machine identity. */
   const known = new Map<string, ReadOnlySession>();
+  const freezes = new Map<ReadOnlySession, Freeze>();
+  const setFreeze = (session: ReadOnlySession, freeze: Freeze | undefined) =>
+    freeze === undefined ? freezes.delete(session) : freezes.set(session, freeze);
   const getIdentity = (session: ReadOnlySession): Promise<MachineIdentity> => {
     const before = identities.get(session);
     if (before !== undefined) return before;
     const identity = queryIdentity(session);
     identities.set(session, identity);
     identity.then(
-      (found) => latest.set(session, found),
+      (found) => {
+        latest.set(session, found);
+        setFreeze(session, found.freeze);
+      },
       // Do not cache a failure, so that the next call queries the host again.
       () => identities.delete(session),
     );
@@ -139,6 +152,14 @@ export function createMachineRegistry(): MachineRegistry {
     getId: async (session) => (await tryGetIdentity(session))?.machine,
     getChangeRecords: (session) => latest.get(session)?.changeRecords ?? noChangeRecords,
     getRestoreMarkers: (session) => latest.get(session)?.restoreMarkers ?? [],
+    freezes,
+    async refreshFreeze(session) {
+      await new Promise<void>((resolve) => setImmediate(resolve));
+      const response = await session
+        .query(printFreeze, { purpose: "check for a freeze" })
+        .catch(() => undefined);
+      if (response !== undefined) setFreeze(session, parseFreeze(response.stdout.toString("utf8")));
+    },
     forget: (session) => void identities.delete(session),
     isIdentified: (session) => latest.has(session),
     identify(session, isConfigured) {
@@ -177,6 +198,7 @@ async function queryIdentity(session: ReadOnlySession): Promise<MachineIdentity>
     },
     running: boot === "" || network === "" ? undefined : `${boot} ${network}`,
     restoreMarkers: parseRestoreMarkers(output),
+    freeze: parseFreeze(output),
     changeRecords: groupBy(parseChangeRecords(output), (name) => name.split(".")[0]!),
   };
 }

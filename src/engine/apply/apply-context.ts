@@ -29,6 +29,7 @@ import { encodeInstance } from "../state/stored-object.ts";
 import type { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import type { ApplyTimePlan } from "./apply-time-plan.ts";
 import type { FailureTracker } from "./failure-tracker.ts";
+import type { FreezeGate } from "./freeze-gate.ts";
 import type { HandlerInvalidation } from "./handler-invalidation.ts";
 import type { LateConflictCheck } from "./late-conflicts.ts";
 import type { ShardApply } from "./shard-apply.ts";
@@ -43,6 +44,8 @@ export interface ApplyOptions {
   readonly signal: AbortSignal | undefined;
   /** Whether the plan has only just read the hosts, so that the first host batch need not read them again. */
   readonly isFresh?: boolean;
+  /** Whether frozen hosts are changed like any other (`-include-frozen`). */
+  readonly includesFrozen?: boolean | undefined;
   /** Replaces the function that creates or updates an instance. Procedures use it to decide which steps run. */
   readonly applyInstance?: (context: ApplyContext, instance: PlannedInstance) => Promise<void>;
   /** Runs once all hosts have finished, before the outcome is collected. */
@@ -58,6 +61,8 @@ export interface ApplyContext extends ApplyOptions {
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
+  /** It is undefined if frozen hosts are included. */
+  readonly freezes: FreezeGate<PlannedInstance> | undefined;
   readonly counter: ApplyOutcomeCollector;
   readonly invalidation: HandlerInvalidation;
   readonly findLateConflicts: LateConflictCheck;

@@ -9,7 +9,7 @@ import type { ValueLoader } from "../evaluate/names/resource-value-store.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { isDroppedAttributeWarning } from "../evaluate/variables/dropped-attributes.ts";
-import { markedObject, type PlannedInstance } from "../plan/planned-instance.ts";
+import { markedObject, type PlannedInstance, toActionChange } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { setUnappliedValue } from "../plan/unapplied-instances.ts";
@@ -17,6 +17,7 @@ import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context
 import { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import { listEarlyDeletions } from "./apply-task.ts";
 import { FailureTracker } from "./failure-tracker.ts";
+import { FreezeGate } from "./freeze-gate.ts";
 import { HandlerInvalidation } from "./handler-invalidation.ts";
 import { getCircuitFleet } from "./instance-scheduling-groups.ts";
 import { createLateConflictCheck } from "./late-conflicts.ts";
@@ -62,6 +63,9 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
     values,
     scopes,
     counter,
+    freezes: options.includesFrozen
+      ? undefined
+      : new FreezeGate([...decided.deletes, ...decided.others], toGatedChange, loaded),
     // The steps of a procedure may undo each other.
     findLateConflicts: loaded.configuration.procedure ? () => [] : createLateConflictCheck(decided.others),
     invalidation: new HandlerInvalidation(withForeignSteps(options), options.store),
@@ -84,6 +88,13 @@ export function createApplyContext(options: ApplyOptions): ApplyContext {
   };
   return context;
 }
+
+const toGatedChange = (instance: PlannedInstance) => ({
+  ...instance.subject,
+  ...toActionChange(instance),
+  resource: instance.resource,
+  login: instance.decision.action === "delete" ? instance.existing?.login : undefined,
+});
 
 /**
  * Returns the names of the `circuit` blocks with `on_failure = "stop"`, where a failure on one host stops all hosts.

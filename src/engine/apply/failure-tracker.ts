@@ -20,7 +20,7 @@ export type CircuitMember = Pick<InstanceIdentity, "circuit" | "host">;
 
 /** One event that a {@link FailureTracker} has recorded, as plain data. */
 export type FailureLogEntry =
-  | (InstanceFailureRecord & { readonly kind: "failure" | "skip" | "blocked_host" })
+  | (InstanceFailureRecord & { readonly kind: "failure" | "skip" | "blocked_host" | "frozen" })
   | (InstanceFailureRecord & { readonly kind: "ignored" | "isolated" })
   | (InstanceFailureRecord & { readonly kind: "blocked_resources"; readonly resources: readonly string[] })
   | { readonly kind: "stop"; readonly circuit: string; readonly because: string };
@@ -39,6 +39,8 @@ export class FailureTracker {
   /** The failed hosts and the hosts whose `after` actions were skipped, keyed like {@link #failedHosts}. */
   readonly #unfinishedHosts = new Map<string, Set<string>>();
   readonly #closed = new Set<string>();
+  /** The addresses of the instances that a freeze has left out. */
+  readonly #frozen = new Set<string>();
   /** The failures of each resource, keyed by resource address. */
   readonly #resources = new Map<string, FailedInstanceLookup>();
   /** The names of the hosts that each `circuit` block targets, keyed by block name. */
@@ -87,6 +89,16 @@ export class FailureTracker {
   /** Records that an instance was skipped. Its dependents are skipped too, but its host does not count as failed. */
   recordSkip(instance: PlannedInstance, because: string): void {
     this.#record({ kind: "skip", instance: toTrackedInstance(instance), because });
+  }
+
+  /** Records that a freeze has left out an instance. It blocks only its dependents, and does not count towards `max_failures`. */
+  recordFrozen(instance: PlannedInstance, because: string): void {
+    this.#record({ kind: "frozen", instance: toTrackedInstance(instance), because });
+  }
+
+  /** Checks whether {@link recordFrozen} was called for an instance, possibly in an earlier stage. */
+  isFrozen({ subject }: PlannedInstance): boolean {
+    return this.#frozen.has(subject.address);
   }
 
   /**
@@ -167,15 +179,19 @@ export class FailureTracker {
 
   #addFailureOrSkip(entry: InstanceFailureRecord & Pick<FailureLogEntry, "kind">): void {
     const { instance, kind } = entry;
-    if (kind !== "skip") addHost(this.#failedHosts, instance.subject);
-    if (kind !== "skip" || instance.isAfterAction) addHost(this.#unfinishedHosts, instance.subject);
-    if (instance.runsForAllHosts) this.#runOnceFailures.set(instance.resource, entry);
-    const host = hostKey(instance);
-    if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, entry);
-    if (host !== undefined && kind === "blocked_host") this.#closed.add(host);
     const resource = this.#resources.get(instance.resource) ?? new FailedInstanceLookup();
     this.#resources.set(instance.resource, resource);
     resource.add(entry);
+    if (instance.runsForAllHosts) this.#runOnceFailures.set(instance.resource, entry);
+    if (kind === "frozen") {
+      this.#frozen.add(instance.subject.address);
+      return;
+    }
+    if (kind !== "skip") addHost(this.#failedHosts, instance.subject);
+    if (kind !== "skip" || instance.isAfterAction) addHost(this.#unfinishedHosts, instance.subject);
+    const host = hostKey(instance);
+    if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, entry);
+    if (host !== undefined && kind === "blocked_host") this.#closed.add(host);
     this.#addToCircuitOrder(entry);
   }
 

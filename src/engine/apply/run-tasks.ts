@@ -5,6 +5,7 @@ import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import { now } from "../event.ts";
 import { isFinalRun, type PlannedInstance } from "../plan/planned-instance.ts";
 import { readData } from "../plan/read-data-source.ts";
 import {
@@ -21,6 +22,7 @@ import type { ApplyTask, ApplyTaskGroup } from "./apply-task.ts";
 import { hostBatchKey } from "./create-apply-context.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { completeEarlyUpdate } from "./disabled-instance.ts";
+import type { FreezeExclusion } from "./freeze-gate.ts";
 import { prefetchReplacements } from "./prefetch-replacements.ts";
 import { runPreflightCheck } from "./preflight.ts";
 import { requestRestore } from "./request-restore.ts";
@@ -67,6 +69,9 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
     if (!(await startHostBatch(context, work.fleet, work.batch))) return;
     return blockChangedHosts(context, hostBatchKey(work.fleet.circuit, work.batch));
   }
+  const exclusion = await context.freezes?.admit(work.instance, context.provider);
+  if (exclusion !== undefined) leaveOut(context, exclusion);
+  if (context.failureTracker.isFrozen(work.instance)) return;
   if (work.taskType === "step_sequence")
     return applyStepSequence(context, work, (instance) => runTask(context, { taskType: "apply", instance }));
   const { instance, taskType } = work;
@@ -87,6 +92,7 @@ async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () =
 /**
  * Refreshes a batch of hosts just before changing them. Any host that has drifted since the plan was created is
  * reported as failed and left unchanged (rule P5). So is a host that cannot fetch the content of a replacement (rule X14).
+ * A frozen host is left out without failing (rule P8).
  */
 export async function blockChangedHosts(
   context: ApplyContext,
@@ -101,10 +107,16 @@ export async function blockChangedHosts(
       context.failureTracker.getSkipReason(one, one.loaded!.allPredecessors) === undefined,
   );
   const unchecked = isFresh ? instances.filter((one) => one.unseen || one.existing?.unread) : instances;
-  const failures = await runPreflightCheck(unchecked, context.provider);
+  const [failures] = await Promise.all([
+    runPreflightCheck(unchecked, context.provider),
+    context.freezes?.check(instances, context.provider, isFresh),
+  ]);
   // If the run was interrupted during the drift check, do not report the resulting connection errors as failures.
   if (getStopReason(context) !== undefined) return;
+  for (const exclusion of context.freezes?.exclusions.values() ?? []) leaveOut(context, exclusion);
   for (const { instance, diagnostics } of failures) {
+    // Manual changes are the purpose of a freeze, so they are not a failure.
+    if (context.failureTracker.isFrozen(instance)) continue;
     failInstance(context, instance, diagnostics);
     if (failsAlone(instance, diagnostics)) continue;
     context.failureTracker.blockHost(
@@ -113,6 +125,26 @@ export async function blockChangedHosts(
     );
   }
   await prefetchReplacements(context, instances);
+}
+
+/** Skips all changes of a frozen host at once, so that no other host is drained for a change that depends on them. */
+function leaveOut(context: ApplyContext, { changes, warning }: FreezeExclusion<PlannedInstance>): void {
+  const { failureTracker, counter, events, decided } = context;
+  const remaining = changes.filter((instance) => !failureTracker.isFailedOrSkipped(instance));
+  if (remaining.length > 0) reportAll(context, [warning]);
+  const because = `a freeze has excluded ${warning.host}`;
+  for (const instance of remaining) {
+    const { subject } = instance;
+    const { circuit = "" } = subject;
+    const { runOnce, procedure } = instance.loaded?.resource.origin ?? {};
+    failureTracker.recordFrozen(instance, because);
+    counter.recordSkip(instance);
+    events({ kind: "apply_skipped", subject, because, at: now() });
+    // As with `-keep-going`, such a circuit must not run without this host.
+    const needsHost =
+      decided.hostSchedules.get(circuit)?.onFailure === "stop" || (runOnce && procedure?.phase === "finally");
+    if (needsHost && !failureTracker.isStopped(circuit)) failureTracker.stop(circuit, because);
+  }
 }
 
 /**

@@ -293,6 +293,7 @@ async function startRequestedRun(request: RunRequest, saved?: SavedPlan): Promis
     refresh,
     replace,
     adopts: request.adopts,
+    includesFrozen: request.includesFrozen,
     lockTimeout,
     parallelism,
     operation,

@@ -215,7 +215,7 @@ function createPlannedRun(
   decided: PlanningResult,
   started: number,
 ): RunAwaitingApply {
-  const { provider, events, parallelism, signal } = options;
+  const { provider, events, parallelism, signal, includesFrozen } = options;
   const { procedure } = options.configuration;
   let applied = false;
   return {
@@ -226,7 +226,17 @@ function createPlannedRun(
       applied = true;
       const isFresh =
         options.isApproved === true && options.refresh && performance.now() - started < freshPlanMs;
-      const applying = { loaded, decided, provider, store, events, parallelism, signal, isFresh };
+      const applying = {
+        loaded,
+        decided,
+        provider,
+        store,
+        events,
+        parallelism,
+        signal,
+        isFresh,
+        includesFrozen,
+      };
       return procedure === undefined
         ? applyPlan(applying)
         : applyProcedure(applying, options.cleanup, options.procedureMaintenance);

@@ -210,6 +210,7 @@ function buildRunOptions(
     refresh,
     replace,
     adopts: request.adopts,
+    includesFrozen: request.includesFrozen,
     lockTimeout,
     events,
     parallelism,

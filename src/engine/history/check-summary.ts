@@ -64,6 +64,7 @@ export function summarizeDrift(
     ),
     ...changes.flatMap(describePendingWork),
     ...surveys.flatMap(describeUnmanaged),
+    ...diagnostics.flatMap((one) => describeFreeze(one, changes)),
     ...absent.map((change) => describeUnread(change, [])),
   ];
   const circuits = [...changes, ...absent].filter(({ host }) => host !== undefined).map(locate);
@@ -132,6 +133,17 @@ function describeUnmanaged(survey: HostFindings): readonly Finding[] {
     ...{ state: "drifted", circuit, reason, hosts: [survey.host] },
     step: `${circuit}/${unmanagedStep}`,
   }));
+}
+
+/** Takes the place of a step's name in the findings and records about a freeze. No step can have this name. */
+export const freezeStep = "(freeze)";
+
+/** Counts a frozen host as pending, because it accepts no changes until someone acts or the freeze expires. */
+function describeFreeze({ code, host, detail }: Diagnostic, changes: readonly PlannedChange[]): Finding | [] {
+  const change = code === "host-frozen" && changes.find((one) => one.host === host);
+  return change
+    ? { state: "pending", step: freezeStep, reason: detail.split("\n")[0]!, ...locate(change) }
+    : [];
 }
 
 function describeUnread(change: PlannedChange, warnings: readonly Diagnostic[]): Finding {

@@ -1,5 +1,5 @@
 /** @module Derives the state of each host from the applies and drift checks that have covered it. */
-import { concernsUnmanagedObjects, type RecordedCheck } from "./check-summary.ts";
+import { concernsUnmanagedObjects, freezeStep, type RecordedCheck } from "./check-summary.ts";
 import type { ChangeGroup, ChangeResult, RunSummary } from "./run-record.ts";
 
 /** The states that need attention, the most urgent first. */
@@ -49,6 +49,8 @@ interface HostEntry {
   applyProblem?: HostProblem | undefined;
   /** Whether a later check has surveyed the host. No other run resolves a finding about unmanaged objects. */
   wasSurveyed?: boolean;
+  /** Whether a later run has set or lifted the host's freeze. */
+  isFreezeKnown?: boolean;
   readonly findings: HostProblem[];
   readonly checkedScopes: Set<string>;
   readonly appliedSteps: Set<string>;
@@ -104,6 +106,17 @@ export class HostStatusBuilder {
     this.#unfinished ??= [...this.#entries].filter(([, entry]) => entry.applyProblem).map(([name]) => name);
   }
 
+  /** Adds a run of `conn3x freeze` or `conn3x unfreeze`. A later check of all steps supersedes it. */
+  addFreeze(changes: readonly ChangeGroup[]): void {
+    for (const [host, [change]] of groupByHost(changes.filter(({ result }) => result === "succeeded"))) {
+      const entry = this.#getEntry(host);
+      if (entry.isFreezeKnown || entry.checkedScopes.has("")) continue;
+      entry.isFreezeKnown = true;
+      if (change!.action === "freeze" && !entry.findings.some(({ step }) => step === freezeStep))
+        entry.findings.push(toProblem({ ...change!, result: "pending" }));
+    }
+  }
+
   addCheck({ id, started }: RunStart, { changes, coverage }: RecordedCheck): void {
     const byHost = groupByHost(changes);
     const counts: Partial<Record<HostState, number>> = {};
@@ -121,7 +134,9 @@ export class HostStatusBuilder {
       if (checkedScopes.has("") || checkedScopes.has(coverage.scope)) continue;
       checkedScopes.add(coverage.scope);
       const isResolved = ({ state, step }: HostProblem) =>
-        state === "unreachable" ? appliedSteps.size > 0 : appliedSteps.has(step);
+        state === "unreachable"
+          ? appliedSteps.size > 0
+          : appliedSteps.has(step) || (step === freezeStep && entry.isFreezeKnown);
       const listed = new Set([...entry.findings, ...unmanaged].map(({ step }) => step));
       entry.findings.push(...findings.filter((one) => !isResolved(one) && !listed.has(one.step)));
     }

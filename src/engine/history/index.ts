@@ -13,6 +13,7 @@ export {
   type Finding,
   type FindingState,
   findingStates,
+  freezeStep,
   listHosts,
   mergeSummaries,
   summarizeDrift,

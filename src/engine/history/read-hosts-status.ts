@@ -39,6 +39,8 @@ async function addRecord(builder: HostStatusBuilder, store: HistoryStore, key: s
   const [operation] = summary.operation.split(" ");
   if (operation === "apply" || operation === "destroy")
     builder.addApply(summary, await readPart(store, key, "changes"));
+  if (operation === "freeze" || operation === "unfreeze")
+    builder.addFreeze(await readPart(store, key, "changes"));
   if (operation !== "drift" || !builder.needsChecks) return;
   const { coverage } = await readPart(store, key, "index");
   if (coverage !== undefined)

@@ -2,9 +2,11 @@
  * @module Simulates hosts in memory behind the real provider, with two test step kinds and the built-in service kinds.
  * Tests use it to exercise the compiler, the engine and the provider together.
  */
+
 import { isDeepStrictEqual } from "node:util";
 import { createProvider } from "../../core/create-provider.ts";
 import type { Provider } from "../../core/provider.ts";
+import { printFreeze } from "../../host/shell/freeze-file.ts";
 import { script } from "../../host/shell/script.ts";
 import { HostError } from "../../host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../host/ssh/login/login.ts";
@@ -163,6 +165,7 @@ export function memoryHosts(addresses: readonly string[]): MemoryHosts {
         // Actions have no object on a host (rule C10), but planning a reload reads the status of the service.
         if (command.includes("systemctl show")) return simulateSystemctlShow(command, hasStoppedUnits);
         if (command === factsScript.text) return `uname ${address} 6.1 x86_64\nreboot no\n`;
+        if (command === printFreeze.text) return "";
         if (!command.includes("/etc/machine-id")) throw new Error(`Unexpected command: ${command}`);
         return machineId === undefined ? "" : `machine ${machineId},,\n`;
     }

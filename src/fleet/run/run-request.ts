@@ -31,6 +31,8 @@ export interface FleetRunRequest {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether frozen hosts are changed like any other (`-include-frozen`). */
+  readonly includesFrozen?: boolean | undefined;
   /** Whether to continue without the hosts that cause errors (`-keep-going`). The default is false. */
   readonly keepsGoing?: boolean | undefined;
   readonly selection: RunFilterOptions;

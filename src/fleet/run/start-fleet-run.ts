@@ -96,6 +96,7 @@ function describeRun(options: RunRequest): Omit<FleetRunRequest, "shards"> {
     history: options.fleet?.readHistoryPolicy?.(),
     ...(procedure !== undefined && { procedure }),
     ...(options.adopts && { adopts: true }),
+    ...(options.includesFrozen && { includesFrozen: true }),
     ...(options.survey && { survey: options.survey }),
     ...(options.keepsGoing && { keepsGoing: true }),
     ...(options.fleet?.confirmsCanary && { confirmsCanary: true }),

@@ -85,7 +85,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
     (a, b) => a.stage - b.stage,
   ))
     if (sshdChanges !== undefined) sessions.restoreSshdChanges?.(sshdChanges);
-  const { parallelism, signal, schedule } = options;
+  const { parallelism, signal, schedule, includesFrozen } = options;
   const journal = new StageJournal(
     store,
     options.lost,
@@ -101,7 +101,7 @@ export async function applyStage(options: ApplyStageOptions): Promise<StageCheck
       loaded: replayed.loaded,
       decided: { ...replayed.decided, hostSchedules: schedule.hostSchedules },
       events: (event) => emit(event),
-      ...{ provider, store, parallelism, signal },
+      ...{ provider, store, parallelism, signal, includesFrozen },
       ...procedure?.run.hooks,
     },
     options,

@@ -4,7 +4,7 @@ import type { AppliedInstance } from "../../core/index.ts";
 import type { ApplyContext, ApplyOptions } from "../../engine/apply/apply-context.ts";
 import { listEarlyDeletions } from "../../engine/apply/apply-task.ts";
 import { createApplyContext } from "../../engine/apply/create-apply-context.ts";
-import type { ShardApply } from "../../engine/apply/shard-apply.ts";
+import type { ChangePhase, ShardApply } from "../../engine/apply/shard-apply.ts";
 import { indexByResource } from "../../engine/plan/change-reasons.ts";
 import { markedObject, objectName, type PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import { isSharedCleanupStep } from "../../engine/procedure/maintenance-windows.ts";
@@ -86,6 +86,12 @@ export function resumeApply(
   };
   const context = createApplyContext({ ...options, store: withJournal(store, journal), shard });
   restoreResults(context, position, foreignEffects, journal);
+  for (const instance of [...decided.deletes, ...changing]) {
+    const hasBegun = (phase: ChangePhase) =>
+      (schedule.stageOf.get(getStageKey(schedule, instance, phase)) ?? stage) < stage ||
+      journal.getProgress(instance, phase) !== undefined;
+    if (hasBegun("destroy") || hasBegun("apply")) context.freezes?.start(instance);
+  }
   const hosts = new Set(changing.filter((one) => getStage(one) >= stage).map(({ subject }) => subject.host));
   for (const { subject } of decided.deletes) hosts.add(subject.host);
   const applied = changing

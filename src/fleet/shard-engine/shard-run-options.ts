@@ -21,6 +21,8 @@ export interface FleetRunSettings {
   readonly replace: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether frozen hosts are changed like any other (`-include-frozen`). */
+  readonly includesFrozen?: boolean | undefined;
   /** Whether to continue without the hosts that cause errors (`-keep-going`). The default is false. */
   readonly keepsGoing?: boolean | undefined;
   /** Set if a drift check also surveys its hosts for unmanaged objects. */

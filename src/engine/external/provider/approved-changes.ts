@@ -7,11 +7,13 @@
 import {
   type ApplyRequest,
   type ApplyResponse,
+  failureResponse,
   isUndeclaredSecret,
   type Provider,
   plansAdoption,
   type StepProgress,
 } from "../../../core/index.ts";
+import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { isOnboardedRevision } from "../../../revision/handlers/markers.ts";
 import { type RunEvidence, withRunEvidence } from "../../../revision/handlers/run-evidence.ts";
 import { confirmOutcome, type OnboardingDecision } from "../../../revision/onboarding-decision.ts";
@@ -28,6 +30,8 @@ import type { PlannedChange } from "../../plan.ts";
 export class ApprovedChanges {
   /** Receives the progress of a running request, together with the changes that the request matches. */
   onProgress: ((matches: readonly PlannedChange[], progress: StepProgress) => void) | undefined;
+  /** Returns the error with which a change fails before it reaches the provider. */
+  findRefusal: ((change: PlannedChange, provider: Provider) => Promise<Diagnostic | undefined>) | undefined;
   readonly #byType = new Map<string, Record<"stored" | "created", PlannedObjectIndex<PlannedChange>>>();
   /** The decisions to adopt an object, by address. They outlast the plan of a host batch that no longer finds it. */
   readonly #adopting = new Map<string, Decision>();
@@ -83,6 +87,8 @@ export class ApprovedChanges {
     const instance = matches.find((change) => !this.#named.has(change)) ?? matches[0];
     if (instance === undefined) return provider.applyResource(request);
     if (isNull(prior)) this.#named.add(instance);
+    const refusal = await this.findRefusal?.(instance, provider);
+    if (refusal !== undefined) return failureResponse(request, refusal);
     const found = matches.map(({ address }) => this.evidence.get(address));
     const decision = this.#mergeDecisions(matches, isNull(prior));
     const schema = provider.schema.resources.get(type)!;

@@ -40,7 +40,7 @@ import { ApprovedChanges } from "./approved-changes.ts";
  * A side channel between Conn3x and its in-process provider. It records the results of provider calls, and carries
  * instructions for the apply, such as which objects to leave on their hosts.
  */
-export interface ProviderSideChannel {
+export interface ProviderSideChannel extends Pick<Provider, "readFreeze"> {
   /**
    * Wraps a provider so that its calls are recorded here and it obeys instructions such as {@link keep}.
    */
@@ -198,6 +198,7 @@ export function createProviderLog(
       checksRunConditions = true;
     },
     listDeliveredFiles: async (type, planned) => planner?.listDeliveredFiles?.(type, planned),
+    readFreeze: async (login, isFresh) => planner?.readFreeze?.(login, isFresh),
     watch: (provider) => ({
       ...provider,
       async readResource(request) {

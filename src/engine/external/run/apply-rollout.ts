@@ -16,6 +16,7 @@ import { withApprovedOnboarding } from "../plan/with-onboarding.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
+import type { FrozenPartFinder } from "./frozen-hosts.ts";
 import { removeFromState } from "./remove-from-state.ts";
 import type { RolloutStage } from "./rollout.ts";
 import {
@@ -34,6 +35,7 @@ export async function applyRollout(
   loaded: LoadedConfiguration,
   plan: Plan,
   stages: readonly RolloutStage[],
+  findFrozen: FrozenPartFinder | undefined,
 ): Promise<ApplyOutcome> {
   const { events, mode, refresh, replace = [], signal } = options;
   const { attached, engine, file } = session;
@@ -47,6 +49,7 @@ export async function applyRollout(
     stages,
     events,
     signal,
+    findFrozen,
     removeFromState: (changes) => removeFromState(session, options, changes),
     async planStage(targets, sink, handlers = []) {
       const shouldRefresh = refresh && targets !== undefined;

@@ -43,9 +43,10 @@ import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
 import { warnAboutRemovedHosts } from "../state/removed-hosts.ts";
 import { keepRetainedObjects, withoutForgottenHosts } from "../state/retained-instances.ts";
 import { applyRollout } from "./apply-rollout.ts";
+import { watchFreezes } from "./frozen-hosts.ts";
 import { saveEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
-import { splitIntoStages } from "./rollout.ts";
+import { createFinalStage, splitIntoStages } from "./rollout.ts";
 import {
   convertEnginePlan,
   type ExternalRunOptions,
@@ -153,7 +154,13 @@ async function planInSession(
   const run = createSinglePassRun(session, options, file, shown, loaded);
   return {
     ...run,
-    ...(stages.length > 1 && { apply: () => applyRollout(session, options, loaded, plan, stages) }),
+    async apply() {
+      const findFrozen = options.includesFrozen ? undefined : watchFreezes(log, taken, loaded, inventory);
+      if (stages.length > 1) return applyRollout(session, options, loaded, plan, stages, findFrozen);
+      if (!(await findFrozen?.(taken.changes))) return run.apply();
+      // The engine can only leave out a host by planning again with targets.
+      return applyRollout(session, options, loaded, plan, [createFinalStage(taken.changes)], findFrozen);
+    },
     save: async (path) =>
       rollouts.rollouts === undefined
         ? saveEnginePlan(file, path, {

@@ -142,20 +142,18 @@ export function splitIntoStages(
   });
   const staged = new Set(stages.flatMap(({ changes }) => changes));
   const rest = plan.changes.filter((change) => !staged.has(change) && isChanging(change));
-  const last: RolloutStage = {
-    circuit: undefined,
-    batch: 0,
-    maxFailures: 0,
-    pause: 0,
-    changes: rest,
-    after: before,
-  };
   return {
-    stages: [...stages, last],
+    stages: [...stages, createFinalStage(rest, before)],
     problems: problems.all,
     ...toPlanRollouts(batchedCircuits.map(({ fleet }) => fleet)),
   };
 }
+
+/** Creates the stage that applies the changes outside the host batches. */
+export const createFinalStage = (
+  changes: readonly PlannedChange[],
+  after: RolloutStage["after"] = () => new Set(),
+): RolloutStage => ({ circuit: undefined, batch: 0, maxFailures: 0, pause: 0, changes, after });
 
 const isSharedFacts = (resource: string, { configured }: RolloutConfiguration): boolean =>
   configured.resources.get(resource)?.resource.origin?.sharesFacts === true;

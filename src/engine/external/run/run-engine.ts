@@ -322,6 +322,8 @@ export interface ExternalRunOptions
   readonly replace?: readonly string[];
   /** Whether to record handlers and commands as done on hosts that are already configured (`-adopt`). */
   readonly adopts?: boolean | undefined;
+  /** Whether frozen hosts are changed like any other (`-include-frozen`). */
+  readonly includesFrozen?: boolean | undefined;
   readonly events: EventSink;
   /** The record of the hosts that procedures have left in maintenance, if there is one. */
   readonly procedureMaintenance?: ProcedureMaintenanceStore | undefined;

@@ -13,6 +13,7 @@ import { getResourceAddress } from "../../step-address.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
+import type { FrozenPart, FrozenPartFinder } from "./frozen-hosts.ts";
 import {
   beginsMaintenance,
   checkAgainstApprovedPlan,
@@ -30,6 +31,8 @@ export interface StagedApplyOptions {
   readonly stages: readonly RolloutStage[];
   readonly events: EventSink;
   readonly signal: AbortSignal | undefined;
+  /** It is undefined if frozen hosts are included. */
+  readonly findFrozen?: FrozenPartFinder | undefined;
   /**
    * Runs `plan` for one batch of hosts.
    * @param targets the addresses to pass to `-target`, or undefined to plan all remaining changes without a refresh
@@ -63,14 +66,18 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
   const settled = new Set<string>();
   const drains = plan.changes.filter(drainsRemovedHost);
   const results: StreamedCommandResult[] = [];
+  let frozen: FrozenPart | undefined;
   for (const stage of stages) {
     const failedDrains = drains.filter(({ address }) => failed.has(address));
     const ready = selectReadyChanges(stage, { failedHosts, stopped, failedDrains }, events);
     if (stage.circuit !== undefined && ready.length === 0) continue;
     await pauseBefore(stage, signal);
     if (signal?.aborted) break;
+    frozen = await options.findFrozen?.(ready);
+    const remaining = withoutFrozen({ ...stage, changes: ready }, frozen, events);
+    if (frozen !== undefined && !remaining.changes.some(isChanging)) continue;
     const firstEventIndex = received.length;
-    const done = await runStage(options, { ...stage, changes: ready }, failed, events);
+    const done = await runStage(options, remaining, { failed, frozen }, events);
     results.push(...done.results);
     for (const address of done.settled) settled.add(address);
     for (const event of received.slice(firstEventIndex)) {
@@ -86,7 +93,24 @@ export async function applyInStages(options: StagedApplyOptions): Promise<ApplyO
     // because later batches would fail as well.
     if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
   }
-  return combineOutcomes(plan, received, results, settled, stopped.size > 0 || signal?.aborted === true);
+  const isStopped = stopped.size > 0 || signal?.aborted === true || frozen !== undefined;
+  const outcome = combineOutcomes(plan, received, results, settled, isStopped);
+  return { ...outcome, diagnostics: [...outcome.diagnostics, ...(frozen?.warnings ?? [])] };
+}
+
+/** Removes the changes that a freeze excludes from a stage, and reports them as skipped. */
+function withoutFrozen(stage: RolloutStage, frozen: FrozenPart | undefined, events: EventSink): RolloutStage {
+  if (frozen === undefined) return stage;
+  for (const change of stage.changes.filter(isChanging).filter(frozen.isLeftOut))
+    events({
+      kind: "apply_skipped",
+      subject: toSubject(change),
+      because: "a freeze has excluded it",
+      at: now(),
+    });
+  const changes = stage.changes.filter((change) => !frozen.isLeftOut(change));
+  const replace = stage.replace?.filter((address) => changes.some((change) => change.address === address));
+  return { ...stage, changes, ...(replace && { replace }) };
 }
 
 /** Returns the changes that no earlier failure blocks. Reports the others as skipped, and stops their circuits. */
@@ -138,11 +162,13 @@ interface RolloutStageResult {
 async function runStage(
   { plan, removeFromState, planStage, applyStage }: StagedApplyOptions,
   stage: RolloutStage,
-  failed: ReadonlySet<string>,
+  { failed, frozen }: { readonly failed: ReadonlySet<string>; readonly frozen: FrozenPart | undefined },
   events: EventSink,
 ): Promise<RolloutStageResult> {
-  const addresses = new Set(stage.changes.map(({ address }) => address));
-  const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true;
+  const addresses = new Set(
+    [...stage.changes, ...(frozen?.dependencies ?? [])].map(({ address }) => address),
+  );
+  const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true && !frozen;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
   // A target is refreshed but also applied, so the stale values of a lost object must be removed from the state instead.

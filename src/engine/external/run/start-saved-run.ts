@@ -13,6 +13,7 @@ import { withOnboarding } from "../plan/with-onboarding.ts";
 import { openSession } from "../program/engine-session.ts";
 import { createProviderLog } from "../provider/provider-side-channel.ts";
 import { keepRetainedObjects } from "../state/retained-instances.ts";
+import { watchFreezes } from "./frozen-hosts.ts";
 import { readEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
 import { convertEnginePlan, type ExternalRunOptions, type PlanMetadata, readPlanJson } from "./run-engine.ts";
@@ -56,6 +57,7 @@ export async function startSavedRun(options: ExternalRunOptions, path: string): 
       facts === undefined
         ? (await reviewEnginePlan(keepRetainedObjects(saved, loaded, log), log, loaded)).plan
         : reviewSavedPlan(facts.adopts ? withOnboarding(saved, configured) : saved, log, loaded);
+    if (!options.includesFrozen) watchFreezes(log, plan, loaded);
     return createSinglePassRun(session, options, path, plan, loaded);
   });
 }
