@@ -33,7 +33,7 @@ ${body}
   test("the guide works as written, and its timer runs the repair", async () => {
     const [web1, web2] = lab.hosts;
     const project = createProject();
-    const statuses = [0, 2, 0, 0, 0, 0, 4];
+    const statuses = [0, 0, 4, 2, 0, 0, 0, 0, 0, 4];
     await followPage("guides/hot-fixes.md", {
       directory: project.directory,
       ours: (text) => text.replace("192.0.2.5", web1.address).replace("192.0.2.6", web2.address),
