@@ -86,6 +86,9 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       expect(await read()).toEqual(["1", "1", ""]);
       await run("unfreeze -limit=web1");
       expect(await run("status")).not.toContain("frozen");
+      await web1.must(`echo by hand >${freezeFile}`);
+      await run("drift");
+      expect(await run("status")).toContain("frozen with no expiry: by hand");
 
       // The login is unprivileged, and root's umask may hide the content from it.
       write(
@@ -159,7 +162,11 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
 
     test("is read again before a host that starts late", async () => {
       const { web1, web2, write, run } = createProject();
-      const wait = renderStep("wait", "command", 'run = "touch /srv/waiting; sleep 4"');
+      const wait = renderStep(
+        "wait",
+        "command",
+        'run = "touch /srv/waiting; until [ -e /srv/open ]; do sleep 0.1; done; sleep 3"',
+      );
       write(
         renderCircuit("first", wait, "{ web1 = local.hosts.web1 }") +
           renderCircuit(
@@ -170,7 +177,9 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       );
       const applying = run("apply -auto-approve", 4);
       await web1.must("until [ -e /srv/waiting ]; do sleep 0.1; done");
-      await web2.must(`echo >${freezeFile}`);
+      // The apply holds the state lock.
+      await run("freeze -limit=web2 -reason=late");
+      await web1.must("touch /srv/open");
       await applying;
       expect(await web2.must("cat /srv/config || :")).toBe("");
     });
