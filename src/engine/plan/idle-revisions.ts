@@ -4,7 +4,7 @@
  */
 
 import { decodePrivate } from "../../core/index.ts";
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getDriftMode } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -38,8 +38,8 @@ export function leavesHandlersIdle(step: PlannedInstance): boolean {
 export const isNewSkippedHandler = ({ subject, decision, planned }: PlannedInstance): boolean =>
   subject.role === "handler" && decision.action === "create" && wasSkipped(getFields(planned));
 
-const wasRefreshed = ({ unread, object }: RefreshedInstance): boolean =>
-  !unread && parseDriftPolicy(getFields(object)!).mode !== "disabled";
+const wasRefreshed = ({ unread, object, driftMode }: RefreshedInstance): boolean =>
+  !unread && (driftMode ?? getDriftMode(object)) !== "disabled";
 
 /** Checks whether an object may have changed since it got its revision, through drift or an unfinished apply. */
 export function hasUnrevisedChange({ existing, type, unsettled }: PlannedInstance): boolean {

@@ -151,6 +151,23 @@ describeLab("ansible", { timeout: 300_000 }, () => {
       expect(await readLog()).toBe("role circuit ");
     });
 
+    test("a hold keeps the pending tasks until a secret changes", async () => {
+      const [host] = lab.hosts;
+      const { configure, run } = createProject();
+      // The drift block belongs to the step, so the settings close the block of the kind first.
+      const hold = (token: string) =>
+        configure(
+          `role = "demo"\ncheck = true\nsecret_vars = { token = "${token}" }\n}\ndrift {\nmode = "warn"`,
+        );
+      hold("first token");
+      await run(0, ...apply);
+      await host.must("echo >/etc/demo.json");
+      expect(await run(0, "plan", "-detailed-exitcode")).toContain("Object changed outside Conn3x");
+      hold("second token");
+      expect(await run(0, ...apply)).toContain("Change on the host will be overwritten");
+      expect(await host.must("cat /etc/demo.secret")).toBe("second token");
+    });
+
     test("the plan names a missing role or collection, and -no-exec refuses the step", async () => {
       const { configure, write, run } = createProject();
       configure('role = "acme.missing"');
