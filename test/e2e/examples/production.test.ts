@@ -115,6 +115,7 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
       [0],
       [0, () => db.must("systemctl start restic-backup")],
       [0, () => expectPage("release 2 as shop_b")],
+      [0],
     ];
     await followPage("../examples/production/README.md", {
       directory,
@@ -128,6 +129,9 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
       },
     });
     expect(stages).toEqual([]);
+    expect(JSON.parse(project.read("copy.tfstate"))).toMatchObject({
+      lineage: JSON.parse(project.read("terraform.tfstate")).lineage,
+    });
     expect(await sql("TABLE orders")).toBe("first order\n");
 
     await Promise.all([lb, db, app1, app2].map((host) => host.reboot()));

@@ -1,6 +1,6 @@
 /**
  * @module Executes a documentation page: writes its files, runs its commands in order and checks the documented output.
- * A line that contains only `…` matches any number of lines.
+ * A line that contains only `…` matches any number of lines. A command may end in `>FILE`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -34,10 +34,13 @@ export async function followPage(
     }
     if (language !== "console") continue;
     for (const { command, shown } of parseTranscript(block)) {
-      const [called = "", ...args] = splitWords(ours(command));
+      const [line = "", target] = ours(command).split(/ >([\w./-]+)$/);
+      const [called = "", ...args] = splitWords(line);
       const program = called === "conn3x" ? run : programs?.[called];
       if (program === undefined) throw new Error(`${page} runs ${called}, which the test does not provide.`);
-      let rest = normalizeOutput(await program(args));
+      const output = await program(args);
+      if (target !== undefined) writeFileSync(join(directory, target), output);
+      let rest = normalizeOutput(output);
       for (const passage of shown) {
         const expected = normalizeOutput(ours(passage));
         const at = rest.indexOf(expected);
