@@ -213,6 +213,8 @@ export interface Decision {
   readonly onboarding?: OnboardingDecision;
   /** Set if creating or updating the object deletes data on the host. For removals, see `describeDataLoss`. */
   readonly deletesData?: true;
+  /** See `SideEffects.keepsVersions`. It is not set if the plan could not read the object. */
+  readonly keepsVersions?: true;
   /** Set if the change keeps the data that it would delete, because another step manages a path in that directory. */
   readonly keepsData?: true;
   /**

@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { addKind, kinds, removeKind } from "../../resources/index.ts";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
@@ -34,9 +33,7 @@ function findRisk(
 }
 
 const hash = "a".repeat(40);
-const pulls = { besides: ["pulls the image"] };
-const stopped = { differing: ["The service web is stopped."] };
-const job = "image: web:1\ncondition: service_completed_successfully";
+const keeps = { keepsVersions: true } as const;
 
 test.each<[string | undefined, ...Parameters<typeof findRisk>]>([
   [undefined, "file", {}, "deleted"],
@@ -56,8 +53,8 @@ test.each<[string | undefined, ...Parameters<typeof findRisk>]>([
   [undefined, "repository", { key_url: "u", key_checksum: hash }, "deleted"],
   [undefined, "repository", { key_url: "u", key_sha256: hash }, { enabled: false }],
   ["content", "repository", { key_url: "u" }, "deleted"],
-  [undefined, "python_environment", {}, { differing: ["six 1.0 is no longer installed"] }],
-  ["content", "python_environment", {}, { differing: ["the requirements file has changed"] }],
+  [undefined, "python_environment", {}, {}, keeps],
+  ["content", "python_environment", {}, {}, { ...keeps, reasons: [{ kind: "triggers" }] }],
   ["content", "python_environment", {}, "deleted"],
   [undefined, "download", { checksum: hash }, "deleted"],
   [undefined, "download", { sha256: hash }, { mode: "0600" }],
@@ -72,14 +69,12 @@ test.each<[string | undefined, ...Parameters<typeof findRisk>]>([
   [undefined, "certificate", {}, { differing: ["expires"] }],
   ["content", "certificate", {}, { key_sha256: hash }],
   ["content", "certificate", { is_ca: true }, "deleted"],
-  [undefined, "container", { image: "web:1" }, "deleted"],
-  [undefined, "container", { image: `web@sha256:${hash}` }, "deleted", pulls],
-  ["content", "container", { image: "web:1" }, "deleted", pulls],
-  ["content", "container", { image: "web:1" }, { image: hash.slice(0, 12) }],
-  [undefined, "compose", { content: "image: web:1" }, stopped],
-  [undefined, "compose", { content: `image: web@sha256:${hash}` }, "deleted"],
-  ["content", "compose", { content: "image: web:1" }, "deleted"],
-  ["content", "compose", { content: job }, stopped, { besides: ["starts the service web"] }],
+  [undefined, "container", { image: "web:1" }, "deleted", keeps],
+  [undefined, "container", { image: `web@sha256:${hash}` }, "deleted"],
+  ["content", "container", { image: "web:1" }, "deleted"],
+  ["content", "container", { image: "web:1" }, { image: hash.slice(0, 12) }, keeps],
+  [undefined, "compose", {}, {}, keeps],
+  ["content", "compose", {}, "deleted"],
   [undefined, "postgresql_database", {}, { owner: "b" }],
   ["data", "postgresql_database", {}, "deleted"],
   ["data", "filesystem", {}, "deleted"],
@@ -91,16 +86,4 @@ test("assumes that a plug-in's step runs a script", () => {
   addKind({ ...kinds.get("conn3x_link")!, name: "acme", type: "conn3x_acme" });
   onTestFinished(() => removeKind("conn3x_acme"));
   expect(findRisk("acme", {}, "deleted")).toBe("script");
-});
-
-// A kind that words one of these findings differently would make its repair look safe.
-test.each([
-  ["containers/container/container.ts", "pulls the image"],
-  ["containers/compose/service-changes.ts", "has no container"],
-  ["containers/compose/service-changes.ts", "has an outdated image"],
-  ["containers/compose/compose.ts", "Compose rejects the files"],
-  ["software/python_environment/python-environment.ts", '"the interpreter is missing'],
-  ["software/python_environment/python-environment.ts", '"the requirements file has changed'],
-])("%s still reports %s", (file, finding) => {
-  expect(readFileSync(new URL(`../../resources/${file}`, import.meta.url), "utf8")).toContain(finding);
 });

@@ -14,8 +14,8 @@ interface Repair {
   /** Whether the object is missing from the host. */
   readonly isMissing: boolean;
   readonly isTriggered: boolean;
-  /** The side effects in the plan, one per line. */
-  readonly sideEffects: string;
+  /** Whether the kind has found on the host that the change installs nothing newer. */
+  readonly keepsVersions: boolean;
   /** Returns the value on the host as a string if an attribute has drifted, and undefined otherwise. */
   drift(name: string): string | undefined;
 }
@@ -32,9 +32,8 @@ const safeRepairs: { readonly [name in BuiltInKindName]?: (repair: Repair) => bo
       ? planned.state !== "latest"
       : (drift("pending_changes") ?? drift("matches_source")) === undefined,
   repository: ({ planned }) => !planned.key_url || isKnown(planned.key_checksum ?? planned.key_sha256),
-  // In the other cases, pip resolves the requirements again instead of installing the recorded versions.
-  python_environment: ({ isMissing, isTriggered, drift }) =>
-    !isMissing && !isTriggered && !/the interpreter|the requirements file/.test(drift("differing") ?? ""),
+  // A trigger makes pip resolve the requirements again instead of installing the recorded versions.
+  python_environment: ({ keepsVersions, isTriggered }) => keepsVersions && !isTriggered,
   download: (repair) => hasChecksum(repair) || isKnown(repair.planned.sha256),
   archive: hasChecksum,
   git: ({ planned, drift }) =>
@@ -48,14 +47,10 @@ const safeRepairs: { readonly [name in BuiltInKindName]?: (repair: Repair) => bo
   certificate: ({ planned, isMissing, drift }) =>
     isMissing ? planned.is_ca !== true : drift("key_sha256") === undefined,
   // The image of a container is read as an ID if its tag has moved.
-  container: ({ planned, sideEffects, drift }) =>
+  container: ({ planned, keepsVersions, drift }) =>
     String(planned.image).includes("@sha256:") ||
-    !(sideEffects.includes("pulls the image") || /^[0-9a-f]{12}$/.test(drift("image") ?? "")),
-  // A service that others wait for, such as a migration, runs again whenever any service changes.
-  compose: ({ planned: { content }, isMissing, sideEffects, drift }) =>
-    !(String(content).includes("service_completed_successfully") && sideEffects.includes("service")) &&
-    (!/\bbuild"?:|\bimage"?:(?!.*@sha256:)/.test(String(content)) ||
-      !(isMissing || /has no container|outdated image|rejects/.test(drift("differing") ?? ""))),
+    (keepsVersions && !/^[0-9a-f]{12}$/.test(drift("image") ?? "")),
+  compose: ({ keepsVersions }) => keepsVersions,
 };
 
 const readPlain = (value: Value) => toPlain(unmarkDeep(value).value);
@@ -75,7 +70,7 @@ export function findRepairRisk(change: ActionChange & { readonly role?: string |
     planned: readPlain(after) as PlainObject,
     isMissing: decision.action !== "update",
     isTriggered: decision.reasons.some(({ kind }) => kind === "triggers"),
-    sideEffects: decision.besides?.join("\n") ?? "",
+    keepsVersions: decision.keepsVersions === true,
     drift: (name) =>
       decision.drift.some(({ path }) => getRootName(path) === name)
         ? String(readPlain(getFields(before)!.get(name)!))

@@ -73,7 +73,8 @@ export function getSideEffects(
           prior: prior && withDefaults(kind, prior),
         })
       : undefined;
-  const isEmpty = besides === undefined || (besides.text.length === 0 && besides.removes === undefined);
+  const isEmpty =
+    besides === undefined || (besides.text.length === 0 && !besides.removes && !besides.keepsVersions);
   return isEmpty ? {} : { besides: { removes: [], ...besides } };
 }
 

@@ -111,6 +111,7 @@ export async function buildPlanResponse(
       ...decision,
       ...getObjectFindings(checkResult, fileDiffs),
       ...(besides.length === 0 ? {} : { besides }),
+      ...(checkResult.besides?.keepsVersions && { keepsVersions: true }),
       ...(checkResult.reach && { reach: checkResult.reach }),
       ...(checkResult.covers?.length && { covers: checkResult.covers }),
       ...(checkResult.forecast && { forecast: checkResult.forecast }),

@@ -26,6 +26,8 @@ export interface SideEffects {
   readonly obstacles?: readonly string[];
   /** For an update that only changes or deletes existing paths, those paths. It has nothing to do once they are gone. */
   readonly pendingPaths?: readonly string[];
+  /** Whether a kind that can install newer content installs none in this change, so that it can run unattended. */
+  readonly keepsVersions?: boolean;
 }
 
 /** The objects, such as packages, that the current run plans to remove from the host. */

@@ -3,6 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import { fromPlain, type PlainObject } from "../../../src/values/plain-data.ts";
 import { schemaType } from "../../../src/values/schema/schema.ts";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { createCircuitFixture } from "../circuit-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 import { expectKeptWhenRespelled } from "../removal/removal-fixture.ts";
 import { installScript, setUpSoftwareTests } from "./software-fixture.ts";
@@ -35,6 +36,19 @@ wheel() {
 }
 wheel shop_lib 1.0; wheel shop_lib 2.0; wheel shop 1.0 'Requires-Dist: shop-lib'; wheel extra 1.0`),
   );
+
+  test("an unattended repair reinstalls a recorded version, but does not rebuild the environment", async () => {
+    const { run } = createCircuitFixture(
+      lab,
+      'step "venv" {\npython_environment {\npath = "/opt/hourly"\nfind_links = ["/srv/wheels"]\npackages = ["extra"]\n}\n}\n',
+    );
+    await run("apply -auto-approve");
+    await sh("rm -r /opt/hourly/lib/*/site-packages/extra*");
+    await run("apply -auto-approve -drift-only");
+    expect(await sh("/opt/hourly/bin/python -Bm extra")).toBe("1.0");
+    await sh("rm /opt/hourly/bin/python*");
+    expect(await run("apply -auto-approve -drift-only", 4)).toContain("could install a newer");
+  });
 
   test("installs packages as the owner, reverts drift and removes them", async () => {
     const venv = {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ComposeFacts, Model, ProjectContainer, Service } from "./facts.ts";
 import { renderProject } from "./project-files.ts";
-import { listServiceChanges } from "./service-changes.ts";
+import { keepsVersion, listServiceChanges } from "./service-changes.ts";
 
 const file = (text?: string) => ({ content: text === undefined ? undefined : Buffer.from(text) });
 
@@ -24,6 +24,24 @@ const model = (web: Service = {}, more: Partial<Model> = {}): Model => ({
 
 const inline = (content: string) =>
   model({ configs: [{ source: "site" }] }, { configs: { site: { content } } });
+
+const waitsForJob = { depends_on: { job: { condition: "service_completed_successfully" } } };
+
+test.for<[string, boolean, Model, Partial<ComposeFacts>]>([
+  ["a stopped container", true, model(), {}],
+  ["a missing container with a digest", true, model({ image: "web@sha256:1" }), { containers: [] }],
+  ["a missing container with a tag", false, model({ image: "web:1" }), { containers: [] }],
+  ["a moved tag", false, model(), { images: [{ Id: "sha256:2", RepoTags: ["web:1"] }] }],
+  ["a project with a job", false, model({}, { services: { web: waitsForJob, job: { scale: 0 } } }), {}],
+])("the repair of %s keeps the version: %s", ([, expected, project, found]) => {
+  const facts = {
+    containers: [container("web", { Status: "exited" })],
+    images: [],
+    ...found,
+  } as ComposeFacts;
+  const changes = listServiceChanges(project, facts);
+  expect(changes.map((change) => keepsVersion(change, project, facts))).toEqual([expected]);
+});
 
 describe("listServiceChanges", () => {
   const running = container("web");

@@ -36,7 +36,7 @@ import { bringUp, removeProject, writeProject } from "./operations.ts";
 import { getProjectPaths, getSecretLines, hasVariables, isManaged, renderProject } from "./project-files.ts";
 import { warnOfExposedPorts } from "./published-ports.ts";
 import { type ComposeSettings, composeSettings } from "./schema.ts";
-import { listServiceChanges } from "./service-changes.ts";
+import { keepsVersion, listServiceChanges } from "./service-changes.ts";
 
 export const composeKind = defineStep({
   name: "compose",
@@ -101,7 +101,7 @@ export const composeKind = defineStep({
     // The refresh has already checked the files of an existing step.
     check: ({ prior, facts }) =>
       warnOfExposedPorts(facts.planned ?? (prior ? undefined : facts.current), facts),
-    sideEffects: ({ planned, prior, facts }) => ({ text: describeChanges(planned, prior, facts) }),
+    sideEffects: ({ planned, prior, facts }) => describeChanges(planned, prior, facts),
   },
   apply: applyProject,
   delete: ({ prior, facts }) => removeProject(prior, facts),
@@ -145,20 +145,20 @@ function describeChanges(
   planned: Planned<ComposeSettings>,
   prior: Stored<ComposeSettings> | undefined,
   facts: ComposeFacts,
-): readonly string[] {
+) {
   const texts = renderProject(planned, facts.files);
   const model = facts.planned ?? facts.current;
   if (texts === undefined || typeof model !== "object")
-    return ["recreates the services that change, which are known after apply"];
+    return { text: ["recreates the services that change, which are known after apply"] };
   const found = getFileText(facts.files.variables);
-  return [
+  const changes = listServiceChanges(model, facts, isTriggered(planned.triggers, prior));
+  const text = [
     ...(found !== "" && !isManaged(found) && isManaged(texts.variables)
       ? ["deletes the variables in the existing .env"]
       : []),
-    ...listServiceChanges(model, facts, isTriggered(planned.triggers, prior)).map(
-      ({ action, service }) => `${action}s the service ${service}`,
-    ),
+    ...changes.map(({ action, service }) => `${action}s the service ${service}`),
   ];
+  return { text, keepsVersions: changes.every((change) => keepsVersion(change, model, facts)) };
 }
 
 function applyProject({

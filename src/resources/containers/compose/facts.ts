@@ -40,6 +40,7 @@ import type { ComposeSettings } from "./schema.ts";
 export interface Service {
   readonly scale?: number;
   readonly deploy?: { readonly replicas?: number };
+  readonly image?: string;
   readonly build?: object;
   readonly ports?: readonly {
     readonly host_ip?: string;

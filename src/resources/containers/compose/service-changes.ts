@@ -56,6 +56,15 @@ export function listServiceChanges(
   });
 }
 
+/** Checks whether a change keeps its service's image and reruns no job. Any change reruns a job, such as a migration. */
+export function keepsVersion({ service, action }: ServiceChange, model: Model, facts: ComposeFacts): boolean {
+  if (Object.keys(model.services).some((name) => isJob(model, name))) return false;
+  const { image, build } = model.services[service] ?? {};
+  if (action === "remove" || (!build && image?.includes("@sha256:"))) return true;
+  const own = facts.containers.filter((one) => getLabel(one, "service") === service);
+  return own.length > 0 && !own.some((one) => hasOldImage(one, facts));
+}
+
 function findStateChange({ State }: ProjectContainer, mayExit: boolean): Change | undefined {
   if (State.Status === "running")
     return State.Health?.Status === "unhealthy" ? ["recreate", "is unhealthy"] : undefined;

@@ -74,7 +74,7 @@ export const containerKind = defineStep({
     // The refresh has already checked an existing quadlet with its previous image.
     check: ({ planned, prior, facts }) =>
       prior?.quadlet === true && prior.image === planned.image ? [] : warnOfAnonymousVolumes(planned, facts),
-    sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
+    sideEffects: ({ planned, facts }) => describeSideEffects(planned, facts),
   },
   apply: applyContainer,
   delete: removeContainer,
@@ -85,7 +85,7 @@ export const containerKind = defineStep({
   import: engineObjectImport,
 });
 
-function describeSideEffects(planned: Planned<ContainerSettings>, facts: ContainerFacts): readonly string[] {
+function describeSideEffects(planned: Planned<ContainerSettings>, facts: ContainerFacts) {
   const outdated = isOutdated(planned, facts);
   const pulls =
     (outdated || !facts.container) &&
@@ -95,9 +95,10 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
     (name) => facts.prerequisites?.includes(`volume ${name}`) === false,
   );
   const kept = facts.quadlet && listAnonymousPaths(facts).length > 0 ? "named volumes" : "volumes";
-  return [
+  const text = [
     ...(pulls ? ["pulls the image"] : []),
     ...newVolumes.map((name) => `creates the volume ${name} unless an earlier step does`),
     ...(outdated ? [`recreates the container, which discards any data outside its ${kept}`] : []),
   ];
+  return { text, keepsVersions: !pulls };
 }

@@ -106,6 +106,10 @@ export const pythonEnvironmentKind = defineStep({
     modify: planEnvironment,
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions ? warnAboutOwner(planned, facts.owner) : [],
+    sideEffects: ({ facts }) => ({
+      text: [],
+      keepsVersions: facts.condition === "working" && !facts.hasChangedRequirements,
+    }),
   },
   apply: applyEnvironment,
   delete: deleteEnvironment,
