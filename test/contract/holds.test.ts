@@ -20,13 +20,13 @@ const warn = hold("warn");
 const step = (name: string, kind: string, settings: string, more = "") =>
   `step "${name}" {\n${kind} {\npath = "${path(name.replace("_", "/"))}"\n${settings}\n}\nnotify = [handler.note]\n${more}\n}\n`;
 const file = (more = "", content = "ours") => step("f", "file", `content = "${content}"`, more);
+const noteHandler = () => `handler "note" {\ncommand {\nrun = "printf x >>'${path("notes")}'"\n}\n}`;
 const listCodes = ({ diagnostics }: Plan) => diagnostics.map(({ code }) => code);
 const listChanges = ({ changes }: Plan) =>
   changes.flatMap(({ member, decision: { action } }) => (action === "none" ? [] : `${action} ${member}`));
 
 async function apply(steps: string, options?: FixtureRunOptions): Promise<Plan> {
-  const handler = `handler "note" {\ncommand {\nrun = "printf x >>'${path("notes")}'"\n}\n}`;
-  const { plan } = await embedded.apply(steps + handler, options);
+  const { plan } = await embedded.apply(steps + noteHandler(), options);
   const errors = embedded.events.filter(
     (one) => one.kind === "diagnostic" && one.diagnostic.severity === "error",
   );
@@ -50,6 +50,18 @@ test("keeps a deletion that precedes the hold, even through a refresh, until the
   });
   expect(text).toContain("The hosts differ from the configuration");
   expect(listChanges(await apply(file()))).toEqual(["create f", "replace note"]);
+  expect([read("f"), read("notes")]).toEqual(["ours", "xx"]);
+});
+
+test("keeps a deletion that an earlier apply has found but not repaired", async () => {
+  const check = (run: string) => `step "check" {\ncommand {\nrun = "${run}"\n}\n}\n`;
+  await apply(file());
+  rmSync(path("f"));
+  // A failure leaves the creation out, as a freeze does.
+  await embedded.apply(check("false") + file() + noteHandler());
+  expect(listCodes(await apply(file(warn)))).toContain("object-missing-on-host");
+  expect([existsSync(path("f")), read("notes")]).toEqual([false, "x"]);
+  await apply(file());
   expect([read("f"), read("notes")]).toEqual(["ours", "xx"]);
 });
 

@@ -105,10 +105,14 @@ export function storeInstance(
   store.put(type.name, name, instance, module);
 }
 
+/** Checks whether the plan creates an object again that was deleted from its machine. */
+export const isRecreated = ({ decision }: Pick<PlannedInstance, "decision">): boolean =>
+  decision.action === "create" && decision.reasons.some((one) => one.kind === "gone" && !one.rebuilt);
+
 /** Writes a journal entry before a resource is created, so that the next run can recover if this process is killed. */
 export function journalCreate(
   { store }: ApplyContext,
-  { key, type, loaded, resource, subject }: PlannedInstance,
+  { key, type, loaded, resource, subject, decision }: PlannedInstance,
   { planned, plannedPrivate, marks }: ApplyTimePlan,
 ): void {
   // A handler only runs an action, such as a restart, so a crash cannot leave an untracked resource behind.
@@ -126,6 +130,8 @@ export function journalCreate(
     skipDestroy: loaded?.lifecycle.skipDestroy,
   });
   const { module, name } = splitResourceAddress(resource);
+  // With the old entry, the run after a kill would find the object up to date and skip its handlers.
+  if (isRecreated({ decision }) && store.state.get(resource, key) !== undefined) store.remove(resource, key);
   store.begin(type.name, name, instance, module);
 }
 

@@ -1,4 +1,5 @@
 import { resourceAddress, splitResourceAddress } from "../../values/address.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
 import { isNull, unknownValue, type Value } from "../../values/value.ts";
@@ -20,7 +21,7 @@ import {
 } from "../state/check-results.ts";
 import type { StateOutput } from "../state/state.ts";
 import { encodeOutput, outputValue } from "../state/stored-object.ts";
-import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context.ts";
+import { type ApplyContext, isRecreated, locateDiagnostics, reportAll } from "./apply-context.ts";
 import { storeBarriers } from "./store-barriers.ts";
 
 /** Saves the outputs and check results after the last task. */
@@ -71,6 +72,9 @@ function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyConte
         ),
       ),
   );
+  // A deleted object stays in the state until its creation begins, which a freeze or a failure can prevent. A hold that
+  // is added afterwards would otherwise take the step for a new one.
+  const recreated = once(() => groupBy(decided.others.filter(isRecreated), ({ resource }) => resource));
   // An invalid object of an unselected host is left as it is. A run that includes the host reports it.
   const outdated = decided.bypassed.loadOutdated(new DiagnosticCollector());
   for (const instances of [...[...decided.refreshed.values()].map((byKey) => byKey.values()), outdated]) {
@@ -81,6 +85,13 @@ function storeRefreshedInstances({ decided, loaded, store, counter }: ApplyConte
       const { module, name } = splitResourceAddress(address);
       if (isNull(object)) {
         const begun = store.begun.resources.get(address)?.instances.get(key);
+        if (
+          begun === undefined &&
+          recreated()
+            .get(address)
+            ?.some((one) => one.key === key)
+        )
+          continue;
         store.remove(address, key);
         // The resource in the state no longer exists on the host, but an interrupted run may have created its
         // replacement. Keep the crash recovery journal entry so that the replacement is still tracked.
