@@ -70,6 +70,7 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       await run("freeze -limit=web1 -for=2h -reason=INC-42");
       expect(await web1.must(`stat -c '%U %a' ${freezeFile}`)).toBe("root 644\n");
       const notice = /frozen by \S+@\S+ until 2\S+Z: INC-42/;
+      expect(await run("freeze -limit=web1 -for=1s -reason=shorter")).toMatch(notice);
       expect(await run("status")).toMatch(notice);
       expect(await run("apply -auto-approve")).toMatch(notice);
       expect(await run("run -limit=web1 -- echo works")).toMatch(notice);

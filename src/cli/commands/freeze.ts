@@ -11,6 +11,8 @@ import {
   describeFreeze,
   formatExpiry,
   freezePath,
+  parseFreeze,
+  printFreeze,
   writeFreeze,
 } from "../../host/shell/freeze-file.ts";
 import { raw, type Script } from "../../host/shell/script.ts";
@@ -31,6 +33,12 @@ export async function runFreeze(context: CommandContext<AdHocOption | FreezeOpti
       duration === undefined
         ? undefined
         : formatExpiry((await readClock(session)) + parseDuration(duration)!);
+    // Someone else may rely on a freeze that lasts longer.
+    const current = parseFreeze(
+      (await session.query(printFreeze, { purpose: `read ${freezePath}` })).stdout.toString(),
+    );
+    if (current && until && (current.until === undefined || current.until > until))
+      return `already ${describeFreeze(current)}`;
     const freeze = { by, until, reason };
     await mutate(session, writeFreeze(freeze));
     return describeFreeze(freeze);
