@@ -108,4 +108,57 @@ describeLab("holds", { timeout: 300_000 }, () => {
     expect(await listPresent()).toBe("2\nactive\nactive\n");
     await project.expectSettled();
   });
+
+  test("a handler does not start a held service that was stopped, and runs when the hold ends", async () => {
+    const [host] = lab.hosts;
+    const directory = mkdtempSync(join(tmpdir(), "conn3x-hold-"));
+    onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+    const project = createLabProject(directory, lab.lab);
+    const apply = (mode: string, content: string, ...options: string[]) => {
+      project.write(
+        "main.circuit.hcl",
+        `circuit "web" {
+          hosts = { web1 = "${host.address}" }
+          ssh {
+            user   = "deploy"
+            become = true
+          }
+          step "config" {
+            file {
+              path    = "/etc/lab-web/config"
+              content = "${content}"
+            }
+            notify = [handler.restart]
+          }
+          step "service" {
+            service {
+              name    = "lab-web"
+              running = true
+            }
+            drift { mode = "${mode}" }
+          }
+          handler "restart" {
+            service {
+              name   = "lab-web"
+              action = "restart"
+            }
+          }
+        }`,
+      );
+      return project.apply(...options);
+    };
+    const readState = () => host.must("systemctl is-active lab-web || true");
+    await apply("warn", "1");
+    await apply("warn", "2");
+    expect(await host.must("cat /run/lab-web/served")).toBe("2");
+    await host.must("systemctl stop lab-web; echo drift >/etc/lab-web/config");
+    expect(await apply("warn", "2", "-drift-only")).toContain("Skipped because of a hold");
+    expect(await readState()).toBe("inactive\n");
+    await apply("warn", "2", "-drift-only");
+    await apply("warn", "3");
+    expect(await readState()).toBe("inactive\n");
+    await host.must("systemctl start lab-web; : >/run/lab-web/served");
+    await apply("enabled", "3");
+    expect(await host.must("cat /run/lab-web/served")).toBe("3");
+  });
 });

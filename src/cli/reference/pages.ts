@@ -152,6 +152,7 @@ Ending the hold repairs the object and runs its handlers. [Handle a hot-fix](../
 - Removing a step whose object is missing only removes it from the state.
 - A later step or a handler that needs a held, missing object is skipped with a warning. Examples are a file in a deleted directory and
   the restart of a deleted unit. It is applied when the hold ends.
+- Under \`warn\`, the same applies to the handler of a held service that was stopped, because a restart would start it.
 
 OpenTofu and Terraform refresh a step without its configuration, and a provider cannot decline a change. These engines therefore differ:
 

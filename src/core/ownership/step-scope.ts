@@ -5,6 +5,7 @@ import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { listDirectories } from "../../model/created-keys.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import { getDriftMode } from "../../revision/drift-policy.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, nullValue } from "../../values/value.ts";
@@ -71,7 +72,7 @@ export const recordGone = (
 export function recordPlannedInstance(
   context: ProviderContext,
   kind: Kind,
-  { prior, login, forgets }: PlanRequest,
+  { prior, config, login, forgets }: PlanRequest,
   planned: Value,
   data: PrivateData,
 ): void {
@@ -81,7 +82,8 @@ export function recordPlannedInstance(
   if (to && data.isMissing && !isNull(prior) && !wasSkipped(getFields(planned))) {
     const held = { kind, object: planned };
     getHostRecord({ context, session: to, kind }).heldMissing.push({ ...held, held });
-  }
+  } else if (to && getDriftMode(planned) === "warn" && !wasSkipped(getFields(planned)))
+    getHostRecord({ context, session: to, kind }).held.push({ kind, object: planned, config });
   const record = (
     session: ReadOnlySession | undefined,
     objects: Pick<RecordedInstance, "prior" | "planned">,

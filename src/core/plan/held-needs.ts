@@ -1,23 +1,24 @@
-/** @module Finds the changes that need an object whose deletion a hold keeps, and that might create it again (rule D1). */
+/** @module Finds the changes that need an object that a hold keeps deleted or stopped, and that might undo that (rule D1). */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { type Claim, getConfiguredKey, isOnObject } from "../../model/claim.ts";
-import { containsKey } from "../../model/key.ts";
+import { containsKey, isSameKey } from "../../model/key.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
 import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
-import { listClaims } from "../claims/list-claims.ts";
+import { listClaims, listDeclaredClaims } from "../claims/list-claims.ts";
 import { appliesObject, isEnabledObject } from "../forecast/instance-transition.ts";
 import { withoutDigest } from "../objects/without-digest.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /**
- * Returns an error if a change needs a missing object of a held step that has been planned already. The object of a
- * creation that fails this way then counts as missing too. The embedded engine skips the change instead of failing.
+ * Returns an error if a change needs a missing object of a held step that has been planned already, or if a handler needs
+ * a value that such a step does not restore. The object of a creation that fails this way then counts as missing too.
+ * The embedded engine skips the change instead of failing.
  */
 export function checkHeldNeeds(
   context: ProviderContext,
@@ -28,9 +29,10 @@ export function checkHeldNeeds(
   const session = isEnabledObject(planned) ? findSession(context, getSshBlock(planned)) : undefined;
   if (session === undefined) return undefined;
   const host = getHostIdentity(session);
-  const { heldMissing } = context.plannedChanges.on(host);
+  const { heldMissing, held: heldSteps } = context.plannedChanges.on(host);
   const change = { type: kind.type, decision, before: prior, after: planned };
-  if (heldMissing.length === 0 || !appliesObject(change)) return undefined;
+  const unrepaired = kind.role === "action" ? heldSteps : [];
+  if (heldMissing.length + unrepaired.length === 0 || !appliesObject(change)) return undefined;
   const realNames = context.names.of(host);
   const needs =
     kind.role === "step" ? listClaims(kind, planned, { realNames }) : listHandlerNeeds(kind, planned);
@@ -46,6 +48,20 @@ export function checkHeldNeeds(
       "Required object is missing and held",
       `This ${kind.role === "step" ? "step" : "handler"} cannot be applied without the ${held.kind.name} ${withoutDigest(String(plainObject(held.object).id))}, which was deleted outside Conn3x. The "drift" block of that step keeps it deleted. To apply both, end that hold.`,
       { attribute: at(need.setting === "id" ? "ssh" : need.setting) },
+    );
+  }
+  for (const step of unrepaired) {
+    const sets = (object: Value, { key, value }: Claim) =>
+      listDeclaredClaims(step.kind, object, { realNames }).some(
+        (one) => one.role === "sets" && isSameKey(one.key, key) && one.value === value,
+      );
+    const need = needs.find((one) => sets(step.config, one) && !sets(step.object, one));
+    if (need === undefined) continue;
+    return errorDiagnostic(
+      "needs-held-object",
+      "Required object is changed and held",
+      `This handler cannot run, because the ${step.kind.name} ${String(plainObject(step.object).id)} was stopped or masked outside Conn3x. The "drift" block of that step keeps it so. To run the handler, end that hold.`,
+      { attribute: at(need.setting) },
     );
   }
   return undefined;

@@ -23,6 +23,8 @@ export class HostRecord {
   readonly releasedDirectories = new Set<string>();
   /** The objects that stay missing, each with the held step that is the cause (rule D1). */
   readonly heldMissing: (StepObject & { readonly held: StepObject })[] = [];
+  /** The steps with the drift mode `warn`. Their planned objects have the values that the hold keeps on the host. */
+  readonly held: (StepObject & { readonly config: Value })[] = [];
   /** Whether this process has refreshed an instance of the host, so that it will also plan all of them. */
   wasRefreshed = false;
   deliveries: HostDeliveries | undefined;
