@@ -35,7 +35,7 @@ describe.each(names)("the compiled circuit %s", (name) => {
     const { source, compiled } = await compile();
     // Each step passes on the drift mode of its caller in a block of a fixed size. Private copies omit it if it is unused.
     const rest = compiled.replace(
-      /^( *)(?:dynamic "drift"|variable "conn3x_drift") \{\n[\s\S]*?^\1\}\n\n?/gm,
+      /^( *)(?:dynamic "drift"|# \S+:\d+\nvariable "conn3x_drift") \{\n[\s\S]*?^\1\}\n\n?/gm,
       "",
     );
     expect(countLines(rest)).toBeLessThanOrEqual(3 * countLines(source) + 60);
