@@ -13,7 +13,7 @@ const root = join(import.meta.dirname, "../..");
 const generalLayers = /^(src\/(core|model|engine|values)|provider)\//;
 
 /** A plug-in must not be able to change these rules, so they cannot be properties of the kinds. */
-const safeguardLists = "src/core/guards/kind-safeguards.ts";
+const safeguardLists = ["src/core/guards/kind-safeguards.ts", "src/core/guards/repair-risk.ts"];
 
 /** This code reads the settings of backends, logins, hosts and secrets, some of which have the names of a kind's settings. */
 const readsOtherSettings =
@@ -23,6 +23,8 @@ const readsOtherSettings =
 const commonSettings = new Set([
   ...Object.keys(buildHostResourceSchema("", {}).attributes),
   ..."on_remove triggers known_in_plan outdated credentials ignore_secret_changes later_edits".split(" "),
+  // The compiler sets it for every kind that declares it.
+  "loop_lock",
   // A handler's check and the language's `check` block have the name of a setting of `ansible`.
   "check",
 ]);
@@ -79,7 +81,7 @@ test("the general layers name no particular kind or setting", () => {
       ),
     )
     .filter((file) => generalLayers.test(file) && /^[^.]+\.ts$/.test(file) && !file.includes("/testing/"))
-    .filter((file) => file !== safeguardLists)
+    .filter((file) => !safeguardLists.includes(file))
     .flatMap((file) => {
       const text = readFileSync(join(root, file), "utf8");
       const names = readsOtherSettings.test(file) ? findNames(text, kindPatterns) : findNames(text);
