@@ -32,6 +32,8 @@ const describeBlock = (path: string, block: BlockSchema): readonly string[] => [
 /** The type makes the compiler require each new field here. */
 const privateData: Required<PrivateData> = {
   applied: new Map([["mode", stringValue("0644")]]),
+  hidden: new Map([["mode", stringValue("0644")]]),
+  isMissing: true,
   created: [[]],
   machine: { id: "", hostKey: "" },
   loginFiles: "",

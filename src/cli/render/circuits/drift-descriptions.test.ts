@@ -137,6 +137,7 @@ describe.each(internalAttributes)("%s.%s", (kindName, name, attribute, kind) => 
       schema: { ...kind.schema, attributes: { [name]: attribute, ...writeOnlySettings(kind) } },
       occupies: { id: { from: [], format: () => "object" } },
       execution: {},
+      plan: {},
       read: {
         query: kind.read.query,
         values: () => ({ [name]: found }),
