@@ -126,7 +126,7 @@ export class FreezeGate<Change> {
     if (freeze === undefined || this.#started.has(name)) return;
     this.exclusions.set(name, {
       changes: changes.filter((_, i) => isChange(own[i]!)),
-      warning: exclusionWarning(name, freeze),
+      warning: exclusionWarning(own[0]!.host ?? name, freeze),
     });
   }
 }
