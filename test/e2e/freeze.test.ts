@@ -162,7 +162,17 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
     });
 
     test("is read again before a host that starts late", async () => {
-      const { web1, web2, write, run } = createProject();
+      const { web1, write, run, read } = createProject();
+      // The replacement of the drain and the handler must not start the host early.
+      const second = (version: string, more = "") =>
+        renderCircuit(
+          "second",
+          `${more}\n${file(version, "notify = [handler.restart]")}${restart}${rollout}`,
+          "{ web2 = local.hosts.web2 }",
+        );
+      write(second("1"));
+      await run("apply -auto-approve");
+      await read();
       const wait = renderStep(
         "wait",
         "command",
@@ -170,11 +180,7 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       );
       write(
         renderCircuit("first", wait, "{ web1 = local.hosts.web1 }") +
-          renderCircuit(
-            "second",
-            `depends_on = [circuit.first]\n${file("1")}`,
-            "{ web2 = local.hosts.web2 }",
-          ),
+          second("2", "depends_on = [circuit.first]"),
       );
       const applying = run("apply -auto-approve", 4);
       await web1.must("until [ -e /srv/waiting ]; do sleep 0.1; done");
@@ -182,7 +188,41 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       await run("freeze -limit=web2 -reason=late");
       await web1.must("touch /srv/open");
       await applying;
-      expect(await web2.must("cat /srv/config || :")).toBe("");
+      expect(await read()).toEqual(["", "1", ""]);
+    });
+
+    test.for(["embedded", "tofu"])(
+      "keeps the removed steps of a waiting circuit with -engine=%s",
+      async (name) => {
+        const engine = name === "embedded" ? name : findEngines()[0]!.program;
+        const { lb, write, run, read } = createProject();
+        const render = (version: string, steps: string) =>
+          renderCircuit("db", file(version), "{ lb = local.hosts.lb }") +
+          renderCircuit(
+            "web",
+            `depends_on = [circuit.db]\n${steps}${restart}${rollout.replaceAll("run_on = local.hosts.lb", "")}`,
+          );
+        const kept = renderStep(
+          "motd",
+          "file",
+          'path = "/srv/motd" ; content = "1"',
+          "notify = [handler.restart]",
+        );
+        write(render("1", kept + file("1", "notify = [handler.restart]")));
+        await run("apply -auto-approve");
+        write(render("2", kept));
+        await lb.must(`echo >${freezeFile}`);
+        await run(`apply -auto-approve -engine=${engine}`, 4);
+        expect(await read()).toEqual(["1", "1", ""]);
+      },
+    );
+
+    test("names a shared handler by its target", async () => {
+      const { lb, write, run } = createProject();
+      const reload = renderStep("reload", "command", 'run = "true"', "run_on = local.hosts.lb", "handler");
+      write(renderCircuit("web", file("1", "notify = [handler.reload]") + reload));
+      await lb.must(`echo >${freezeFile}`);
+      expect(await run("apply -auto-approve", 4)).toMatch(/because of a freeze: delegate, web1 and web2\.$/);
     });
 
     test("fails the steps and handlers of plain OpenTofu", async () => {

@@ -1,10 +1,12 @@
 /** @module Keeps OpenTofu or Terraform from changing frozen hosts (rule P8). */
 
 import { appendDetail, type Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { groupBy } from "../../../values/group-by.ts";
 import { FreezeGate } from "../../apply/freeze-gate.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
+import type { StateResourcesByAddress } from "../../select/selectable-resources.ts";
 import { createSelection } from "../../select/selection.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
@@ -46,6 +48,7 @@ export function watchFreezes(
     return warning && { ...(isIndivisible ? appendDetail(warning, note) : warning), severity: "error" };
   };
   if (isIndivisible) return undefined;
+  const state = describeRemovedSteps(changes, loaded);
   return async (stage) => {
     const own = new Set(stage.map(getResourceAddress));
     const earlier = new Set([...own].flatMap((one) => loaded.resources.get(one)?.allPredecessors ?? []));
@@ -55,7 +58,7 @@ export function watchFreezes(
     await gate.check([...stage, ...dependencies], log);
     if (gate.exclusions.size === 0) return undefined;
     const names = [...gate.exclusions.keys()];
-    const selection = createSelection({ failed: names }, loaded, { resources: new Map() }, mode, inventory);
+    const selection = createSelection({ failed: names }, loaded, state, mode, inventory);
     const isLeftOut = (change: PlannedChange) =>
       gate.exclusions.has(change.address) || !selection.includes(getResourceAddress(change), change);
     return {
@@ -64,4 +67,25 @@ export function watchFreezes(
       dependencies: dependencies.filter((change) => !isLeftOut(change)),
     };
   };
+}
+
+/**
+ * Returns the resources that exist only in the state. The plan lacks their dependencies, so each is taken to depend on its
+ * whole circuit. It is then not deleted while the circuit's drain or handlers have to wait.
+ */
+function describeRemovedSteps(
+  changes: readonly PlannedChange[],
+  { resources }: LoadedConfiguration,
+): StateResourcesByAddress {
+  const circuits = new Map(changes.map((change) => [getResourceAddress(change), change.circuit]));
+  const configured = groupBy(
+    [...circuits.keys()].filter((one) => resources.has(one)),
+    (one) => circuits.get(one),
+  );
+  const removed = [...circuits].flatMap(([resource, circuit]) => {
+    if (resources.has(resource) || circuit === undefined) return [];
+    const instances = new Map([[undefined, { dependencies: configured.get(circuit) ?? [] }]]);
+    return [[resource, { instances }] as const];
+  });
+  return { resources: new Map(removed) };
 }
