@@ -10,7 +10,7 @@ import { isContentPlaceholder, isPrivatePlaceholder } from "../../revision/conte
 import { revealFileDiff } from "../../revision/file-diff.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
-import { getPath, isElements, rebuild, setPath } from "../../values/nested-values.ts";
+import { getPath, getStep, getStringAt, isElements, rebuild, setPath } from "../../values/nested-values.ts";
 import { at, type Path } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import { displayName } from "../../values/step-name.ts";
@@ -52,7 +52,7 @@ export async function revealPrivateFiles(
     const found = [decision.existing, before].find((one) => one && listStrings(one).includes(placeholder));
     const object = unmarkDeep(setPath(found ?? current, at("ssh"), () => getPath(current, at("ssh"))!)).value;
     const text = hasSecret ? undefined : await findHiddenText({ type, object, paths, placeholder });
-    if (typeof text === "string") return withContent(change, placeholder, maskText(text), maskText);
+    if (typeof text === "string") return withContent(change, placeholder, text, maskText);
     if (text !== undefined) return withValues(change, text, maskText);
     const cause = hasSecret ? "a step writes a secret to it" : "it could not be read again";
     const detail = `The file of ${displayName(change)} is not shown, because ${cause}. Inspect it on the host.`;
@@ -78,45 +78,71 @@ function listStrings(value: Value): readonly string[] {
   return isElements(data) || isEntries(data) ? [...data.values()].flatMap(listStrings) : [];
 }
 
-function withValues(
-  change: PlannedChange,
-  found: PlainObject,
-  mask: (text: string) => string,
-): PlannedChange {
-  const { drift, existing } = change.decision;
+type Mask = (text: string) => string;
+
+function withValues(change: PlannedChange, found: PlainObject, mask: Mask): PlannedChange {
   const real = fromPlain(found, dynamicType);
-  function fill(value: Value, path: Path): Value {
-    if (!isContentPlaceholder(value)) return rebuild(value, (inner, step) => fill(inner, [...path, step]));
-    const there =
-      getPath(
-        real,
-        path.map((step) => ("key" in step ? { attribute: String(step.key) } : step)),
-      ) ?? value;
-    const text = typeof there.data === "string" ? there.data : JSON.stringify(toPlain(there));
-    return { ...value, data: mask(text) };
-  }
-  const filled = drift.map((one) => ({ ...one, after: one.after && fill(one.after, one.path) }));
-  const decision = { ...change.decision, drift: filled, ...(existing && { existing: fill(existing, []) }) };
-  return { ...change, before: fill(change.before, []), decision };
+  return fillPlaceholders(change, mask, (placeholder, path) => {
+    const there = getPath(real, path) ?? placeholder;
+    return typeof there.data === "string" ? there.data : JSON.stringify(toPlain(there));
+  });
 }
 
-function withContent(
+function withContent(change: PlannedChange, placeholder: string, text: string, mask: Mask): PlannedChange {
+  const filled = fillPlaceholders(change, mask, ({ data }) => (data === placeholder ? text : String(data)));
+  const source =
+    change.decision.contents && listLocalSources(change.type, unmarkDeep(change.after).value)[0]?.path;
+  if (!source) return filled;
+  const expected = readRegularSync(source).toString("utf8");
+  const contents = { before: maskFoundText(text, expected, mask), after: mask(expected) };
+  return { ...filled, decision: { ...filled.decision, contents } };
+}
+
+/**
+ * Replaces the placeholders of a change with the host's masked text. The values that they are compared with are masked
+ * too. Otherwise, an unchanged line with a secret would appear as changed, and its other side would reveal the secret.
+ */
+function fillPlaceholders(
   change: PlannedChange,
-  placeholder: string,
-  text: string,
-  mask: (text: string) => string,
+  mask: Mask,
+  findText: (placeholder: Value, path: Path) => string,
 ): PlannedChange {
-  const { drift, existing, contents } = change.decision;
-  const fill = (value: Value): Value => (value.data === placeholder ? { ...value, data: text } : value);
-  const source = contents && listLocalSources(change.type, unmarkDeep(change.after).value)[0]?.path;
+  function fill(found: Value, expected: Value | undefined, path: Path): Value {
+    if (!isContentPlaceholder(found))
+      return rebuild(found, (inner, step) =>
+        fill(inner, expected && getStep(expected, step), [...path, step]),
+      );
+    return { ...found, data: maskFoundText(findText(found, path), getStringAt(expected, []) ?? "", mask) };
+  }
+  function maskExpected(expected: Value, found: Value | undefined): Value {
+    const isHidden = isContentPlaceholder(found);
+    if (isHidden && typeof expected.data === "string") return { ...expected, data: mask(expected.data) };
+    return rebuild(expected, (inner, step) =>
+      maskExpected(inner, isHidden ? found : found && getStep(found, step)),
+    );
+  }
+  const { before, after, decision } = change;
+  const { existing } = decision;
+  const drift = decision.drift.map((one) => ({
+    ...one,
+    before: one.before && maskExpected(one.before, one.after),
+    after: one.after && fill(one.after, one.before, one.path),
+  }));
   return {
     ...change,
-    before: rebuild(change.before, fill),
-    decision: {
-      ...change.decision,
-      drift: drift.map((one) => ({ ...one, after: one.after && fill(one.after) })),
-      ...(existing && { existing: rebuild(existing, fill) }),
-      ...(source && { contents: { before: text, after: mask(readRegularSync(source).toString("utf8")) } }),
-    },
+    before: fill(before, after, []),
+    after: maskExpected(after, existing ?? before),
+    decision: { ...decision, drift, ...(existing && { existing: fill(existing, after, []) }) },
   };
+}
+
+/** Masks the text of a host, and labels each line that only the mask would make equal to an expected line. */
+function maskFoundText(found: string, expected: string, mask: Mask): string {
+  const [lines, masked] = [found.split("\n"), mask(found).split("\n")];
+  // The mask of a multi-line secret joins lines, so that they cannot be matched by their position.
+  if (lines.length !== masked.length) return masked.join("\n");
+  const [same, alike] = [new Set(expected.split("\n")), new Set(mask(expected).split("\n"))];
+  return masked
+    .map((line, index) => (alike.has(line) && !same.has(lines[index]!) ? `${line} (a secret differs)` : line))
+    .join("\n");
 }

@@ -14,7 +14,7 @@ import { createProvider, type Provider } from "../../../src/core/index.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { detectDrift } from "../../../src/engine/embedded/detect-drift.ts";
 import { startRun } from "../../../src/engine/embedded/run.ts";
-import type { Plan, RunAwaitingApply } from "../../../src/engine/index.ts";
+import { type Plan, type RunAwaitingApply, revealPrivateFiles } from "../../../src/engine/index.ts";
 import { ApplyEventRecorder } from "../../../src/engine/json/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
@@ -75,6 +75,11 @@ export function createLocalCircuit(
       renderPlan(await plan(steps, mode), { ...plainStyle, format: "circuits" }).replaceAll(root, "ROOT"),
     diagnostics: (steps: string) => withRun(steps, "normal", ({ diagnostics }) => diagnostics),
     drift: async (steps: string) => requirePlan(await detectDrift(options(steps))),
+    /** Returns the plan that `-show-private` displays. */
+    async reveal(steps: string, hidden: Plan) {
+      const project = options(steps);
+      return (await revealPrivateFiles(hidden, project, project.provider)).plan;
+    },
     apply: (steps: string, mode: Plan["mode"] = "normal") =>
       withRun(steps, mode, async (run, record) => {
         const [planned, outcome] = [requirePlan(run), await run.apply()];

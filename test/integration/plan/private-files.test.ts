@@ -3,7 +3,7 @@
  * into pull requests.
  */
 import { appendFileSync, readFileSync, statSync, writeFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { renderDrift } from "../../../src/cli/render/drift.ts";
 import { renderPlan } from "../../../src/cli/render/plan.ts";
 import { plainStyle } from "../../../src/cli/render/report.ts";
@@ -92,4 +92,52 @@ test.each([
   );
   expect(shown).toContain(lines);
   expect(shown).not.toContain("hunter2");
+});
+
+describe("-show-private with secrets that also occur in plain content", () => {
+  const secrets = step("s", "file", ['path = "ROOT/s"', 'content = sensitive("shopkeeper")']).concat(
+    step("t", "file", ['path = "ROOT/t"', 'content = sensitive("gatekeeper")']),
+  );
+  const content = "listen shopkeeper\nuser shopkeeper\nport 1\n";
+  const [masked, differs] = ["(sensitive value)", "(sensitive value) (a secret differs)"];
+  const listChanged = (output: string) => output.match(/(?<=^ +)[-+] (listen|user|port).*/gm)?.sort();
+
+  test.each([
+    ["a drift report", "drift", `content = ${JSON.stringify(content)}`],
+    ["a plan", "plan", `content = ${JSON.stringify(content)}`],
+    ["the plan of an adoption", "adopt", `content = ${JSON.stringify(content)}`],
+    ["a plan for a source", "plan", 'source = "ROOT/source"'],
+  ])("%s shows exactly the changed lines, and masks both sides", async (_, mode, settings) => {
+    const circuit = createLocalCircuit();
+    const steps = secrets + owned("file", settings);
+    writeFileSync(circuit.path("source"), content);
+    await circuit.apply(mode === "adopt" ? secrets : steps);
+    writeFileSync(circuit.path("f"), "listen shopkeeper\nuser gatekeeper\nport 2\n", { mode: 0o600 });
+    const plan = await circuit.reveal(steps, await (mode === "drift" ? circuit.drift : circuit.plan)(steps));
+    const output = (mode === "drift" ? renderDrift : renderPlan)(plan, { ...plainStyle, format: "circuits" });
+    const [found, wanted] = mode === "drift" ? "+-" : "-+";
+    expect(listChanged(output), output).toEqual(
+      [`${found} user ${differs}`, `${found} port 2`, `${wanted} user ${masked}`, `${wanted} port 1`].sort(),
+    );
+    expect(output).not.toContain("keeper");
+  });
+
+  test("masks both sides of a value that a step edits", async () => {
+    const circuit = createLocalCircuit();
+    const steps =
+      secrets + step("f", "ini", ['path = "ROOT/f"', 'section = "a"', 'key = "k"', 'value = "shopkeeper:1"']);
+    writeFileSync(circuit.path("f"), "", { mode: 0o600 });
+    await circuit.apply(steps);
+    writeFileSync(circuit.path("f"), "[a]\nk = shopkeeper:2\n");
+    const drift = renderDrift(await circuit.reveal(steps, await circuit.drift(steps)), plainStyle);
+    const plan = renderPlan(await circuit.reveal(steps, await circuit.plan(steps)), {
+      ...plainStyle,
+      format: "circuits",
+    });
+    for (const output of [drift, plan]) {
+      expect(output).toContain(`${masked}:1`);
+      expect(output).toContain(`${masked}:2`);
+      expect(output).not.toContain("keeper");
+    }
+  });
 });
