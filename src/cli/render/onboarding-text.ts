@@ -48,7 +48,7 @@ const obstacleTexts: Readonly<Record<OnboardingObstacle["kind"], (step: string) 
   no_evidence: () => "no step shows that the host is already configured",
 };
 
-/** Returns the advice for a first plan that finds no difference but runs handlers or commands. It is otherwise empty. */
+/** Returns the advice for a first plan that finds most objects up to date but runs handlers or commands, or an empty string. */
 export function suggestOnboarding({ changes, procedure }: Plan): string {
   const isFirst = ({ decision, before }: PlannedChange) =>
     decision.action === "create" && decision.onboarding === undefined && isNull(before);
@@ -58,13 +58,15 @@ export function suggestOnboarding({ changes, procedure }: Plan): string {
   const open = having("new", "taken_over", "updated", "removed").filter(
     ({ decision }) => !isUpToDate(decision),
   );
-  if (having("adopted").length === 0 || !open.every(isUncertain)) return "";
-  const running = having("runs");
+  const [adopted, running] = [having("adopted"), having("runs")];
+  if (adopted.length === 0 || running.length === 0) return "";
+  if (!open.every(isUncertain))
+    return adopted.length > open.length
+      ? "Most objects are already up to date, but a first apply runs the handlers and commands. If the hosts are already configured, for example because the state was lost, add -adopt."
+      : "";
   if (open.length === 0 && running.some(({ role }) => role === "handler"))
     return "All objects are already up to date, but a first apply runs the handlers. To record them without running them, add -adopt.";
-  return running.length > 0
-    ? "No object is known to differ. To check which commands are already done and record them without running them, add -adopt."
-    : "";
+  return "No object is known to differ. To check which commands are already done and record them without running them, add -adopt.";
 }
 
 /** Checks whether the plan could not compare a new step with its host, because a setting or its `when` is unknown. */

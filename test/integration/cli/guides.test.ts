@@ -83,6 +83,11 @@ const guides: readonly Guide[] = [
       write(join(hostRoot, "etc/shop/shop.conf"), "port = 8080\n");
     },
   },
+  {
+    name: "lost-state",
+    statuses: [0, 0, 0, 0, 0, 0, 0],
+    prepare: (_, hostRoot) => mkdirSync(join(hostRoot, "etc/shop"), { recursive: true }),
+  },
   { name: "rollout-and-rollback", statuses: [0, 1, 0] },
   {
     name: "run-and-fetch",
@@ -131,6 +136,14 @@ test.each(guides)("the commands in the guide $name print the documented output",
         .replace("/opt/shop/healthcheck", "grep -q 1.4 /srv/shop/release")
         .replaceAll("/srv/shop/release", `/srv/shop/\${host.name}`)
         .replace(/\/(etc|srv)\//g, `${hostRoot}/$1/`),
+    programs: {
+      // The guide for a lost state deletes the state, and assumes a manual edit after the restore.
+      async rm([name]) {
+        rmSync(join(directory, name!));
+        if (statuses.length > 2) write(join(hostRoot, "etc/shop/banner"), "Closed\n");
+        return "";
+      },
+    },
     async run(args) {
       const { status, stdout, stderr } = await program.run(args, { cwd: directory, env: secrets });
       expect(status, stdout + stderr).toBe(guide.statuses[statuses.push(status!) - 1]);

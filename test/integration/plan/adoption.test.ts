@@ -230,3 +230,20 @@ test("does not count a removal that turns out to be unnecessary", async () => {
   const steps = step("run", "command", ['run = "true"']) + step("path", "absent", ['path = "ROOT/missing"']);
   expect((await createLocalCircuit().apply(steps)).text).toContain("changed. 1 command ran; 1 not needed.");
 });
+
+test.each([
+  [2, 1, "a command", true],
+  [1, 1, "a command", false],
+  [2, 1, "nothing", false],
+])(
+  "a first plan with %i equal and %i different files that runs %s suggests -adopt: %s",
+  async (equal, different, runs, suggests) => {
+    const circuit = createLocalCircuit();
+    const files = Array.from({ length: equal + different }, (_, index) => {
+      writeFileSync(circuit.path(`f${index}`), index < equal ? "a" : "b");
+      return step(`f${index}`, "file", [`path = "ROOT/f${index}"`, 'content = "a"']);
+    });
+    const command = runs === "nothing" ? "" : step("seed", "command", ['run = "true"']);
+    expect((await circuit.shown(files.join("") + command)).includes("-adopt")).toBe(suggests);
+  },
+);
