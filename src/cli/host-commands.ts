@@ -4,6 +4,7 @@ import { adHocOptions, batchOptions, freezeOptions, hostListOptions } from "./ad
 import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
+  allowOutdated,
   askBecomePass,
   autoApprove,
   confirmCanary,
@@ -78,7 +79,15 @@ export const hostCommands: readonly CommandDefinition[] = [
         description: "Plan file created by plan -out. A saved plan is applied without a prompt",
       },
     ],
-    options: [...runOptions, ...planModes, ...analyzerOptions, autoApprove, confirmCanary, includeFrozen],
+    options: [
+      ...runOptions,
+      ...planModes,
+      ...analyzerOptions,
+      autoApprove,
+      allowOutdated,
+      confirmCanary,
+      includeFrozen,
+    ],
     load: async () => (await import("./commands/apply.ts")).runApply,
   }),
   command({

@@ -7,7 +7,12 @@ import { defaultWorkspace } from "../values/urn.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
 import type { BooleanOptionSpec, ParsedOptions } from "./command-line/option.ts";
 import { checkSavedPlanOptions, checkSavedPlanVariables } from "./command-line/saved-plan-options.ts";
-import type { PlanModeOption, RunOption, RunSessionOption } from "./command-line/shared-options.ts";
+import type {
+  allowOutdated,
+  PlanModeOption,
+  RunOption,
+  RunSessionOption,
+} from "./command-line/shared-options.ts";
 import { createStateRequest } from "./engine-requests.ts";
 import { wereAllHostsReachedByApply } from "./render/unrefreshed-hosts.ts";
 import { type PlannedRun, withPlan } from "./run-session.ts";
@@ -62,6 +67,11 @@ export async function planAndApply(
   return withPlan(context, settings, async (planned) => {
     const { plan, interrupts, view } = planned;
     view.planned(plan);
+    const allowsOutdated = options.declaring<typeof allowOutdated>("allow-outdated")?.flag("allow-outdated");
+    if (approved && planned.isOutdated && !allowsOutdated) {
+      view.report([outdatedCheckoutError]);
+      return 1;
+    }
     if (planHasChanges(plan) && !approved) {
       interrupts.enter("prompting");
       const prompt = { ...withWorkspace(question, context.engine.workspace()), skipOption } as const;
@@ -112,6 +122,12 @@ const withWorkspace = (prompt: PlanApprovalPrompt, workspace: string): PlanAppro
     : { ...prompt, question: prompt.question.replace(/\?$/, () => ` in the workspace "${workspace}"?`) };
 
 const skipOption = "-auto-approve";
+
+const outdatedCheckoutError = errorDiagnostic(
+  "outdated-checkout",
+  "Cannot apply an outdated checkout without a review",
+  'This plan would undo or change work from a commit that this checkout lacks. No changes were made. Run "git pull" and apply again. If the commit has not been pushed, ask its author to push it. For a deliberate rollback, or if its branch was deleted, add -allow-outdated.',
+);
 
 const missingAutoApproveError = errorDiagnostic(
   "missing-auto-approve",

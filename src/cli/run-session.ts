@@ -55,6 +55,8 @@ export interface PlannedRun {
   readonly configuration: Configuration;
   readonly view: RunOutputView;
   readonly interrupts: InterruptController;
+  /** Whether the checkout is behind a run whose changes the plan affects. Such a plan needs a review. */
+  readonly isOutdated?: boolean;
   /** Returns a copy of the plan with the content of private files, which must only be displayed. */
   revealPrivateFiles(plan: Plan): ReturnType<typeof revealPrivateFiles>;
   /** Applies the plan, and records the run in the history if the plan has changes. */
@@ -210,10 +212,34 @@ async function planWithSessions(
           applyAndRecord,
           revealPrivateFiles: (plan) => revealPrivateFiles(plan, project, connections.provider),
         },
-        callback,
+        async (planned) =>
+          callback(planning.saved ? planned : await withCheckoutFindings(context, project, planned)),
       ),
     );
   });
+}
+
+/** Compares the checkout with the history. The findings follow the plan, so that they are next to the approval prompt. */
+async function withCheckoutFindings(
+  context: CommandContext<PlanningOption>,
+  project: Project,
+  planned: PlannedRun,
+): Promise<PlannedRun> {
+  const { plan, view } = planned;
+  if (!planHasChanges(plan)) return planned;
+  const { checkCheckout } = await import("../engine/history/index.ts");
+  const { warnings, notice, isOutdated } = await checkCheckout(plan, locateHistory(context, project));
+  const showPlan: RunOutputView["planned"] = (...plans) => {
+    view.planned(...plans);
+    view.report(warnings);
+    if (notice !== undefined && !context.options.flag("json")) view.terminal.out(`\n${notice}\n`);
+  };
+  return {
+    ...planned,
+    isOutdated,
+    plan: { ...plan, diagnostics: [...plan.diagnostics, ...warnings] },
+    view: { ...view, planned: showPlan },
+  };
 }
 
 /** Calls the engine, which creates the plan or loads the saved one. The run holds the state's lock until it is closed. */

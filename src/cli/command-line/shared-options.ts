@@ -322,6 +322,11 @@ export const confirmCanary = flag(
 
 export const includeFrozen = flag("include-frozen", "Also change the hosts that are frozen");
 
+export const allowOutdated = flag(
+  "allow-outdated",
+  "With -auto-approve, apply even if this checkout lacks changes that were applied",
+);
+
 export const autoApprove = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];

@@ -2,6 +2,7 @@
 
 import type { Colors } from "picocolors/types";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { formatAge } from "../../diagnostics/format-age.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { sanitizeLine, wrapToString } from "../../diagnostics/terminal-text.ts";
 import {
@@ -173,12 +174,6 @@ const units = [
   ["m", 60_000],
   ["s", 1000],
 ] as const;
-
-function formatAge(time: string, now: Date): string {
-  const age = Math.max(0, now.getTime() - Date.parse(time));
-  const [unit, size] = ([["d", 86_400_000], ...units] as const).find(([, one]) => age >= 2 * one) ?? units[2];
-  return `${Math.floor(age / size)}${unit} ago`;
-}
 
 export function formatTiming(timing: ScheduleTiming): string {
   if ("cron" in timing) return `at "${timing.cron}"`;

@@ -6,6 +6,7 @@ export {
   createApplyRecorder,
   getApplyOperation,
 } from "./apply-recorder.ts";
+export { checkCheckout } from "./check-checkout.ts";
 export {
   type CheckError,
   type CheckSummary,

@@ -35,6 +35,10 @@ export type ChangeResult =
 
 const strings = listOf(v.string());
 
+/** The Git tree of a directory. `since` is the time of the last commit that changed it, in seconds since the epoch. */
+export type RecordedTree = Infer<typeof treeSchema>;
+const treeSchema = v.object({ path: v.string(), id: v.string(), since: count });
+
 /** The part of a record that a list of runs shows. Its size does not depend on the number of hosts. */
 export type RunSummary = Infer<typeof summarySchema>;
 const summarySchema = v.object({
@@ -57,6 +61,8 @@ const summarySchema = v.object({
   version: v.string(),
   /** The checked-out commit. `dirty` is absent if it could not be determined. */
   git: v.exactOptional(v.object({ commit: v.string(), dirty: v.exactOptional(v.boolean()) })),
+  /** The Git trees of the configuration and its local modules. Only a run from a clean working tree has them. */
+  trees: v.exactOptional(listOf(treeSchema)),
   approval: openEnum<RunApproval>(),
   approver: v.exactOptional(v.string()),
   /** The number of hosts that have at least one change that was not skipped. */

@@ -13,6 +13,7 @@ import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
 import { groupChanges, mayHaveStarted } from "./change-groups.ts";
 import type { RecordedCheck } from "./check-summary.ts";
+import { readConfigurationTrees } from "./configuration-trees.ts";
 import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
@@ -157,12 +158,14 @@ async function describeRun(run: RunDescription, started: Date) {
   const user = getLocalUser().name;
   const approver = process.env.CONN3X_APPROVER || (approval === "prompt" ? user : undefined);
   const git = await readGitStatus(project.configuration.directory);
+  const trees = git?.dirty === false ? await readConfigurationTrees(project.configuration) : undefined;
   return {
     ...{ id, operation, started: started.toISOString(), user, machine: hostname() },
     command: maskSecrets(run.command, project),
     ...{ engine: engine.name, workspace: selectedWorkspace(process.env), version, approval },
     ...(approver !== undefined && { approver }),
     ...(git && { git }),
+    ...(trees && { trees }),
   };
 }
 

@@ -8,7 +8,12 @@ import { loadConfiguration, parseJson, toNativeSyntax } from "../../compiler/ind
 import { createProvider } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { SourceFile } from "../../diagnostics/source.ts";
-import { createApplyRecorder, createMaintenanceStore, reencryptHistory } from "../../engine/history/index.ts";
+import {
+  checkCheckout,
+  createApplyRecorder,
+  createMaintenanceStore,
+  reencryptHistory,
+} from "../../engine/history/index.ts";
 import {
   type ApplyOutcome,
   type EventSink,
@@ -162,7 +167,10 @@ async function openRun(
     await sessions.close();
     return left;
   };
-  const diagnostics = [...configuration.diagnostics, ...run.diagnostics, ...(run.plan?.diagnostics ?? [])];
+  const warnings = run.plan
+    ? [...run.plan.diagnostics, ...(await checkCheckout(run.plan, history)).warnings]
+    : [];
+  const diagnostics = [...configuration.diagnostics, ...run.diagnostics, ...warnings];
   const apply = async () => {
     const description = { ...history, id: sessions.attribution.id, command: [], approval: "api" } as const;
     const outcome = await recorder.apply(run, description, signal);
