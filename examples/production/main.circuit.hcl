@@ -179,7 +179,7 @@ circuit "shop" {
 # Prometheus has no ready-made circuit. Most software needs only these parts.
 circuit "monitoring" {
   hosts      = { lb = local.hosts.lb }
-  depends_on = [circuit.baseline]
+  depends_on = [circuit.baseline, circuit.balancer]
 
   step "packages" {
     package { names = ["prometheus", "promtool"] }

@@ -45,6 +45,15 @@ test.each([
   expect(await program.run(["compile", "-check"], { cwd })).toMatchObject({ status: 1, stderr: "" });
 });
 
+test("orders the circuits of the production example for OpenTofu", async () => {
+  const { stdout, stderr } = await program.run(["compile", "-check"], { cwd: join(copies, "production") });
+  // Both warnings concern plain OpenTofu, and not `-engine`.
+  expect((stdout + stderr).match(/(?<=^Warning: ).*/gm)).toEqual([
+    "rollout has no effect with OpenTofu",
+    "OpenTofu takes all changing hosts out of service at once",
+  ]);
+});
+
 test("rejects the placeholders for keys in the production runbook", async () => {
   const cwd = join(copies, "production");
   const runbook = readFileSync(join(cwd, "README.md"), "utf8");
