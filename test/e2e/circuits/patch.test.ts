@@ -64,11 +64,18 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
       }
     }
     const run = (args: readonly string[]) => project.run(0, ...args);
-    const guide = followPage("guides/patch-hosts.md", { directory: project.directory, ours, run }).finally(
-      () => {
-        isPatching = false;
-      },
-    );
+    // The guide is written for the production example. This cluster has other host names, and lacks curl.
+    const forCluster = (text: string) =>
+      ours(text)
+        .replace(/\bapp(?=\d)/g, "web")
+        .replace(
+          '"http://localhost:8080/"',
+          '"http://${host.address}:8080/"\nhealth_url_from = "controller"',
+        );
+    const reader = { directory: project.directory, ours: forCluster, run };
+    const guide = followPage("guides/patch-hosts.md", reader).finally(() => {
+      isPatching = false;
+    });
     await Promise.all([guide, browse()]);
     expect([...statuses]).toEqual([200]);
     expect(await listDrains()).toEqual([...earlierDrains, "web1", "web2"]);
