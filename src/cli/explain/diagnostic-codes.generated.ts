@@ -435,6 +435,7 @@ export const diagnosticCodes: readonly string[] = [
   "login-unavailable",
   "machine-changed",
   "maintenance-create-before-destroy",
+  "maintenance-not-begun",
   "maintenance-not-resumed-first",
   "maintenance-not-selected",
   "maintenance-overlaps",

@@ -3,7 +3,7 @@
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { groupBy } from "../../values/group-by.ts";
-import type { ApplyOutcome, HostInMaintenance } from "../apply-outcome.ts";
+import type { HostInMaintenance } from "../apply-outcome.ts";
 
 /**
  * Returns one warning for each `maintenance` block that has hosts in maintenance.
@@ -19,17 +19,8 @@ export const describeHostsInMaintenance = (
     "host-in-maintenance",
     "Hosts are in maintenance",
     (block, names) =>
-      `The "after" actions of ${block} have not succeeded on ${names}, which may be out of service. ${advice}`,
+      `The "after" actions of ${block} have not succeeded on ${names}, so any host that was drained may still be out of service. ${advice}`,
   );
-
-/** Builds the `inMaintenance` field of an outcome. `advice` is a sentence with the next step. */
-export const summarizeMaintenance = (
-  hosts: readonly HostInMaintenance[],
-  advice: string,
-): NonNullable<ApplyOutcome["inMaintenance"]> => ({
-  hosts: [...new Set(hosts.map(({ host }) => host))],
-  warnings: describeHostsInMaintenance(hosts, advice),
-});
 
 const formatBlock = ({ circuit, block, isProcedure }: HostInMaintenance): string =>
   `maintenance "${block}" in ${isProcedure ? "procedure" : "circuit"} "${circuit}"`;

@@ -5,10 +5,10 @@ import {
   getActionPhase,
   runsBeforeAction,
 } from "../../revision/handlers/maintenance-change.ts";
-import type { ApplyOutcome } from "../apply-outcome.ts";
+import type { ApplyOutcome, HostInMaintenance } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
-import { summarizeMaintenance } from "./block-warnings.ts";
-import { createHasRunPredicate, listHostsOfActions } from "./hosts-in-maintenance.ts";
+import { describeHostsInMaintenance, warnPerBlock } from "./block-warnings.ts";
+import { createHasRunPredicate, getMaintenanceKey, listHostsOfActions } from "./hosts-in-maintenance.ts";
 
 /**
  * Sets `inMaintenance`. A `before` action that has run no longer counts as not applied, although its new instance is
@@ -34,9 +34,30 @@ export function withMaintenanceOutcome(outcome: ApplyOutcome, { changes }: Plan)
   );
   // The `after` actions follow the creation of these instances, so the apply still counts as incomplete.
   const notDone = outcome.notDone.filter((address) => !ran.has(address));
-  const inMaintenance = summarizeMaintenance(
-    hosts,
+  if (hosts.length === 0) return { ...outcome, notDone };
+  const failed = new Set(outcome.failed.map(({ address }) => address));
+  const failedActions = changes.filter(
+    (change) => failed.has(change.address) && runsBeforeAction(change) && !drainsRemovedHost(change),
+  );
+  return { ...outcome, notDone, inMaintenance: summarizeByCause(hosts, listHostsOfActions(failedActions)) };
+}
+
+/**
+ * Builds `inMaintenance` with a separate warning for the hosts whose `before` action failed. Only the action's error
+ * shows whether such a host has left service, and the configuration is rarely the cause.
+ */
+function summarizeByCause(hosts: readonly HostInMaintenance[], notBegun: readonly HostInMaintenance[]) {
+  const keys = new Set(notBegun.map(getMaintenanceKey));
+  const warnings = describeHostsInMaintenance(
+    hosts.filter((host) => !keys.has(getMaintenanceKey(host))),
     "Apply a working configuration, such as the previous one, to run them.",
   );
-  return { ...outcome, notDone, ...(hosts.length > 0 && { inMaintenance }) };
+  const failures = warnPerBlock(
+    notBegun,
+    "maintenance-not-begun",
+    "Failed to begin the maintenance",
+    (block, names) =>
+      `A "before" action of ${block} failed on ${names}, so the watched steps did not run there. Resolve its error and apply again. The "after" actions stay pending, in case it had a partial effect.`,
+  );
+  return { hosts: [...new Set(hosts.map(({ host }) => host))], warnings: [...warnings, ...failures] };
 }

@@ -7,7 +7,7 @@ import type { Configuration } from "../../compiler/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { Plan } from "../plan.ts";
-import { describeHostsInMaintenance, summarizeMaintenance } from "./block-warnings.ts";
+import { describeHostsInMaintenance } from "./block-warnings.ts";
 
 /** Stores the hosts that procedures have left in maintenance, oldest first. Its methods never reject. */
 export interface ProcedureMaintenanceStore {
@@ -46,8 +46,10 @@ export function describeProcedureMaintenance(
 }
 
 /** Builds the `inMaintenance` field of a procedure's outcome from the hosts of all procedures. */
-export const summarizeProcedureMaintenance = (hosts: readonly HostInMaintenance[], procedure: string) =>
-  summarizeMaintenance(
-    hosts.filter(({ circuit }) => circuit === procedure),
-    "Fix the problem and run the procedure again.",
-  );
+export function summarizeProcedureMaintenance(hosts: readonly HostInMaintenance[], procedure: string) {
+  const own = hosts.filter(({ circuit }) => circuit === procedure);
+  return {
+    hosts: [...new Set(own.map(({ host }) => host))],
+    warnings: describeHostsInMaintenance(own, "Fix the problem and run the procedure again."),
+  };
+}

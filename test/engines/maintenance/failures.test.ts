@@ -27,7 +27,11 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
       const failed = await apply(shop({ release: 2 }), failing);
       expect(failed.log).toEqual(web1(...change.slice(0, change.indexOf(failing) + 1)));
       if (runner.mode !== "plain") {
-        expect(failed.output).toContain('circuit "shop" have not succeeded on web1');
+        const hasBegun = !["mute", "drain"].includes(failing);
+        expect(failed.output).toContain(
+          `circuit "shop" ${hasBegun ? "have not succeeded" : "failed"} on web1`,
+        );
+        expect(failed.output.includes("out of service")).toBe(hasBegun);
         await configure(shop());
         expect(await run(2, "plan", "-detailed-exitcode")).toContain(
           "because the host is still in maintenance",
