@@ -68,7 +68,7 @@ run "balances_requests" {
     error_message = "The request must reach the server that works."
   }
   assert {
-    condition     = startswith(read.drain_last.stderr, "shop/web1 is the last server that is up. First return another server to service")
+    condition     = startswith(read.drain_last.stderr, "shop/web1 is the last server that is up. It was not drained. First return another server to service")
     error_message = "The last working server must not be drained."
   }
   assert {

@@ -4,7 +4,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { startKillable } from "../../support/killable-run.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { builtProgram } from "../../support/program.ts";
-import { createClusterFixture } from "./cluster-fixture.ts";
+import { createClusterFixture, fetchPage } from "./cluster-fixture.ts";
 
 /** Fails, or pauses so that the test can kill the run, if the test has created a file for the named action. */
 const hook = `#!/bin/sh
@@ -80,6 +80,25 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
       await project.apply(...options);
       await expectInService(release);
     }
+    await project.expectSettled();
+  });
+
+  test("ships a change while a host is dead, as the refused drain advises", async () => {
+    const project = createProject("cluster");
+    configure(project, 1, [1, 2], 3);
+    await project.apply();
+    await web(2).stop();
+    await expect.poll(readServers, { timeout: 30_000 }).toMatchObject({ "shop/web2": "DOWN" });
+    configure(project, 2, [1, 2], 3);
+    const refusal = await project.run(1, "apply", "-auto-approve", "-limit=web1");
+    expect(refusal).toMatch(/-limit=web1\s+-exclude=CIRCUIT\/BLOCK/);
+    expect(refusal).not.toContain("out of service");
+    await project.apply("-limit=web1", "-exclude=shop/balancer");
+    expect(await fetchPage(`http://${balancer().address}/`)).toBe("shop 2 on web1");
+    await web(2).start();
+    await project.apply("-limit=web2");
+    await project.apply();
+    await expectInService(2);
     await project.expectSettled();
   });
 

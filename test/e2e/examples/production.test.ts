@@ -1,6 +1,6 @@
 /** Follows the runbook of `examples/production` on cloud hosts. The site, the database and Prometheus are the oracle. */
 import { execFileSync } from "node:child_process";
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -46,6 +46,7 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     const addresses = { lb: lb.address, db: db.address, app1: app1.address, app2: app2.address };
     const project = createLabProject(directory, lab.lab, { addresses, passwords }, [
       "Host has been replaced or reinstalled",
+      "Hosts will change without being taken out of service",
     ]);
     const repository = `http://${controller}:${(storage.address() as AddressInfo).port}`;
     project.write(
@@ -107,14 +108,21 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
         async () => {
           const visits = await outside.must("systemctl stop visitor; sort -u /run/visits");
           expect(visits).toBe("release 1 as shop_a\nrelease 2 as shop_a\nrelease 2 as shop_b\n");
+          await app2.stop();
+          await expect
+            .poll(() => lb.must("haproxy-server status"), { timeout: 60_000 })
+            .toMatch(/app2 \d+ DOWN/);
         },
       ],
+      [0, () => expectPage("release 3 as shop_b").then(() => app2.start())],
+      [0, async () => expect(await app2.must("curl -sS localhost:8080")).toBe("release 3 as shop_b\n")],
+      [0],
       [0, () => reinstall(db).then(() => db.must(lean))],
       [0],
       [0, async () => expect((await db.exec("systemctl start restic-backup")).status).toBe(1)],
       [0],
       [0, () => db.must("systemctl start restic-backup")],
-      [0, () => expectPage("release 2 as shop_b")],
+      [0, () => expectPage("release 3 as shop_b")],
       [0],
     ];
     await followPage("../examples/production/README.md", {
@@ -135,9 +143,27 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     expect(await sql("TABLE orders")).toBe("first order\n");
 
     await Promise.all([lb, db, app1, app2].map((host) => host.reboot()));
-    await expectPage("release 2 as shop_b");
+    await expectPage("release 3 as shop_b");
     const countTargets = async () => (await prometheus("targets")).match(/"health":"up"/g)?.length;
     await expect.poll(countTargets, { timeout: 120_000, interval: 2000 }).toBe(4);
+
+    const guide = readFileSync(join(repositoryRoot, "docs/guides/patch-hosts.md"), "utf8");
+    const inLab: Record<string, string> = {
+      "192.0.2.2": lb.address,
+      "192.0.2.5": app1.address,
+      "192.0.2.6": app2.address,
+    };
+    const procedure = /^```hcl patch.circuit.hcl\n(.*?)^```/ms.exec(guide)![1]!;
+    project.write(
+      "patch.circuit.hcl",
+      procedure.replace(/192\.0\.2\.\d/g, (address) => inLab[address]!),
+    );
+    await app1.must("touch /run/reboot-required");
+    expect(await project.run(0, "procedure", "patch", "-auto-approve", "-limit=app1")).toContain(
+      "drain on app1: Ran",
+    );
+    expect(await lb.must("haproxy-server status")).toMatch(/app1 \d+ UP/);
+
     await project.expectSettled();
     await project.destroy();
   });
