@@ -7,9 +7,11 @@ import { type HistoryStore, listRecordKeys } from "./history-store.ts";
 import type { RunSummary } from "./run-record.ts";
 import { withTimeout } from "./run-recording.ts";
 
-const maxRuns = 200;
+const maxApplies = 200;
+/** The limit for records of any type, because only reading one reveals its type. It covers six weeks of hourly checks. */
+const maxRecords = 1000;
 /** The number of records that are read together, because each read from a remote store takes a round trip. */
-const batchSize = 10;
+const batchSize = 25;
 
 /** A run, with the planned changes of the steps that it was the last to change on their hosts. */
 export interface LatestRun {
@@ -18,7 +20,7 @@ export interface LatestRun {
 }
 
 /**
- * Returns the latest runs for the changes, newest first. It reads at most 200 records, and skips unreadable ones.
+ * Returns the latest runs for the changes, newest first. It searches 200 applies at most, and skips unreadable records.
  * @throws BackendError or a system error if the store cannot be read
  */
 export async function findLatestRuns(
@@ -36,17 +38,20 @@ export async function findLatestRuns(
     if (pending.get(step)?.size === 0) pending.delete(step);
     return change ?? [];
   };
+  let applies = 0;
   const read = async (key: string) => {
-    const index = await readPart(store, key, "index");
-    if (index.coverage !== undefined || !index.steps.some((step) => pending.has(step))) return [];
     const run = await readPart(store, key, "summary");
     if (run.operation !== "apply" && run.operation !== "destroy") return [];
+    applies++;
+    if (!(await readPart(store, key, "index")).steps.some((step) => pending.has(step))) return [];
     return [{ run, groups: await readPart(store, key, "changes") }];
   };
-  const keys = (await withTimeout(listRecordKeys(store))).slice(0, maxRuns);
+  const keys = (await withTimeout(listRecordKeys(store))).slice(0, maxRecords);
   const found: LatestRun[] = [];
-  while (keys.length > 0 && pending.size > 0) {
-    const batch = keys.splice(0, batchSize).map(({ key }) => read(key).catch(skipUnreadable));
+  while (keys.length > 0 && pending.size > 0 && applies < maxApplies) {
+    const batch = keys
+      .splice(0, Math.min(batchSize, maxApplies - applies))
+      .map(({ key }) => read(key).catch(skipUnreadable));
     for (const { run, groups } of (await withTimeout(Promise.all(batch))).flat()) {
       const taken = groups
         .filter(({ result }) => result !== "skipped" && result !== "unchanged")
