@@ -13,6 +13,7 @@ import { groupBy } from "../../values/group-by.ts";
 import { displayName } from "../../values/step-name.ts";
 import { classifyEffect } from "../json/change-effect.ts";
 import { isStateUpkeep, type Plan, type PlannedChange } from "../plan.ts";
+import { hasRewrittenCommit } from "./commit-authorship.ts";
 import { hasTrees } from "./configuration-trees.ts";
 import { findLatestRuns, type LatestRun } from "./find-latest-runs.ts";
 import { findGitRepository, type GitRepository, isObjectId, queryGit } from "./git-repository.ts";
@@ -29,7 +30,7 @@ interface CheckoutFindings {
 }
 
 /** The relation of the checkout to a run. `diverged` means that the clone has the run's commit on another branch. */
-type Relation = "included" | "behind" | "diverged" | "uncommitted" | "shallow";
+type Relation = "included" | "behind" | "diverged" | "uncommitted" | "shallow" | "rewritten";
 
 const noFindings: CheckoutFindings = { warnings: [], isOutdated: false };
 const maxListedSteps = 10;
@@ -88,7 +89,9 @@ async function relateToRun(repository: GitRepository, run: RunSummary): Promise<
   if (dirty !== false) return "uncommitted";
   if (await hasTrees(repository, run.trees ?? [])) return "included";
   if (repository.shallow !== "") return "shallow";
-  return !isKnown || (await isAncestor("HEAD", commit)) ? "behind" : "diverged";
+  if (isKnown) return (await isAncestor("HEAD", commit)) ? "behind" : "diverged";
+  // No pull would bring the original. The copy is no proof, because a cherry-pick omits the commits before it.
+  return run.authorship && (await hasRewrittenCommit(repository, run.authorship)) ? "rewritten" : "behind";
 }
 
 /** In CI, the jobs of all people and branches share a user and often a machine name. Azure Pipelines sets only `TF_BUILD`. */
@@ -103,7 +106,9 @@ const describeRun = ({ user, machine, git, started }: RunSummary): string =>
 const formatNotice = (run: RunSummary, relation: Relation): string =>
   relation === "shallow"
     ? `Note: ${describeRun(run)}, and this shallow clone may lack its changes.`
-    : `Note: ${describeRun(run)}, and this plan may undo uncommitted changes of that run.`;
+    : relation === "rewritten"
+      ? `Note: ${describeRun(run)}, and this checkout has a rewritten version of that commit.`
+      : `Note: ${describeRun(run)}, and this plan may undo uncommitted changes of that run.`;
 
 function lackingChangesWarning(runs: readonly LatestRun[]): Diagnostic {
   const paragraphs = runs.map(({ run, changes }) => {

@@ -39,6 +39,10 @@ const strings = listOf(v.string());
 export type RecordedTree = Infer<typeof treeSchema>;
 const treeSchema = v.object({ path: v.string(), id: v.string(), since: count });
 
+/** A commit's author date and email address, and the time at which it was committed, in seconds since the epoch. */
+export type Authorship = Infer<typeof authorshipSchema>;
+const authorshipSchema = v.object({ author: v.string(), committed: count });
+
 /** The part of a record that a list of runs shows. Its size does not depend on the number of hosts. */
 export type RunSummary = Infer<typeof summarySchema>;
 const summarySchema = v.object({
@@ -63,6 +67,8 @@ const summarySchema = v.object({
   git: v.exactOptional(v.object({ commit: v.string(), dirty: v.exactOptional(v.boolean()) })),
   /** The Git trees of the configuration and its local modules. Only a run from a clean working tree has them. */
   trees: v.exactOptional(listOf(treeSchema)),
+  /** Identifies the commit after a rebase. It is recorded only if the working tree was clean. */
+  authorship: v.exactOptional(authorshipSchema),
   approval: openEnum<RunApproval>(),
   approver: v.exactOptional(v.string()),
   /** The number of hosts that have at least one change that was not skipped. */

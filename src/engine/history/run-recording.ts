@@ -13,6 +13,7 @@ import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { BackendError } from "../state/state-backend.ts";
 import { groupChanges, mayHaveStarted } from "./change-groups.ts";
 import type { RecordedCheck } from "./check-summary.ts";
+import { readAuthorship } from "./commit-authorship.ts";
 import { readConfigurationTrees } from "./configuration-trees.ts";
 import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
@@ -159,6 +160,7 @@ async function describeRun(run: RunDescription, started: Date) {
   const approver = process.env.CONN3X_APPROVER || (approval === "prompt" ? user : undefined);
   const git = await readGitStatus(project.configuration.directory);
   const trees = git?.dirty === false ? await readConfigurationTrees(project.configuration) : undefined;
+  const authorship = git?.dirty === false ? await readAuthorship(project.configuration.directory) : undefined;
   return {
     ...{ id, operation, started: started.toISOString(), user, machine: hostname() },
     command: maskSecrets(run.command, project),
@@ -166,6 +168,7 @@ async function describeRun(run: RunDescription, started: Date) {
     ...(approver !== undefined && { approver }),
     ...(git && { git }),
     ...(trees && { trees }),
+    ...(authorship && { authorship }),
   };
 }
 

@@ -189,6 +189,20 @@ test("a shallow clone and a run with uncommitted changes get one line, and drift
   expect(await listNotes("alice")).toEqual([]);
 });
 
+test("a commit that was rebased after its run gets a notice, but the commit before an amendment is refused", async () => {
+  const { sh, run, apply, commit } = await offboard();
+  commit("bob", "b", "unrelated");
+  sh("alice", "git pull -q --rebase ../bob main");
+  sh("bob", "git pull -q --ff-only");
+  commit("bob", "a", "again");
+  const { status, output } = await run("bob", "apply -auto-approve");
+  expect(status, output).toBe(0);
+  expect(output.match(/^(?:Note|Warning):.*/gm)).toEqual([expect.stringContaining("rewritten")]);
+  sh("alice", "git pull -q --ff-only ../bob main; printf amended >site/a; git commit -qa --amend --no-edit");
+  await apply("alice");
+  expect(await apply("bob")).toEqual({ warned: ["a"], isRefused: true });
+});
+
 test("a forged record passes no option to Git and no control character to the terminal", async () => {
   const { root, run } = await offboard();
   const history = join(root, "state.history");
