@@ -81,9 +81,11 @@ export async function queryGit(
   try {
     for (const name of ["refs", "info"]) makeDirectory(join(temporary, name));
     const format = commit.length === 64 ? "sha256" : "sha1";
+    // Git sets this on file systems without modes, such as Windows drives in WSL, where every file would seem modified.
+    const hasModes = !/^\s*filemode\s*=\s*false/im.test(readText(join(common, "config")));
     const files = {
       HEAD: commit,
-      config: `[core]\nrepositoryformatversion = 1\nfsmonitor = false\n[extensions]\nobjectformat = ${format}`,
+      config: `[core]\nrepositoryformatversion = 1\nfsmonitor = false\nfilemode = ${hasModes}\n[extensions]\nobjectformat = ${format}`,
       "info/exclude": readText(join(common, "info/exclude")),
       ...(shallow !== "" && { shallow }),
     };

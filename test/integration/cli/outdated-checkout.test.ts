@@ -203,6 +203,14 @@ test("a commit that was rebased after its run gets a notice, but the commit befo
   expect(await apply("bob")).toEqual({ warned: ["a"], isRefused: true });
 });
 
+test("file modes that the repository ignores are not uncommitted changes", async () => {
+  const { sh, apply, commit } = createTeam();
+  sh("alice", "git config core.fileMode false; chmod +x site/b");
+  commit("alice", "a", "new");
+  await apply("alice");
+  expect(await apply("bob")).toEqual({ warned: ["a"], isRefused: true });
+});
+
 test("a forged record passes no option to Git and no control character to the terminal", async () => {
   const { root, run } = await offboard();
   const history = join(root, "state.history");
