@@ -5,7 +5,7 @@
  * A path could change between being checked and being used. This race is acceptable because the attacker only supplies
  * files and cannot run processes on this machine.
  */
-import { basename, dirname } from "node:path";
+import { basename, dirname, resolve } from "node:path";
 import { findWorkingTree, isProtected } from "./checkout-directories.ts";
 import { isInside, type ResolvedPath, resolvePath, systemError } from "./resolve-path.ts";
 
@@ -64,8 +64,16 @@ export function setReadFilter(filter: typeof readFilter): void {
   readFilter = filter;
 }
 
-/** Applies only the function of {@link setReadFilter} to a path. */
-export const applyReadFilter = (path: string): void => readFilter?.(path);
+const readPaths = new Set<string>();
+
+/** Returns the absolute paths that this process has read or tried to read. */
+export const listReadPaths = (): readonly string[] => [...readPaths];
+
+/** Applies only the function of {@link setReadFilter} to a path, and records the path for {@link listReadPaths}. */
+export function applyReadFilter(path: string): void {
+  readFilter?.(path);
+  readPaths.add(resolve(path));
+}
 
 /** Returns whether `-untrusted` is in effect. */
 export const isCheckoutUntrusted = (): boolean => boundary?.roots.read !== undefined;

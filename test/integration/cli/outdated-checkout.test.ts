@@ -173,6 +173,20 @@ test("a squash passes without the run's commit, but a revert is not mistaken for
   expect(await apply("alice")).toEqual({ warned: ["a"], isRefused: true });
 });
 
+test("a file outside the configuration is compared if the configuration reads it", async () => {
+  const { sh, apply, commit } = createTeam();
+  sh("alice", "mkdir data; git mv site/a data; ln -s ../data/a site/a; git add .; git commit -qm move");
+  sh("bob", "git pull -q");
+  await apply("alice");
+  commit("alice", "a", "");
+  await apply("alice");
+  expect(await apply("bob")).toEqual({ warned: ["a"], isRefused: true });
+  sh("bob", "echo unrelated >README; git add README");
+  commit("bob", "a", "");
+  commit("bob", "a", "after a squash");
+  expect(await apply("bob")).toEqual(silent);
+});
+
 test("a shallow clone and a run with uncommitted changes get one line, and drift gets none", async () => {
   const { root, sh, run, apply } = await offboard();
   const listNotes = async (clone: string) => {
