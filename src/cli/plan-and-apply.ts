@@ -126,7 +126,7 @@ const skipOption = "-auto-approve";
 const outdatedCheckoutError = errorDiagnostic(
   "outdated-checkout",
   "Cannot apply an outdated checkout without a review",
-  'This plan would undo or change work from a commit that this checkout lacks. No changes were made. Run "git pull" and apply again. If the commit has not been pushed, ask its author to push it. For a deliberate rollback, or if its branch was deleted, add -allow-outdated.',
+  'This plan would undo or change work from a commit that this checkout lacks. No changes were made. Run "git pull", update any submodules, and apply again. If the commit has not been pushed, ask its author to push it. For a deliberate rollback, or if its branch was deleted, add -allow-outdated.',
 );
 
 const missingAutoApproveError = errorDiagnostic(

@@ -3,6 +3,7 @@
  * `docs/reference/history.md`.
  */
 import { hostname } from "node:os";
+import { relative } from "node:path";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAge } from "../../diagnostics/format-age.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
@@ -14,7 +15,7 @@ import { displayName } from "../../values/step-name.ts";
 import { classifyEffect } from "../json/change-effect.ts";
 import { isStateUpkeep, type Plan, type PlannedChange } from "../plan.ts";
 import { hasRewrittenCommit } from "./commit-authorship.ts";
-import { hasTrees } from "./configuration-trees.ts";
+import { hasTrees, listSubmodules } from "./configuration-trees.ts";
 import { findLatestRuns, type LatestRun } from "./find-latest-runs.ts";
 import { findGitRepository, type GitRepository, isObjectId, queryGit } from "./git-repository.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
@@ -46,7 +47,12 @@ export async function checkCheckout(plan: Plan, location: HistoryLocation): Prom
     const store = await openHistory(location);
     const runs = await findLatestRuns(store, edits).finally(() => withTimeout(store.close()));
     const related: (LatestRun & { readonly relation: Relation })[] = [];
-    for (const one of runs) related.push({ ...one, relation: await relateToRun(repository, one.run) });
+    const submodules = listSubmodules(repository, location.project.configuration);
+    for (const one of runs) {
+      const relation = await relateToRun(repository, one.run);
+      const isStale = relation === "included" && (await hasStaleSubmodule(repository, submodules, one.run));
+      related.push({ ...one, relation: isStale ? "behind" : relation });
+    }
     const lacking = related.filter(({ relation }) => relation === "behind" || relation === "diverged");
     if (lacking.length > 0)
       return {
@@ -94,6 +100,30 @@ async function relateToRun(repository: GitRepository, run: RunSummary): Promise<
   return run.authorship && (await hasRewrittenCommit(repository, run.authorship)) ? "rewritten" : "behind";
 }
 
+/**
+ * Checks whether a submodule is behind both the run and `HEAD`, as after `git pull` without `git submodule update`.
+ * @throws Error if Git fails
+ */
+async function hasStaleSubmodule(
+  outer: GitRepository,
+  submodules: readonly GitRepository[],
+  run: RunSummary,
+) {
+  const { commit = "" } = run.git ?? {};
+  for (const submodule of isObjectId(commit) ? submodules : []) {
+    const readLink = (from: string) =>
+      queryGit(outer, ["rev-parse", "--verify", `${from}:${relative(outer.tree, submodule.tree)}`]).catch(
+        () => "",
+      );
+    const current = await readLink("HEAD");
+    if (current === submodule.commit) continue;
+    // After a squash, the clone may lack the run's commit.
+    const git = { commit: (await readLink(commit)) || current, dirty: false };
+    if ((await relateToRun(submodule, { ...run, git, trees: [] })) === "behind") return true;
+  }
+  return false;
+}
+
 /** In CI, the jobs of all people and branches share a user and often a machine name. Azure Pipelines sets only `TF_BUILD`. */
 function isOwnRun({ user, machine }: RunSummary): boolean {
   const isCi = [process.env.CI, process.env.TF_BUILD].some((value) => value && value !== "false");
@@ -123,6 +153,6 @@ function lackingChangesWarning(runs: readonly LatestRun[]): Diagnostic {
   return warningDiagnostic(
     "checkout-lacks-changes",
     "This checkout lacks changes that were applied",
-    `${paragraphs.join("\n\n")}\n\nTo keep these changes, pull or merge them, and plan again.`,
+    `${paragraphs.join("\n\n")}\n\nTo keep these changes, pull or merge them, update any submodules, and plan again.`,
   );
 }

@@ -32,6 +32,15 @@ export async function readConfigurationTrees(
   return Promise.all(paths.map(readTree)).catch(() => undefined);
 }
 
+/** Returns the repositories inside `outer` that contain a local module. */
+export const listSubmodules = (
+  outer: GitRepository,
+  configuration: Configuration,
+): readonly GitRepository[] =>
+  [...new Set(listDirectories(configuration))]
+    .flatMap((directory) => findGitRepository(directory) ?? [])
+    .filter(({ tree }) => tree.startsWith(`${outer.tree}/`));
+
 const listDirectories = (configuration: Configuration): readonly string[] => [
   (configuration.original ?? configuration).directory,
   ...[...configuration.modules.values()].flatMap((call) =>

@@ -217,6 +217,21 @@ test("a commit that was rebased after its run gets a notice, but the commit befo
   expect(await apply("bob")).toEqual({ warned: ["a"], isRefused: true });
 });
 
+test("a submodule that was not updated after a pull is refused", async () => {
+  const { sh, apply } = createTeam();
+  sh(".", "git config --global protocol.file.allow always; cp -r alice/module shared");
+  sh("shared", "git init -q; git add .; git commit -qm start");
+  sh("alice", "git rm -qr module; git submodule -q add ../shared module; git commit -qm submodule");
+  sh("bob", "git config submodule.module.url $PWD/../shared; git pull -q; git submodule -q update --init");
+  sh("shared", "printf new >c; git commit -qam edit");
+  sh("alice", "git -C module pull -q; git commit -qam bump");
+  await apply("alice");
+  sh("bob", "git pull -q");
+  expect(await apply("bob")).toEqual({ warned: ["c"], isRefused: true });
+  sh("bob", "git submodule -q update; printf newer >module/c; git -C module commit -qam edit");
+  expect(await apply("bob")).toEqual(silent);
+});
+
 test("file modes that the repository ignores are not uncommitted changes", async () => {
   const { sh, apply, commit } = createTeam();
   sh("alice", "git config core.fileMode false; chmod +x site/b");
