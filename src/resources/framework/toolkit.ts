@@ -240,6 +240,7 @@ export {
   unescapeField,
 } from "./system/fstab.ts";
 export { accountName, deviceUuid, environmentVariables, recordedIdentity } from "./system/settings.ts";
+export { warnOfUnexpandedVariables } from "./system/unexpanded-variables.ts";
 export {
   checkUnitsLeftRunning,
   type UnitProperties,

@@ -30,6 +30,16 @@ describeLab("diagnostic codes of scripts, control steps and data sources", () =>
   triggers("query", "missing-argument", withoutCommand);
   triggers("query", "interpreter-requires-script", withoutScript);
   triggers("query", "carriage-returns-in-script", withCrlf);
+  const environment = 'environment = { PATH = "/usr/bin:/bin:$PATH" }';
+  const withReference = { settings: `run = "true"; ${environment}`, detail: "literally" };
+  triggers("command", "unexpanded-variable", withReference);
+  triggers("command_action", "unexpanded-variable", withReference);
+  triggers("data.command", "unexpanded-variable", withReference);
+  triggers("query", "unexpanded-variable", withReference);
+  triggers("custom", "unexpanded-variable", {
+    settings: `name = "a"; read = "true"; want = "a"; create = "true"; ${environment}`,
+    detail: "literally",
+  });
   triggers("getent", "invalid-value", { settings: 'database = "shadow"', detail: "Set sensitive = true" });
   triggers("command", "command-blocked", {
     login: "plain",

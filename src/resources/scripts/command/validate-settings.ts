@@ -7,13 +7,12 @@ import {
   Unknown,
   type ValidateRequest,
   warningDiagnostic,
+  warnOfUnexpandedVariables,
 } from "../../framework/index.ts";
 import type { CommandStepSettings } from "./schema.ts";
 import type { CommonCommandSettings } from "./settings.ts";
 
-/**
- * Returns an error for an invalid combination of command settings, or a warning for each script with CRLF line endings.
- */
+/** Returns an error for an invalid combination of command settings, or else warnings about likely mistakes. */
 export function checkCommand({
   config,
   isSet,
@@ -52,9 +51,12 @@ export function checkCommand({
       ),
     ];
   }
-  return (["run", "script"] as const)
-    .filter((name) => hasCarriageReturns(config[name]))
-    .map(carriageReturnWarning);
+  return [
+    ...(["run", "script"] as const)
+      .filter((name) => hasCarriageReturns(config[name]))
+      .map(carriageReturnWarning),
+    ...warnOfUnexpandedVariables(config.environment),
+  ];
 }
 
 /** Returns an error if a command that is not sensitive sets `store_sensitive_stdout`, because `stdout` would reveal it. */

@@ -29,6 +29,7 @@ import {
   type Stored,
   truncate,
   type ValidateRequest,
+  warnOfUnexpandedVariables,
 } from "../../framework/index.ts";
 import { buildInvocation } from "../command/invocation.ts";
 import { type CommandRunSettings, runCommand } from "../command/operation.ts";
@@ -65,7 +66,10 @@ export const customKind = defineStep({
   }
 }`,
   settings: customSettings,
-  validate: validateScripts,
+  validate: (request) => [
+    ...(validateScripts(request) ?? []),
+    ...warnOfUnexpandedVariables(request.config.environment),
+  ],
   occupies: {
     id: { from: ["name"], format: ({ settings }) => settings.name },
     claims: ({ settings }) => requireAccounts(settings, "user", "user"),

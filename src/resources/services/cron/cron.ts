@@ -46,6 +46,7 @@ import {
   systemFile,
   type ValidateRequest,
   warningAt,
+  warnOfUnexpandedVariables,
   withEntry,
   writeRemainder,
 } from "../../framework/index.ts";
@@ -100,7 +101,10 @@ export const cronKind = defineStep({
   }
 }`,
   settings: cronSettings,
-  validate: validateJob,
+  validate: (request) => [
+    ...(validateJob(request) ?? []),
+    ...warnOfUnexpandedVariables(request.config.environment),
+  ],
   occupies: {
     id: {
       from: ["name", "crontab", "marker"],

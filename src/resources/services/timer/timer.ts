@@ -31,6 +31,7 @@ import {
   script,
   slowScript,
   type ValidateRequest,
+  warnOfUnexpandedVariables,
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "../service/init-system.ts";
 import { offlineUnitsFunction } from "../service/systemd.ts";
@@ -149,7 +150,8 @@ function validateTimer({ config }: ValidateRequest<TimerSettings>): Problems {
     const detail = 'The timer of a user always runs as that user. Remove "user" or "user_scope".';
     return [errorAt("user", "conflicting-settings", "Conflicting settings", detail)];
   }
-  if ([config.on_calendar, config.interval, config.on_boot].some((one) => one !== null)) return [];
+  if ([config.on_calendar, config.interval, config.on_boot].some((one) => one !== null))
+    return warnOfUnexpandedVariables(config.environment);
   const detail = 'A timer requires a schedule. Set at least one of "on_calendar", "interval" and "on_boot".';
   return [errorAt("on_calendar", "missing-argument", "Missing timer schedule", detail)];
 }
