@@ -35,6 +35,7 @@ import {
   nameImport,
   type Operation,
   type PartialValues,
+  type PlanContext,
   type Planned,
   type Problems,
   parseAccounts,
@@ -48,6 +49,7 @@ import {
 import { accountsLock, buildAccountOperations } from "../shared/accounts/account-script-builder.ts";
 import { claimAccount } from "../shared/accounts/claims.ts";
 import {
+  isDeletedByRun,
   planHostAssignedValues,
   predictAccountFacts,
   refuseUnreadableAccount,
@@ -144,9 +146,11 @@ function diffMembers(planned: Planned<GroupSettings>, group: Group | undefined) 
 function checkGidIsFree(
   planned: Planned<GroupSettings>,
   { database, group }: GroupFacts,
+  context?: PlanContext,
 ): Diagnostic | undefined {
   const gid = isDesiredAbsent(planned) ? undefined : getChangedGid(planned, group);
   const holder = gid === undefined ? undefined : findGroupById(database, gid);
+  if (holder && isDeletedByRun(holder.name, context)) return undefined;
   return (
     holder &&
     dependingOn(
@@ -187,7 +191,7 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
   // destroyed first, so the check would report a false positive.
   const primary =
     planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
-  const gidConflict = checkGidIsFree(planned, facts);
+  const gidConflict = checkGidIsFree(planned, facts, context);
   return [
     ...(gidConflict ? [markPersistent(gidConflict)] : []),
     ...(primary ? [primary] : []),

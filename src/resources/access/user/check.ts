@@ -21,6 +21,7 @@ import {
   type Problems,
   warningAt,
 } from "../../framework/index.ts";
+import { isDeletedByRun } from "../shared/accounts/hooks.ts";
 import {
   diffUserFields,
   diffUserGroups,
@@ -38,8 +39,16 @@ import {
 import { refusesLogins } from "./remaining-access.ts";
 import { formatExpiryDay, hasPassed, parseExpiryDay, type UserSettings } from "./schema.ts";
 
-/** Returns an error if the user is not a local account, the UID is in use, or running processes block the change. */
-export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts): Diagnostic | undefined {
+/**
+ * Returns an error if the user is not a local account, the UID is in use, or running processes block the change.
+ *
+ * @param context set during a plan, when the UID may still belong to an account that the run deletes
+ */
+export function findUserProblem(
+  planned: Planned<UserSettings>,
+  facts: UserFacts,
+  context?: PlanContext,
+): Diagnostic | undefined {
   const { database, user, process } = facts;
   const fields = diffUserFields(planned, facts);
   if (user?.isLocal === false && (isDesiredAbsent(planned) || hasAnyField(fields))) {
@@ -48,7 +57,7 @@ export function findUserProblem(planned: Planned<UserSettings>, facts: UserFacts
   }
   const holder =
     fields.uid === undefined || isDesiredAbsent(planned) ? undefined : findUserById(database, fields.uid);
-  if (holder !== undefined)
+  if (holder !== undefined && !isDeletedByRun(holder.name, context))
     return dependingOn(
       allAccounts,
       errorAt(
@@ -95,7 +104,7 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
   const isRemoval = isDesiredAbsent(planned) && planned.on_remove === "delete";
   if (context?.login?.user === planned.name && isDesiredAbsent(planned) && planned.end_processes)
     return [markBlocking(ownSessionError(planned.name))];
-  const problem = findUserProblem(planned, facts);
+  const problem = findUserProblem(planned, facts, context);
   const problems = problem ? [markPersistent(problem)] : [];
   return [
     ...(isRemoval ? downgradePersistentErrors(problems, true) : problems),

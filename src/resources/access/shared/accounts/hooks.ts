@@ -5,6 +5,7 @@ import {
   independentBatch,
   isDesiredAbsent,
   type Plain,
+  type PlanContext,
   type ReadFailureRequest,
   type ReadResult,
   type Refusal,
@@ -45,6 +46,10 @@ export function planHostAssignedValues<N extends string>(
     else if (mayBeCreated) diff.setNewComputed(name);
   }
 }
+
+/** Checks whether the run deletes an account of the step's kind, and so frees its ID. A renamed step deletes its old one. */
+export const isDeletedByRun = (name: string, context: PlanContext | undefined): boolean =>
+  context?.removals.named.has(name) === true;
 
 type AccountReadFailure = Pick<ReadFailureRequest<unknown>, "failure" | "phase"> & {
   readonly settings: Parameters<typeof isDesiredAbsent>[0] & { readonly name: string };
