@@ -23,6 +23,12 @@ describeLab("diagnostic codes of services", () => {
     settings: `${job}; command = "date +%F"`,
     detail: "first unescaped %",
   });
+  const extendsPath = 'command = "true"; environment = { PATH = "/opt/bin:$PATH" }';
+  triggers("cron", "unexpanded-variable", { settings: `${job}; ${extendsPath}`, detail: "literally" });
+  triggers("timer", "unexpanded-variable", {
+    settings: `name = "job"; on_calendar = "daily"; ${extendsPath}`,
+    detail: "literally",
+  });
   triggers("cron", "unknown-user", {
     settings: `${job}; command = "true"; user = "nosuch"`,
     detail: "The user nosuch does not exist",
@@ -45,6 +51,11 @@ describeLab("diagnostic codes of services", () => {
   triggers("service", "service-not-found", {
     settings: 'name = "lab-wbe"; running = true',
     detail: 'Did you mean "lab-web',
+  });
+  triggers("service", "service-trigger-active", {
+    setUp: "systemd-run --unit=nightly --on-calendar=2099-01-01 sleep 600",
+    settings: 'name = "nightly"; running = false',
+    detail: "nightly.timer is active",
   });
   triggers("service", "service-masked", {
     setUp: `${installUnit("masked")}; systemctl mask masked`,

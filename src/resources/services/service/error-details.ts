@@ -7,6 +7,7 @@ import {
   type Probe,
   type ReadPurpose,
 } from "../../framework/index.ts";
+import { listTriggers, printActiveUnits } from "./active-triggers.ts";
 import { isAlias } from "./facts.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
@@ -25,7 +26,8 @@ interface ErrorDetailsRequest {
 /**
  * An extra query that gathers details for error messages. If a service died after the apply, it reads the exit status
  * and logs. If a unit cannot be enabled, it reads the unit's `Also=` setting. Before an alias is disabled or
- * masked, it checks whether the alias is a link in `/etc`. Before a firewall is started, it reads the stored rules.
+ * masked, it checks whether the alias is a link in `/etc`. Before a firewall is started, it reads the stored rules. For a
+ * service that must stay stopped, it reads which of its triggers are active.
  */
 export const errorDetails = {
   buildProbe: (request: ErrorDetailsRequest) => probeInScope(request.facts.user, selectProbe(request)),
@@ -42,6 +44,7 @@ export const errorDetails = {
     // The last-run query returns properties, whereas the `Also=` query returns a list of unit names.
     if (/^ExecMainCode=|^ConditionResult=/m.test(text)) return { ...facts, lastRun: text };
     if (text.startsWith("alias\n")) return { ...facts, isLocalAlias: true };
+    if (text.endsWith(" is active\n")) return { ...facts, activeTriggers: text.match(/^\S+/gm)! };
     return { ...facts, also: text.split(/\s+/).filter((name) => name !== "") };
   },
 };
@@ -62,6 +65,8 @@ function selectProbe({ facts, settings, purpose }: ErrorDetailsRequest): Probe |
     const script = system?.queryAlias?.(settings.name);
     return script && { type: "script", script };
   }
+  const triggers = isPlanRead(purpose) && !facts.running ? listTriggers(settings, facts) : [];
+  if (triggers.length > 0) return { type: "script", script: printActiveUnits(triggers) };
   if (settings.enabled !== true || enabled || canEnable || fileState !== "indirect") return undefined;
   const script = system?.queryAlso?.(settings.name);
   return script === undefined ? undefined : { type: "script", script };

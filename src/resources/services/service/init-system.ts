@@ -47,6 +47,10 @@ export interface ServiceFacts {
    * change.
    */
   readonly hasNoSocket?: true;
+  /** The socket, timer and path units that start the service while they are active (systemd's `TriggeredBy` property). */
+  readonly triggers?: readonly string[];
+  /** The active units among {@link triggers}. They are read only to plan a step whose service is already stopped. */
+  readonly activeTriggers?: readonly string[];
   /** Whether systemd has loaded the unit under its configured name, and does not report that it needs a reload. */
   readonly isCurrent?: true;
   /** Whether systemd has no record of an earlier start, so that no failure or start rate limit needs to be reset. */

@@ -12,6 +12,7 @@ import {
   type ScriptOperation,
   suggestName,
 } from "../../framework/index.ts";
+import { reportActiveTriggers } from "./active-triggers.ts";
 import type { InitSystem, ServiceFacts } from "./init-system.ts";
 import { initSystems } from "./init-systems.ts";
 import type { ServiceSettings } from "./schema.ts";
@@ -181,7 +182,10 @@ function listChanges(
   // Run the start command even if the service is already starting, because the command blocks until the service is
   // ready.
   if (starts || (desired.running === true && facts.starting === true)) add("start", system.start);
-  else if (desired.running === false && differs("running")) add("stop", system.stop);
+  else if (desired.running === false && differs("running")) {
+    add("stop", system.stop);
+    operations.push(...reportActiveTriggers(desired, facts));
+  }
   if (differs("masked") && desired.masked === true) add("mask", system.mask);
   return operations;
 }

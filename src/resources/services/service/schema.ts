@@ -14,7 +14,8 @@ export const serviceSettings = {
     inImage: null,
     computed: true,
     observed: true,
-    description: "Whether the service is running. If unset, the service is neither started nor stopped.",
+    description:
+      "Whether the service is running. If unset, the service is neither started nor stopped. If it is `false`, Conn3x warns about active socket, timer and path units that can start the service again.",
   }),
   enabled: bool({
     optional: true,

@@ -21,6 +21,7 @@ import {
   warningDiagnostic,
 } from "../../framework/index.ts";
 import { unitDirectory } from "../systemd_unit/facts.ts";
+import { warnOfActiveTriggers } from "./active-triggers.ts";
 import { errorDetails } from "./error-details.ts";
 import { isAlias, observeService, serviceFacts } from "./facts.ts";
 import { findServiceLockout } from "./lockout.ts";
@@ -93,7 +94,10 @@ export const serviceKind = defineStep({
       // Masking removes the links that start a service at boot, and unmasking does not restore them.
       if (diff.hasChange("masked") && diff.config("enabled") === null) diff.setNewComputed("enabled");
     },
-    check: ({ planned, facts, context }) => findServiceLockout(planned, facts, context),
+    check: ({ planned, facts, context }) => [
+      ...(findServiceLockout(planned, facts, context) ?? []),
+      ...warnOfActiveTriggers(facts, context),
+    ],
   },
   apply: ({ desired, facts, prior, isSet }) =>
     changeService(
@@ -105,7 +109,7 @@ export const serviceKind = defineStep({
   delete({ prior, facts }) {
     // Disabling a unit can delete its alias, which then cannot be used to stop it.
     const name = isAlias(prior.name, facts) ? facts.id! : prior.name;
-    return facts.exists ? changeService({ name, ...stoppedState }, facts) : [];
+    return facts.exists ? changeService({ name, ...stoppedState, isRemoval: true }, facts) : [];
   },
   removal: {
     asSettings: settingsForRemoval,

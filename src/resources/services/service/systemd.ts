@@ -419,6 +419,7 @@ function toServiceFacts(
     ...(show.get("TriggeredBy")?.includes(".socket") === false && id?.endsWith(".service")
       ? { hasNoSocket: true as const }
       : {}),
+    ...(show.get("TriggeredBy") ? { triggers: splitWords(show.get("TriggeredBy")!) } : {}),
     ...(isCurrent(show, name) ? { isCurrent: true as const } : {}),
     ...(wasNeverStarted(show) ? { neverStarted: true as const } : {}),
     ...(recordsCrashes(show) ? { recordsCrashes: true as const } : {}),
