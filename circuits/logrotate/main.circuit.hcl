@@ -12,6 +12,37 @@ locals {
       log.postrotate == null ? [] : ["sharedscripts", "postrotate\n${chomp(log.postrotate)}", "endscript"],
     )
   }
+
+  # logrotate only compares the files that exist. This program reads all patterns from its debug output, and fails if one
+  # of the module's patterns can match the same path as another pattern. Every Debian system has Perl.
+  compare_patterns = <<-EOT
+    sub tokens { $_[0] =~ /\[[!^]?.(?:\[:\w+:\]|[^]])*\]|\\?./g }
+    sub accepts {
+      my ($token, $char) = @_;
+      return $token =~ s/^\\//r eq $char if $token !~ /^([*?]|\[.+)$/;
+      $char ne "/" && (length $token == 1 || $char =~ ($token =~ s/^\[!/[^/r));
+    }
+    sub overlap {
+      my @a = tokens(shift); my @b = tokens(shift); my @todo = [0, 0]; my %seen;
+      while (my $next = pop @todo) {
+        my ($i, $j) = @$next;
+        next if $seen{"$i $j"}++;
+        return 1 if $i == @a && $j == @b;
+        push @todo, [$i + 1, $j] if $a[$i] eq "*";
+        push @todo, [$i, $j + 1] if $b[$j] eq "*";
+        push @todo, [$i + ($a[$i] ne "*"), $j + ($b[$j] ne "*")] if grep { accepts($a[$i], $_) && accepts($b[$j], $_) } map chr, 1 .. 255;
+      }
+      0;
+    }
+    $_ = join "", <STDIN>;
+    die "$&\n" if /.*duplicate log entry.*/;
+    my @all = map { grep defined, /"([^"]+)"|'([^']+)'|(\/\S+)/g } /^rotating pattern: (.*?)\((?:\S+ rotations|no old logs)/msg;
+    for my $own (split /\n/, $ENV{PATTERNS}) {
+      my $is_found;
+      my ($other) = grep { ($_ ne $own || $is_found++) && overlap($own, $_) } @all or next;
+      die "The patterns $own and $other can match the same log, and logrotate would then fail. Narrow the paths, or name the set after the file in /etc/logrotate.d that has the other pattern, to replace its rules.\n";
+    }
+  EOT
 }
 
 circuit "logrotate" {
@@ -74,7 +105,11 @@ circuit "logrotate" {
     restore_on_failure = true
 
     command {
-      run = "! logrotate --debug /etc/logrotate.conf 2>&1 | grep 'duplicate log entry' >&2"
+      run = "logrotate --debug /etc/logrotate.conf 2>&1 | perl -e \"$PROGRAM\""
+      environment = {
+        PROGRAM  = local.compare_patterns
+        PATTERNS = join("\n", flatten([for log in var.logs : log.paths if !contains(log.directives, "ignoreduplicates")]))
+      }
     }
   }
 }

@@ -93,3 +93,31 @@ run "reports_a_log_that_a_package_already_rotates" {
 
   expect_failures = [handler.check]
 }
+
+run "accepts_patterns_that_share_no_log" {
+  setup "rule" {
+    command { run = "printf '/var/log/web/old.txt\\n/var/log/web/*.log {\\nmissingok\\n}\\n' >/etc/logrotate.d/web" }
+  }
+
+  variables {
+    logs = { shop = { paths = ["/var/log/web/*/*.log", "/var/log/web/*.json", "/var/log/web/[!o]*.txt", "/var/log/my web/a.log"] } }
+  }
+
+  assert { condition = handlers == toset(["check"]) }
+}
+
+run "reports_a_missing_log_that_another_rule_covers" {
+  variables {
+    logs = { shop = { paths = ["/var/log/web/shop.access.log"] } }
+  }
+
+  expect_failures = [handler.check]
+}
+
+run "reports_patterns_of_which_neither_contains_the_other" {
+  variables {
+    logs = { shop = { paths = ["/var/log/w?b/shop*"] } }
+  }
+
+  expect_failures = [handler.check]
+}

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
+import { online } from "../../support/lab/online.ts";
 import { must } from "../../support/lab/run.ts";
 import { ensureTestImage } from "../../support/lab/test-image.ts";
 import { builtProgram } from "../../support/program.ts";
@@ -25,7 +26,7 @@ describeLab("conn3x test", () => {
   test("passes in the circuit logrotate", { timeout: 900_000 }, async () => {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-logrotate-"));
     onTestFinished(() => rmSync(directory, { recursive: true }));
-    await must(["sh", "-c", createRepository, "sh", directory]);
+    await must(online(["sh", "-c", createRepository, "sh", directory]));
     const options = [
       `--volume=${directory}:/srv/extra-apt:ro`,
       `--volume=${directory}/extra.list:/etc/apt/sources.list.d/extra.list:ro`,
