@@ -71,7 +71,10 @@ Header always set X-Content-Type-Options nosniff
 # The acme module writes its challenges to this directory.
 Alias /.well-known/acme-challenge/ /var/lib/acme/webroot/.well-known/acme-challenge/
 <Directory /var/lib/acme/webroot>
-  Require all granted
+  # An If section takes precedence over a Location section that protects a whole site.
+  <If "true">
+    Require all granted
+  </If>
 </Directory>
 %{for port, tls in local.empty_hosts~}
 

@@ -6,15 +6,18 @@ locals {
 
   # The acme module writes its challenges to this directory.
   challenge_match      = "^~ /.well-known/acme-challenge/"
-  challenge_directives = "root /var/lib/acme/webroot; auth_basic off; allow all;"
+  challenge_directives = "root /var/lib/acme/webroot; auth_basic off; auth_request off; allow all;"
 
-  sites = { for name, site in var.sites : name => merge(site, {
+  routes = { for name, site in var.sites : name => (
+    site.php != null ? "try_files $uri $uri/ /index.php$is_args$args;" : site.proxy != null ? "proxy_pass ${site.proxy};" : ""
+  ) }
+
+  listed_sites = { for name, site in var.sites : name => merge(site, {
     server_name = join(" ", coalescelist(site.names, ["_"]))
     default     = length(site.names) == 0 ? " default_server" : ""
     locations = concat(site.ordered_locations, [for match, directives in merge(
       site.tls == null ? { (local.challenge_match) = local.challenge_directives } : {},
-      site.php == null ? {} : { "/" = "try_files $uri $uri/ /index.php$is_args$args;" },
-      site.proxy == null ? {} : { "/" = "proxy_pass ${site.proxy};" },
+      local.routes[name] == "" ? {} : { "/" = local.routes[name] },
       site.locations,
     ) : { match = match, directives = directives }])
   }) }
