@@ -10,10 +10,12 @@ locals {
   # Other drivers, such as journald, reject the options for rotation.
   rotates = contains(["json-file", "local"], try(var.settings["log-driver"], "json-file"))
 
+  log_options = merge({ max-size = var.log_max_size, max-file = tostring(var.log_max_files) }, try(var.settings["log-opts"], {}))
+
   settings = merge(
     { live-restore = true },
-    { for name, value in { log-opts = { max-size = var.log_max_size, max-file = tostring(var.log_max_files) } } : name => value if local.rotates },
     var.settings,
+    { for name, value in { log-opts = local.log_options } : name => value if local.rotates },
   )
 }
 

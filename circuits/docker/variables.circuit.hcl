@@ -34,7 +34,7 @@ variable "log_max_files" {
 }
 
 variable "settings" {
-  description = "Additional keys of /etc/docker/daemon.json, such as registry-mirrors. They replace the module's keys of the same name."
+  description = "Additional keys of /etc/docker/daemon.json, such as registry-mirrors. They replace the module's keys of the same name, except that log-opts is merged with the log limits."
   type        = any
   default     = {}
   nullable    = false

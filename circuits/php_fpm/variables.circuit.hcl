@@ -23,6 +23,11 @@ variable "pools" {
   }
 
   validation {
+    condition     = alltrue(flatten([for pool in var.pools : [for value in pool.settings : can(regex("^(\"(\\\\.|[^\"])*\"|'[^']*'|[^;\"'])*$", value)) || !strcontains(value, ";")]]))
+    error_message = "PHP ignores the rest of a pool's setting after a semicolon. Include quotes in the value, as in \"'2;/var/lib/php/sessions'\"."
+  }
+
+  validation {
     condition     = alltrue(flatten([for pool in var.pools : [for value in pool.environment : can(regex("^[^$\\n][^\\n]*$", value))]]))
     error_message = "Each value in the environment of a pool must be one line that is not empty and does not start with $, because PHP-FPM cannot pass on other values."
   }
@@ -45,6 +50,11 @@ variable "settings" {
   type        = map(string)
   default     = {}
   nullable    = false
+
+  validation {
+    condition     = alltrue([for value in var.settings : can(regex("^(\"(\\\\.|[^\"])*\"|'[^']*'|[^;\"'])*$", value)) || !strcontains(value, ";")])
+    error_message = "PHP ignores the rest of a value after a semicolon. Include quotes in the value, as in \"'2;/var/lib/php/sessions'\"."
+  }
 }
 
 variable "php_version" {

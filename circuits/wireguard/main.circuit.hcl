@@ -49,6 +49,12 @@ circuit "wireguard" {
         condition     = local.address != ""
         error_message = "The host ${host.name} has no address in the mesh. Set address, or add the host to addresses."
       }
+      precondition {
+        condition = local.address == "" || alltrue([for peer in var.peers : contains(
+          ["", strcontains(peer.address, ":") ? "/128" : "/32", replace(local.address, "/^[^/]*/", "")], replace(peer.address, "/^[^/]*/", "")
+        )])
+        error_message = "The address of a peer has a prefix length that is neither that of the mesh nor that of a single address. The module does not route subnets. Remove the prefix length."
+      }
     }
   }
 
@@ -90,6 +96,13 @@ circuit "wireguard" {
     assert {
       condition = contains(keys(local.members), host.name)
       message   = "This host is left out of the mesh, because its public key is invalid or is also used by another host or peer. If the host is a clone, delete ${local.files}.key and apply again."
+    }
+  }
+
+  step "names" {
+    assert {
+      condition = length(setintersection(keys(var.peers), keys(local.members))) == 0
+      message   = "An entry in peers has the name of a host of the mesh, which would replace it. Rename the entry."
     }
   }
 

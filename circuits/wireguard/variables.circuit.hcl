@@ -85,6 +85,16 @@ variable "peers" {
     condition     = alltrue([for peer in var.peers : can(regex("^[A-Za-z0-9+/]{42}[AEIMQUYcgkosw048]=$", peer.public_key))])
     error_message = "The public_key of each peer must be the 44 characters that wg pubkey prints."
   }
+
+  validation {
+    condition     = length(distinct([for peer in var.peers : peer.public_key])) == length(var.peers)
+    error_message = "Each peer needs its own public_key, because WireGuard merges peers that share a key."
+  }
+
+  validation {
+    condition     = alltrue([for peer in var.peers : can(cidrhost(peer.address, 0)) || can(cidrhost("${peer.address}/32", 0))])
+    error_message = "The address of each peer must be a single address, such as 10.8.0.9. The module does not route other networks."
+  }
 }
 
 variable "userspace" {

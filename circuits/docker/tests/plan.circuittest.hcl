@@ -49,6 +49,15 @@ run "uses_the_vendor_on_request" {
   }
 }
 
+run "keeps_the_log_limits_beside_other_log_options" {
+  hosts = ["trixie"]
+  variables {
+    log_max_size = "50m"
+    settings     = { log-opts = { tag = "shop", max-file = "9" } }
+  }
+  assert { condition = jsondecode(step.settings.content).log-opts == { max-size = "50m", max-file = "9", tag = "shop" } }
+}
+
 run "omits_rotation_for_other_log_drivers" {
   hosts = ["trixie"]
   variables {

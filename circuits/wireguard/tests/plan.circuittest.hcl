@@ -105,6 +105,38 @@ run "rejects_a_peer_outside_the_network" {
   expect_failures = [step.addresses]
 }
 
+run "rejects_a_peer_with_a_second_network" {
+  hosts = ["debian"]
+  variables {
+    peers = { office = { public_key = "CCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCA=", address = "10.8.0.9/32, 192.168.77.0/24" } }
+  }
+  expect_failures = [var.peers]
+}
+
+run "rejects_a_peer_with_a_subnet" {
+  hosts = ["debian"]
+  variables {
+    peers = { office = { public_key = "CCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCA=", address = "10.8.0.16/28" } }
+  }
+  expect_failures = [step.supported]
+}
+
+run "rejects_peers_that_share_a_key" {
+  hosts = ["debian"]
+  variables {
+    peers = { for n in [8, 9] : "laptop${n}" => { public_key = "CCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCA=", address = "10.8.0.${n}" } }
+  }
+  expect_failures = [var.peers]
+}
+
+run "rejects_a_peer_with_the_name_of_a_host" {
+  hosts = ["debian"]
+  variables {
+    peers = { debian = { public_key = "CCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCCA=", address = "10.8.0.9/32" } }
+  }
+  expect_failures = [step.names]
+}
+
 run "rejects_invalid_values" {
   hosts = ["debian"]
   variables {

@@ -223,6 +223,8 @@ test("every ready-made circuit rejects invalid values without connecting to a ho
     ["node_exporter", "port = 80", "does not run as root"],
     ["patch", 'services = ["a\'; reboot"]', "name of a systemd unit"],
     ["php_fpm", "pools = {}", "at least one pool"],
+    ["php_fpm", 'pools = { a = {} }\nsettings = { "session.save_path" = "2;/a" }', "value after a semicolon"],
+    ["php_fpm", 'pools = { a = { settings = { "ping.response" = "a;b" } } }', "setting after a semicolon"],
     ["postgresql", 'major_version = 15\npasswords = { a = "HUSH" }', "defined in roles"],
     ["redis", 'password = "HUSH"', "at least 16 characters"],
     [
