@@ -27,6 +27,8 @@ async function checkHold(
   isHeldFirst: boolean,
 ): Promise<void> {
   const held = { ...settings, drift: { mode: "warn" } };
+  // A step that only removes things cannot bring back the prepared content that an earlier test's edit has removed.
+  if (row.staysWhenRemoved && !row.vanish && row.prepare) await stage.shell(row.prepare(root));
   // An object that an earlier test has left would be adopted.
   if (row.vanish && (await run().driver.plan(undefined, settings)).decision.found)
     await stage.shell(row.vanish(root));
