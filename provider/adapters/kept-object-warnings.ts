@@ -17,6 +17,7 @@ const stepAdvice =
 
 /** The other reasons are explicit settings, or have a warning for the whole host. */
 const explanations: Partial<Record<KeepOnHostReason, string>> = {
+  packaged: `A package has claimed the file. ${stepAdvice}`,
   there_before: `Conn3x has no record that it created the object. ${stepAdvice}`,
   default: `it is kept by default. ${stepAdvice}`,
   module_kept:

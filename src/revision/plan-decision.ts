@@ -112,6 +112,8 @@ export type KeepOnHostReason =
   | "default"
   /** The object existed, or may have existed, before Conn3x managed it. */
   | "there_before"
+  /** A package has claimed the file since Conn3x created it. */
+  | "packaged"
   /** Another resource manages the same object on the host, such as the same package. */
   | "shared"
   /** The old and new instance of a replacement manage the same object on the host. */

@@ -153,6 +153,7 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   on_remove: 'on_remove = "keep"',
   default: 'to remove it, first apply the unchanged step with on_remove = "delete"',
   there_before: "Conn3x did not create it",
+  packaged: 'a package needs it; to remove it, first apply the unchanged step with on_remove = "delete"',
   shared: "another step or resource also manages it",
   same_object: "the replacement is the same object",
   managed_contents: "another step manages a path inside it",

@@ -35,6 +35,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import { applyDiagnostic } from "../operations/partial-failure.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
+import { findClaimingPackage } from "../ownership/claiming-package.ts";
 import { releaseDirectories, removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
@@ -180,7 +181,7 @@ interface Removal extends HostChange {
 
 /**
  * Deletes a managed object, such as a file, from the host. The caller must hold the step's lock. If the object
- * stays, returns the warnings about that. There are none if another instance, such as its replacement, now manages it.
+ * stays, returns the warnings about that. There are none if a package or another instance, such as its replacement, now has it.
  */
 async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | undefined> {
   const { context, kind, prior, data, request, session, progress } = scope;
@@ -204,7 +205,8 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
     });
     return hasDirectories ? removal.map(withStableWorkKey) : removal;
   };
-  const first = await decide();
+  const [first, claimant] = await Promise.all([decide(), findClaimingPackage(context, session, kind, prior)]);
+  if (claimant !== undefined) return [];
   // Check again whether another step has just written this object. Reading the host may have revealed that two paths
   // refer to the same file through a symlink.
   if (isWrittenByAnother(scope, request.prior)) return [];

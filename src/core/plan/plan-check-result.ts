@@ -34,6 +34,8 @@ export interface PlanCheckResult {
   readonly besides?: SideEffects;
   /** The lines that state which content a removal keeps or loses. */
   readonly removalNotes?: readonly string[];
+  /** Set if the host shows that the removed object must stay. */
+  readonly keeps?: Decision["keeps"];
   readonly leavesAccess?: Decision["leavesAccess"];
   /** The data that was read from the host about this resource. Undefined if nothing was read. */
   readonly facts?: unknown;

@@ -158,9 +158,10 @@ function getObjectFindings(checkResult: PlanCheckResult, fileDiffs: readonly Fil
 
 /** Returns the fields of a decision that describe the removal of the prior object. */
 const getRemovalFindings = (
-  { leavesAccess, needsNoOperation, besides }: PlanCheckResult,
+  { keeps, leavesAccess, needsNoOperation, besides }: PlanCheckResult,
   isUndone: boolean,
 ) => ({
+  ...(keeps && { keeps }),
   ...(leavesAccess?.length && { leavesAccess }),
   ...(needsNoOperation && !isUndone && { removesNothing: true as const }),
   ...(besides?.obstacles && { removalObstacles: besides.obstacles }),

@@ -24,6 +24,7 @@ import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
+import { findClaimingPackage } from "../ownership/claiming-package.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -72,7 +73,7 @@ export async function checkRemoval(
     if (mayLeaveAccess)
       return { diagnostics: [], leavesAccess: await describeKeptAccess(context, kind, session, stored) };
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
-    const [checkResult, left, edits, forecast, removalNotes] = await Promise.all([
+    const [checkResult, left, edits, forecast, removalNotes, claimant] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored,
         ownership: getRemovalOwnership({ context, session, kind }, { prior, data }),
@@ -85,7 +86,10 @@ export async function checkRemoval(
       describeRemoval(context, kind, session, { prior, priorPrivate }, data).then((lines) =>
         attributeToRestore({ context, session, kind }, prior, lines),
       ),
+      findClaimingPackage(context, session, kind, stored),
     ]);
+    if (claimant !== undefined)
+      return { diagnostics: [], keeps: "packaged", removalNotes: [`belongs to the package ${claimant}`] };
     const mayRemoveDirectories = listDirectories(data.created).length > 0;
     // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.
     const isRepeated =

@@ -490,6 +490,11 @@ export interface RemovalHooks<S, F, N extends string = never> {
    * @internal
    */
   readonly ignoresErrors?: (request: { readonly prior: Stored<S> }) => boolean;
+  /**
+   * If true, the file at the setting `path` stays if a package has claimed it, unless `on_remove` is `delete`. Default: false.
+   * @internal
+   */
+  readonly keepsPackagedFile?: boolean;
   /** Declares when deleting the object loses data. Set it for objects such as databases and volumes. */
   readonly dataLoss?: DataLossHooks<S, F>;
   /**

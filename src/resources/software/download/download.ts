@@ -100,7 +100,7 @@ export const downloadKind = defineStep({
   },
   apply: applyDownload,
   delete: deleteWholeFile,
-  removal: { describe: describeWholeFileRemoval },
+  removal: { describe: describeWholeFileRemoval, keepsPackagedFile: true },
   import: pathImport,
   delivery: {
     // Without a SHA-256 checksum, the hash is only known after the download.
