@@ -120,7 +120,7 @@ const packageModule: ModuleTranslator = {
     if (task.take("policy_rc_d"))
       task.differ(
         "ignored-parameter",
-        "The translation leaves out policy_rc_d, so the installation may start services.",
+        "The translation leaves out policy_rc_d, so the installation may start services. To prevent that, set start_services = false.",
       );
     dropParameters(task, "update_cache_retries", "update_cache_retry_max_delay");
     takeDefaults(task, {

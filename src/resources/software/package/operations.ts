@@ -10,7 +10,7 @@ import type {
   Script,
   Stored,
 } from "../../framework/index.ts";
-import { availablePackages, dependingOn } from "../../framework/index.ts";
+import { availablePackages, dependingOn, lines, raw } from "../../framework/index.ts";
 import type { PackageFacts } from "./facts.ts";
 import { upgradeToLatest } from "./latest.ts";
 import { getPackageNames, isRemoval } from "./package-names.ts";
@@ -83,9 +83,16 @@ export function changePackages(
       : []),
     ...(hold.length > 0 ? [tool(`hold ${hold.join(", ")}`, manager.hold(hold))] : []),
   ];
-  if (operations.length === 0 || !facts.interrupted || manager.repair === undefined) return operations;
-  return [tool("finish an interrupted installation", manager.repair), ...operations];
+  if (operations.length > 0 && facts.interrupted && manager.repair !== undefined)
+    operations.unshift(tool("finish an interrupted installation", manager.repair));
+  return desired.start_services === false && !isRemoval(desired) ? operations.map(preventStarts) : operations;
 }
+
+/** Keeps the package scripts that an operation runs from starting services. See `c3x_try_without_starts` in `apt.sh`. */
+const preventStarts = (operation: Operation): Operation =>
+  operation.do === "script"
+    ? { ...operation, script: lines([raw("c3x_prevents_starts=1"), operation.script]) }
+    : operation;
 
 const refusal = (code: string, summary: string, detail: string): Refusal => ({
   do: "refuse",

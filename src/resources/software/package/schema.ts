@@ -153,6 +153,12 @@ export const packageSettings = {
     description:
       "Whether an installation includes the recommended packages. This setting applies only to apt. Defaults to the host's `APT::Install-Recommends` option.",
   }),
+  start_services: bool({
+    optional: true,
+    hostEffect: false,
+    description:
+      "Whether an installation may start services. Set it to `false` so that a service does not run with its stock configuration, and start it with a `service` step after you have configured it. This also covers the services of dependencies. The packages still enable their services for the next boot, start their timers, and restart services that already run under systemd. The step uses a temporary `policy-rc.d` that affects no other process, and the host's own policy still applies. This setting applies only to apt. Defaults to `true`.",
+  }),
   default_release: string({
     optional: true,
     hostEffect: false,

@@ -47,6 +47,7 @@ const sharedOptions = [
   "lock_timeout",
   "automatic",
   "install_recommends",
+  "start_services",
   "default_release",
 ] as const;
 

@@ -5,17 +5,46 @@ unset LANGUAGE
 # needrestart would restart services that the plan has not shown.
 export NEEDRESTART_SUSPEND=1
 
+c3x_policy=/usr/sbin/policy-rc.d
+
+# c3x_add_policy
+# Puts a policy for package scripts (invoke-rc.d(8)) in front of the host's own. It only affects processes that have
+# $c3x_may_start in their environment, so it is harmless if a killed run or a power failure leaves it behind.
+c3x_add_policy() {
+  ! grep -qs c3x_may_start $c3x_policy || return 0
+  rm -f $c3x_policy.conn3x-saved
+  if [ -e $c3x_policy ] || [ -L $c3x_policy ]; then ln $c3x_policy $c3x_policy.conn3x-saved || return; fi
+  # Without a policy, invoke-rc.d skips the actions for disabled services, which it puts in parentheses.
+  # shellcheck disable=SC2016 # The policy expands the variables when it runs.
+  printf '%s\n' '#!/bin/sh' \
+    'unit=$1; [ "$1" != --quiet ] || unit=$2' \
+    'case $c3x_may_start in "" | *" $unit "* | *" $unit.service "*) ;; *) [ -z "${unit##*.timer}$c3x_image" ] || exit 101 ;; esac' \
+    "[ ! -x $c3x_policy.conn3x-saved ] || exec $c3x_policy.conn3x-saved \"\$@\"" \
+    'case $* in *\(*) exit 101 ;; esac' >$c3x_policy.conn3x-new &&
+    chmod 755 $c3x_policy.conn3x-new && sync $c3x_policy.conn3x-new && mv -f $c3x_policy.conn3x-new $c3x_policy
+}
+
+# c3x_remove_policy
+# Restores the host's own policy, unless a package has replaced ours in the meantime.
+c3x_remove_policy() {
+  if grep -qs c3x_may_start $c3x_policy; then
+    mv -f $c3x_policy.conn3x-saved $c3x_policy 2>/dev/null || rm -f $c3x_policy
+  fi
+  rm -f $c3x_policy.conn3x-saved $c3x_policy.conn3x-new
+}
+
 # c3x_try_without_starts COMMAND...
-# Runs a command like c3x_try. In an image without a policy of its own, a temporary policy keeps package scripts from
-# running init scripts (invoke-rc.d(8)). If a killed run leaves the policy behind, it has no effect on a booted machine.
+# Runs a command like c3x_try. In an image, or if $c3x_prevents_starts is set, package scripts cannot start services.
+# Running units are exempt, because an upgrade must restart them, and the removal of a conflicting package must stop them.
 c3x_try_without_starts() {
-  c3x_policy=/usr/sbin/policy-rc.d
-  if [ -z "$c3x_image" ] || { [ -e $c3x_policy ] && ! grep -q c3x_image $c3x_policy; }; then c3x_try "$@"; return; fi
-  # shellcheck disable=SC2016 # The policy expands the variable when it runs.
-  printf '%s\n' '#!/bin/sh' '[ -z "$c3x_image" ] || exit 101' >$c3x_policy && chmod 755 $c3x_policy || return
-  c3x_try "$@"
+  # shellcheck disable=SC2154 # The step sets the variable.
+  if [ -z "$c3x_image$c3x_prevents_starts" ]; then c3x_try "$@"; return; fi
+  c3x_units=$(systemctl list-units --plain --no-legend --state=active --type=service,socket,path 2>/dev/null)
+  c3x_may_start=" $(printf '%s\n' "$c3x_units" | awk '{ printf "%s ", $1 }')"
+  export c3x_may_start
+  c3x_add_policy && c3x_try "$@"
   set -- $?
-  rm -f $c3x_policy
+  c3x_remove_policy
   return "$1"
 }
 
