@@ -11,9 +11,11 @@ circuit "apache" {
     }
   }
 
+  # The stock configuration listens on all addresses.
   step "package" {
     package {
-      name = "apache2"
+      name           = "apache2"
+      start_services = false
     }
   }
 

@@ -11,9 +11,11 @@ circuit "nginx" {
     }
   }
 
+  # The stock configuration listens on all addresses.
   step "package" {
     package {
-      name = var.package
+      name           = var.package
+      start_services = false
     }
   }
 

@@ -25,9 +25,11 @@ circuit "node_exporter" {
     }
   }
 
+  # The stock configuration listens on all addresses.
   step "package" {
     package {
-      name = "prometheus-node-exporter"
+      name           = "prometheus-node-exporter"
+      start_services = false
     }
   }
 
