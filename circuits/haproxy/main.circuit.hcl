@@ -1,3 +1,7 @@
+locals {
+  addresses = [for address in distinct([for service in var.services : trim(service.listen, "[]")]) : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
+}
+
 circuit "haproxy" {
   step "supported" {
     assert {
@@ -51,6 +55,20 @@ circuit "haproxy" {
       validate = "haproxy -c -f %s"
     }
     notify = [handler.reload]
+  }
+
+  # HAProxy fails if it starts before the address of a tunnel or a bridge exists. With ip_nonlocal_bind it does not, and a
+  # standby must not wait for a floating address. The + lifts the unit's sandbox.
+  step "wait_at_boot" {
+    when = length(local.addresses) > 0
+    systemd_unit {
+      name    = "haproxy.service"
+      drop_in = "addresses"
+      content = <<-EOT
+        [Service]
+        ${join("\n", formatlist("ExecStartPre=-+timeout 60 sh -c 'until grep -qs 1 /proc/sys/net/ipv%d/ip_nonlocal_bind || ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", [for address in local.addresses : strcontains(address, ":") ? 6 : 4], local.addresses))}
+      EOT
+    }
   }
 
   step "service" {

@@ -1,6 +1,8 @@
 locals {
   # The brackets disable the MX lookup.
   relay = "[${var.relay}]:${var.port}"
+
+  addresses = [for address in regexall("[^][,\\s]+", lookup(var.settings, "inet_interfaces", "")) : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
 }
 
 circuit "mail_relay" {
@@ -94,6 +96,20 @@ circuit "mail_relay" {
     package {
       names         = ["postfix", "libsasl2-modules", "ca-certificates"]
       allow_removal = ["exim4*"]
+    }
+  }
+
+  # Postfix fails if it starts before the address of a tunnel or a bridge exists. So can the unit's own ExecStartPre,
+  # which runs after ExecCondition. The + lifts the unit's sandbox.
+  step "wait_at_boot" {
+    when = length(local.addresses) > 0
+    systemd_unit {
+      name    = "${local.unit}.service"
+      drop_in = "addresses"
+      content = <<-EOT
+        [Service]
+        ${join("\n", formatlist("ExecCondition=-+timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}
+      EOT
     }
   }
 

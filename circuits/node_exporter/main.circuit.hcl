@@ -1,5 +1,5 @@
 locals {
-  addresses = [for address in [var.listen] : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
+  addresses = [for address in [trim(var.listen, "[]")] : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
 
   textfile_directory = "/var/lib/prometheus/node-exporter"
 

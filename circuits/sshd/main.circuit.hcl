@@ -25,6 +25,10 @@ locals {
 
   effective = { for keyword, value in local.settings : keyword => value if value != null && value != "" }
 
+  # ListenAddress has one value per line: ADDRESS, IPv4:PORT or [ADDRESS]:PORT.
+  listen    = flatten([for keyword, value in var.settings : regexall("\\S+", value == null ? "" : value) if lower(keyword) == "listenaddress"])
+  addresses = [for address in [for value in local.listen : replace(value, "/^\\[(.*)\\].*|^([^:]*):\\d+$/", "$1$2")] : address if can(cidrhost("${address}/32", 0)) && !can(regex("^(127\\.|0\\.0\\.0\\.0$|::1?$)", address))]
+
   # These match the same names as the patterns above.
   weak_algorithms = { KexAlgorithms = "-sha1$|^diffie-hellman-group14-", MACs = "sha1|^umac-64" }
 }
@@ -87,6 +91,19 @@ circuit "sshd" {
     sshd {
       name     = "hardening"
       settings = merge(local.effective, { for keyword, value in local.stricter : keyword => value if !contains(keys(var.settings), keyword) })
+    }
+  }
+
+  # sshd fails, or omits the address, if it starts before the address of a tunnel or a bridge exists.
+  step "wait_at_boot" {
+    when = length(local.addresses) > 0 && host.facts.init_system == "systemd"
+    systemd_unit {
+      name    = host.facts.os.family == "debian" ? "ssh.service" : "sshd.service"
+      drop_in = "addresses"
+      content = <<-EOT
+        [Service]
+        ${join("\n", formatlist("ExecStartPre=-timeout 60 sh -c 'until ip -o address show to %s -tentative | grep -q .; do sleep 1; done'", local.addresses))}
+      EOT
     }
   }
 }
