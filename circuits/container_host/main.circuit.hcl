@@ -58,6 +58,23 @@ circuit "container_host" {
     }
   }
 
+  # A flush of the ruleset, which is part of every restart of nftables, deletes the rules of the running containers.
+  # Only a bridge that is not internal has rules.
+  step "rules" {
+    custom {
+      name   = "Podman's firewall rules"
+      want   = "in the ruleset"
+      read   = <<-EOT
+        if podman ps --format '{{.Networks}}' 2>/dev/null | tr , ' ' |
+          xargs -r podman network inspect --format '{{.Driver}} {{.Internal}}' 2>/dev/null | grep -qx 'bridge false' &&
+          ! grep -rqsE '^\s*firewall_driver\s*=\s*"(none|firewalld)"' /etc/containers &&
+          ! { iptables -w -t nat -S; nft list tables; } 2>/dev/null | grep -qiE 'netavark|CNI-'
+        then echo missing from the ruleset; else echo in the ruleset; fi
+      EOT
+      update = "podman network reload --all"
+    }
+  }
+
   step "prune" {
     when = var.prune_schedule != null
     timer {

@@ -109,6 +109,31 @@ circuit "fail2ban" {
       }
     }
   }
+
+  # A flush of the ruleset, which is part of every restart of nftables, deletes the bans without fail2ban noticing.
+  # The read tries again, because fail2ban lists a ban a moment before it adds the address to the ruleset.
+  step "bans" {
+    depends_on = [handler.restart]
+    custom {
+      name   = "fail2ban's bans"
+      want   = "in the ruleset"
+      read   = <<-EOT
+        is_enforced() {
+          bans=$(fail2ban-client get "$1" banip)
+          [ -z "$bans" ] || ! fail2ban-client get "$1" actions | grep -q nftables ||
+            [ "$(printf '%s\n' $bans | { nft list ruleset | grep -cwFf /dev/fd/3; } 3<&0)" != 0 ]
+        }
+        for jail in $(fail2ban-client status 2>/dev/null | sed -n 's/.*Jail list://p' | tr , ' '); do
+          is_enforced "$jail" || { sleep 2; is_enforced "$jail"; } || { echo missing from the ruleset; exit; }
+        done
+        echo in the ruleset
+      EOT
+      update = <<-EOT
+        fail2ban-client --test >/dev/null && systemctl restart fail2ban &&
+          timeout 30 sh -c 'until fail2ban-client status >/dev/null 2>&1; do sleep 1; done'
+      EOT
+    }
+  }
 }
 
 output "jails" {
