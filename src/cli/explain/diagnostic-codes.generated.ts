@@ -611,6 +611,7 @@ export const diagnosticCodes: readonly string[] = [
   "quadlet-anonymous-volume",
   "quadlet-requires-podman",
   "quadlet-unavailable",
+  "query-warning",
   "quoted-heredoc-marker",
   "quoted-name",
   "read-only-attribute",

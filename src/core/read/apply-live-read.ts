@@ -10,6 +10,7 @@ import { failureResponse } from "../apply/apply-response.ts";
 import { applyStep } from "../apply/apply-step.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { getSession, type ProviderContext } from "../provider-context.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 
 /** Reads the results. Those that the plan has already shown are kept, with a warning if they are out of date. */
 export async function applyLiveRead(
@@ -33,7 +34,11 @@ export async function applyLiveRead(
     return failureResponse(request, refutedError);
   for (const name of shown) state.set(name, planned.get(name)!);
   state.set("outdated", boolValue(isOutdated));
-  const diagnostics = [...response.diagnostics, ...(isOutdated ? [outdatedWarning] : [])];
+  const diagnostics = [
+    ...response.diagnostics,
+    ...kind.liveRead.listWarnings(plainObject(response.state)),
+    ...(isOutdated ? [outdatedWarning] : []),
+  ];
   return { ...response, state: objectValue(state), diagnostics };
 }
 

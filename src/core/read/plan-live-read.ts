@@ -111,7 +111,7 @@ async function obtainResults(
   if (!isPinned && (isDeferred || mayChange(withValues(planned, kind.liveRead.results, nullValue))))
     return { diagnostics: [] };
   const found = isCurrent
-    ? { object: planned, diagnostics: [] }
+    ? { object: planned, diagnostics: kind.liveRead.listWarnings(plainObject(planned)) }
     : await readHost(context, kind, planned, config);
   if (found.object === undefined) return found;
   const isAffected = mayChange(found.object);
@@ -178,7 +178,7 @@ async function readHost(
     const observed = observeObject(kind, settings, found.facts);
     const results = Object.fromEntries(kind.liveRead.results.map((name) => [name, observed[name]!]));
     const object = withPlain(kind.schema, planned, { ...plainObject(planned), ...results, outdated: false });
-    return { object, diagnostics: [] };
+    return { object, diagnostics: kind.liveRead.listWarnings(plainObject(object)) };
   } catch (error) {
     if (!(error instanceof HostError)) throw error;
     context.machines.recordFailure(session);

@@ -3,6 +3,7 @@
  * with the members that are derived from it. `hook-requests.ts` builds the arguments for its hooks.
  */
 
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import type { ActionDefinition } from "./action-definition.ts";
@@ -32,6 +33,8 @@ export interface StepKind extends StepDefinition<SettingDeclarations, unknown, P
     readonly results: readonly string[];
     /** Returns the paths on which the results depend, or undefined if any change can affect them. */
     readonly listWatchedPaths: (object: PlainObject) => readonly string[] | undefined;
+    /** Returns the warnings about the results in an object. */
+    readonly listWarnings: (object: PlainObject) => readonly Diagnostic[];
   };
 }
 

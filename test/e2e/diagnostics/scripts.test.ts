@@ -40,6 +40,10 @@ describeLab("diagnostic codes of scripts, control steps and data sources", () =>
     settings: `name = "a"; read = "true"; want = "a"; create = "true"; ${environment}`,
     detail: "literally",
   });
+  triggers("query", "query-warning", {
+    settings: 'run = "echo mtu"; warning = "Pending:"',
+    detail: "Pending:",
+  });
   triggers("getent", "invalid-value", { settings: 'database = "shadow"', detail: "Set sensitive = true" });
   triggers("command", "command-blocked", {
     login: "plain",

@@ -5,7 +5,7 @@ import { bool } from "../../../values/schema/schema.ts";
 import { defineStep } from "../define-step.ts";
 import type { FactQuery } from "../fact-query.ts";
 import type { IdHooks, OccupancyHooks } from "../occupancy-hooks.ts";
-import type { CommonDefinition, DisplayHooks } from "../step-definition.ts";
+import type { CommonDefinition, DisplayHooks, Problems } from "../step-definition.ts";
 import { reportReadFailure } from "../step-lifecycle.ts";
 import type { PartialValues, Planned, SettingDeclarations, Stored } from "../typed-settings.ts";
 
@@ -64,6 +64,8 @@ interface ReadDefinition<S, F, Q extends Plain> extends CommonDefinition<S> {
   readonly query: FactQuery<F, Q, Planned<NoInfer<S>>>;
   /** Converts the data from the host into the results. Omitted results are null. */
   readonly results: (facts: NoInfer<F>, settings: Stored<NoInfer<S>>) => PartialValues<NoInfer<S>>;
+  /** Returns the warnings about the results, which plans and applies report. */
+  readonly warnings?: (object: Stored<NoInfer<S>>) => Problems;
   /** Returns the paths on which the results depend. Without this hook, any change of the host can affect them. */
   readonly watchedPaths?: (object: Stored<NoInfer<S>>) => readonly (string | null)[];
   /** Returns the accounts that the read needs. */
@@ -76,12 +78,14 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   id,
   query,
   results,
+  warnings,
   watchedPaths,
   claims,
   ...common
 }: ReadDefinition<S, F, Q>): ReturnType<typeof defineStep> {
   const names = Object.keys(common.settings).filter((name) => common.settings[name]!.observed);
   const empty = Object.fromEntries(names.map((name) => [name, null]));
+  const listWarnings = (object: PlainObject) => warnings?.(object as Stored<S>) ?? [];
   const kind = defineStep<S, F, Q>({
     ...common,
     occupies: { id, reach: "paths", ...(claims && { claims }) },
@@ -96,5 +100,9 @@ export function defineRead<S extends SettingDeclarations, F, Q extends Plain>({
   const { drift: _, ...blocks } = kind.schema.blocks;
   const listWatchedPaths = (object: PlainObject) =>
     watchedPaths?.(object as Stored<S>).filter((path) => path !== null);
-  return { ...kind, schema: { ...kind.schema, blocks }, liveRead: { results: names, listWatchedPaths } };
+  return {
+    ...kind,
+    schema: { ...kind.schema, blocks },
+    liveRead: { results: names, listWatchedPaths, listWarnings },
+  };
 }

@@ -3,6 +3,7 @@
 import {
   bool,
   defineRead,
+  excerpt,
   ignoreSecretChanges,
   knownSettings,
   number,
@@ -18,6 +19,7 @@ import {
   string,
   takeCauseLines,
   unreadable,
+  warningAt,
 } from "../../framework/index.ts";
 import { buildInvocation, commandText } from "../command/invocation.ts";
 import { commandTitle } from "../command/plan-title.ts";
@@ -49,6 +51,11 @@ const querySettings = {
     optional: true,
     description:
       "Whether every exit status counts as success, whatever `success_codes` lists. Defaults to `false`.",
+  }),
+  warning: string({
+    optional: true,
+    description:
+      "A message that plans and applies show as a warning if the command prints anything. The start of the output follows it, unless `sensitive` is set. Use it for a condition that an apply cannot repair.",
   }),
   sensitive: sensitiveRead("`sensitive_stdout` and `sensitive_stderr`"),
   ...readSettings,
@@ -115,6 +122,11 @@ step "report" {
     exit_code: status,
     ...(sensitive ? { sensitive_stdout: stdout, sensitive_stderr: stderr } : { stdout, stderr }),
   }),
+  warnings({ warning, stdout, sensitive_stdout }) {
+    if (warning === null || !(stdout ?? sensitive_stdout)?.trim()) return [];
+    const detail = stdout === null ? warning : `${warning} ${excerpt(stdout.trim())}`;
+    return [warningAt("warning", "query-warning", "Host needs attention", detail)];
+  },
   display: { title: commandTitle },
 });
 
