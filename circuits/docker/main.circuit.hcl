@@ -17,6 +17,19 @@ locals {
     var.settings,
     { for name, value in { log-opts = local.log_options } : name => value if local.rotates },
   )
+
+  # The settings of the default bridge, each with a pattern for its value in the output of `docker network inspect`.
+  bridge = { for name, pattern in {
+    bip             = try("Subnet.:.[0-9.]*/${split("/", var.settings.bip)[1]}[^}]*Gateway.:.${split("/", var.settings.bip)[0]}[^0-9]", null)
+    fixed-cidr      = try("IPRange.:.${cidrsubnet(var.settings.fixed-cidr, 0, 0)}", null)
+    fixed-cidr-v6   = try(var.settings.ipv6 ? "(Subnet|IPRange).:.${cidrsubnet(var.settings.fixed-cidr-v6, 0, 0)}" : null, null)
+    default-gateway = try("DefaultGatewayIPv4.:.${var.settings.default-gateway}", null)
+    ip              = try("host_binding_ipv4.:.${var.settings.ip}", null)
+    ipv6            = try("EnableIPv6.:${var.settings.ipv6}", null)
+    icc             = try("enable_icc.:.${var.settings.icc}", null)
+    ip-masq         = try("enable_ip_masquerade.:.${var.settings.ip-masq}", null)
+    mtu             = try("driver.mtu.:.${var.settings.mtu}[^0-9]", null)
+  } : name => pattern if pattern != null }
 }
 
 circuit "docker" {
@@ -135,6 +148,33 @@ circuit "docker" {
         command = "docker info"
         timeout = 30
       }
+    }
+  }
+
+  # A flush of the ruleset, which is part of every restart of nftables, deletes Docker's rules. Only a start adds them.
+  step "rules" {
+    when       = try(var.settings.iptables, true)
+    depends_on = [handler.reload, handler.restart]
+    custom {
+      name   = "Docker's firewall rules"
+      want   = "in the ruleset"
+      read   = <<-EOT
+        if ! systemctl is-active --quiet docker || { iptables -w -t nat -S PREROUTING; nft list tables; } 2>/dev/null | grep -qi docker
+        then echo in the ruleset; else echo missing from the ruleset; fi
+      EOT
+      update = "systemctl restart docker"
+    }
+  }
+
+  # Docker keeps its default bridge as it is if it starts while any container runs.
+  step "pending_settings" {
+    when = length(local.bridge) > 0
+    query {
+      run     = <<-EOT
+        systemctl is-active --quiet docker && bridge=$(docker network inspect --format '{{json .}}' bridge 2>/dev/null) || exit 0
+        ${join("\n", [for name, pattern in local.bridge : "echo \"$bridge\" | grep -qE '${pattern}' || printf '${name} '"])}
+      EOT
+      warning = "Docker changes its default bridge only if it starts while no container runs. Stop all containers, restart docker.service, and start them again. These settings are not in effect yet:"
     }
   }
 }

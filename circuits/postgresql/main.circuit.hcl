@@ -226,6 +226,16 @@ circuit "postgresql" {
     }
   }
 
+  step "pending_settings" {
+    when       = !var.restart
+    depends_on = [handler.reload, handler.restart_if_needed]
+    query {
+      run     = "${local.query} \"SELECT string_agg(name, ' ') FROM pg_settings WHERE pending_restart\" 2>/dev/null || true"
+      cwd     = "/"
+      warning = "PostgreSQL needs a restart. Restart ${local.unit}, or set restart = true. These settings are not in effect yet:"
+    }
+  }
+
   step "address_tools" {
     when       = length(local.addresses) > 0
     depends_on = [handler.reload, handler.restart_if_needed]

@@ -51,7 +51,7 @@ variable "settings" {
 }
 
 variable "restart" {
-  description = "Whether to restart PostgreSQL when a changed setting requires it. If false, such settings take effect at the next manual restart. After a port change, the role and database steps fail until that restart."
+  description = "Whether to restart PostgreSQL when a changed setting requires it. If false, such settings take effect at the next manual restart, and plans warn about them until then. After a port change, the role and database steps fail until that restart."
   type        = bool
   default     = true
   nullable    = false
