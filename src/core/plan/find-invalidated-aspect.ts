@@ -5,9 +5,10 @@
 
 import { findInvalidatedClaim, HostChanges } from "../../model/changes.ts";
 import type { Claim } from "../../model/claim.ts";
-import { getFileKey, getProperty, isSameKey } from "../../model/key.ts";
-import { listObjects } from "../../model/transition.ts";
+import { containsKey, getFileKey, getProperty, isSameKey } from "../../model/key.ts";
+import { isWrite, listObjects } from "../../model/transition.ts";
 import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import type { PlannedValuesAndAction } from "../../revision/decide-instance-action.ts";
@@ -15,8 +16,9 @@ import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { isKeptByLiveCondition } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
-import { appliesObject, isEnabledObject, toApply } from "../forecast/instance-transition.ts";
+import { appliesObject, isEnabledObject, mayModifyHost, toApply } from "../forecast/instance-transition.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { affectsOtherSteps, listCompletedChanges, toEarlierTransitions } from "./completed-changes.ts";
 import type { CompletedChange } from "./earlier-changes.ts";
 import { getSecretAdder } from "./plan-response.ts";
@@ -27,14 +29,15 @@ import { getSecretAdder } from "./plan-response.ts";
  */
 export function mayInvalidate(earlierType: string, laterType: string): boolean {
   const [earlier, later] = [kinds.get(earlierType), kinds.get(laterType)];
-  if (earlier?.role !== "step" || later?.role !== "step" || typeof later.occupies.reach === "function")
-    return false;
+  if (earlier?.role !== "step" || later?.role !== "step") return false;
+  if (later.plan?.choosesFrom) return earlier.occupies.reach !== undefined && !earlier.plan?.choosesFrom;
+  if (typeof later.occupies.reach === "function") return false;
   return (
     affectsOtherSteps(earlierType) || (earlier.occupies.reach === "paths" && affectsOtherSteps(laterType))
   );
 }
 
-/** Returns the setting whose object an earlier change alters, if a step would otherwise leave its host unchanged. */
+/** Returns the setting whose object an earlier change alters, if a step would otherwise leave its host unchanged or follow an outdated choice. */
 export function findInvalidatedAspect(
   context: ProviderContext,
   kind: Kind,
@@ -55,12 +58,20 @@ export function findInvalidatedAspect(
     after: planned,
     ...getSecretAdder(kind, planned, config),
   };
-  if (!isEnabledObject(planned) || appliesObject(change) || isKeptByLiveCondition(getFields(config)))
-    return undefined;
+  if (!isEnabledObject(planned) || isKeptByLiveCondition(getFields(config))) return undefined;
+  const isStored = decision.action === "none" || decision.action === "update";
+  const sources =
+    (kind.role === "step" &&
+      isStored &&
+      kind.plan?.choosesFrom?.(toObjectRequest(kind, plainObject(planned)))) ||
+    [];
+  if (sources.length === 0 && appliesObject(change)) return undefined;
   // The repeated step could revert a change on the host that its drift policy tolerates.
   const { mode, ignore } = parseDriftPolicy(getFields(planned)!);
   const earlier = listCompletedChanges(context, planned).filter(({ type }) => mayInvalidate(type, kind.type));
   if (mode !== "enabled" || ignore.size > 0) return undefined;
+  if (sources.some((key) => earlier.some((one) => writesWithin(one, key)))) return "sources";
+  if (appliesObject(change)) return undefined;
   if (cover) return "file system";
   if (earlier.length === 0) return undefined;
   const step = toApply(change);
@@ -68,6 +79,13 @@ export function findInvalidatedAspect(
   if (!isCheckoutUntrusted() && step.claims.some((claim) => isUndone(claim, earlier))) return "file";
   return findInvalidatedClaim(new HostChanges(earlier.flatMap(toEarlierTransitions)), step)?.setting;
 }
+
+/** Removals do not count, because an external engine does not plan them again during the apply. */
+const writesWithin = (change: CompletedChange, key: Claim["key"]): boolean =>
+  mayModifyHost(change) &&
+  toEarlierTransitions(change).some(({ claims }) =>
+    claims.some((one) => isWrite(one) && containsKey(key, one.key)),
+  );
 
 /** Checks whether an edit has something to do again once the earlier edits of its file have been made. */
 function isUndone({ key, edit }: Claim, earlier: readonly CompletedChange[]): boolean {

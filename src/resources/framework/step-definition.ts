@@ -9,6 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Key } from "../../model/key.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
 import type { ResourceDiff } from "../../revision/resource-diff.ts";
@@ -396,6 +397,11 @@ export interface PlanHooks<S, F, A, N extends string = never> {
       readonly plannedClaims?: PlannedClaims | undefined;
     },
   ) => ReturnedValues<S, N>;
+  /**
+   * Returns the keys whose content decides the `pinned` attributes, such as the sources of an upgrade. If an earlier step
+   * writes at or below one of them, a stored step is planned again like one whose last apply did not finish.
+   */
+  readonly choosesFrom?: (request: ObjectRequest<S>) => readonly Key[];
 }
 
 /** The input of {@link StepDefinition.apply}. */

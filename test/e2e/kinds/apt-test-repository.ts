@@ -30,3 +30,12 @@ c3x_index
 echo 'deb [trusted=yes] copy:/srv/x-apt ./' >/etc/apt/sources.list.d/x.list
 apt-get -q update >/dev/null
 apt-get -q -y install x-lib=1.0 x-use1 x-use2 x-use3 x-use4 >/dev/null 2>&1`;
+
+/** Defines `publish SUITE`, which moves the packages that were just built to a repository of that suite. */
+export const publishFunctions = String.raw`${packageBuildFunctions}
+publish() {
+  mkdir -p /srv/$1; mv /srv/$1/*.deb /srv/x-apt 2>/dev/null || :; c3x_index; mv /srv/x-apt/* /srv/$1; cd /srv/$1
+  printf 'Suite: %s\nDate: %s\nSHA256:\n %s %s Packages\n' $1 "$(date -Ru)" $(sha256sum Packages | cut -d' ' -f1) $(wc -c <Packages) >Release
+  echo "deb [trusted=yes] copy:/srv/$1 ./" >/etc/apt/sources.list.d/$1.list
+}
+`;

@@ -7,7 +7,7 @@ import { findEngines } from "../../engines/engine.ts";
 import { openWorkspace, type RunResult } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x, providerFile } from "../conn3x.ts";
-import { packageBuildFunctions } from "./apt-test-repository.ts";
+import { publishFunctions as functions } from "./apt-test-repository.ts";
 
 const [tofu] = findEngines();
 
@@ -17,19 +17,10 @@ const upgrade = (settings = "") => step("upgrade", "package_upgrade", settings, 
 const latest = (settings: string) =>
   step("latest", "package", `state = "latest"; ${settings}`, "notify = [handler.count]");
 
-/** Defines `publish SUITE`, which moves the packages that were just built to a repository of that suite. */
-const functions = String.raw`${packageBuildFunctions}
-publish() {
-  mkdir -p /srv/$1; mv /srv/$1/*.deb /srv/x-apt 2>/dev/null || :; c3x_index; mv /srv/x-apt/* /srv/$1; cd /srv/$1
-  printf 'Suite: %s\nDate: %s\nSHA256:\n %s %s Packages\n' $1 "$(date -Ru)" $(sha256sum Packages | cut -d' ' -f1) $(wc -c <Packages) >Release
-  echo "deb [trusted=yes] copy:/srv/$1 ./" >/etc/apt/sources.list.d/$1.list
-}
-`;
-
 /** Installs version 1 of each package. The newer versions are then published, but the host's lists do not have them yet. */
 const prepare = `${functions}
 apt-mark unhold x-lib x-tool >/dev/null 2>&1 || :; dpkg -P --force-all $(dpkg-query -W -f '\${Package} ' 'x-*' 2>/dev/null) >/dev/null 2>&1 || :
-rm -rf /srv/main /srv/main-security /etc/apt/sources.list /etc/apt/sources.list.d/* /run/reboot-required /boot/vmlinuz-*; : >/tmp/count
+rm -rf /srv/main /srv/main-security /etc/apt/sources.list /etc/apt/sources.list.d/* /etc/apt/preferences.d/x /run/reboot-required /boot/vmlinuz-*; : >/tmp/count
 c3x_pk x-lib 1; c3x_pk x-app 1 'Depends: x-lib'; c3x_pk x-tool 1; publish main
 apt-get -q update >/dev/null; apt-get -qy install x-app x-tool >/dev/null 2>&1
 c3x_pk x-lib 3; c3x_pk x-app 2 'Depends: x-lib, x-extra'; c3x_pk x-extra 1; c3x_pk x-tool 2; publish main
@@ -215,6 +206,11 @@ systemd-run -q --unit=holder apt-get -c /tmp/wait.conf -qy --reinstall install x
       "a package gets another version",
       "apt-get -q update; apt-get -qy install x-lib=2 2>&1",
       "x-lib now has version 2 instead of 1",
+    ],
+    [
+      "a pin excludes a planned version",
+      "printf 'Package: x-tool\\nPin: version 1\\nPin-Priority: 1001\\n' >/etc/apt/preferences.d/x",
+      "now exclude x-tool 2",
     ],
     ["a package is held", "apt-mark hold x-tool", "x-tool is now held"],
     [

@@ -12,7 +12,6 @@ import {
   dependingOn,
   type FollowUpHooks,
   lines,
-  listClaimedNames,
   type Operation,
   type PartialValues,
   type PlannedRemovals,
@@ -39,6 +38,7 @@ import {
   warnAboutSources,
 } from "./upgrade/upgrade-plan.ts";
 import { parseUpgrade, queryUpgrade, upgradeQueryTimeout } from "./upgrade/upgrade-query.ts";
+import { changesVersionSources } from "./upgrade/version-sources.ts";
 
 type DetailsQuery = FollowUpHooks<PackageSettings, PackageFacts>;
 
@@ -94,12 +94,8 @@ export function planLatest(diff: SettingsDiff<PackageSettings>): boolean {
   return false;
 }
 
-/**
- * Returns the changes of the upgrade. They stay unknown if a package is missing and the run also changes a repository,
- * because the package is then usually meant to come from that repository.
- */
+/** Returns the changes of the upgrade. They stay unknown if the run also changes a repository or a pin. */
 export function predictLatest({
-  planned,
   known,
   facts,
   mayBeSkipped,
@@ -109,9 +105,7 @@ export function predictLatest({
   readonly plannedClaims?: PlannedClaims | undefined;
 }): PartialValues<PackageSettings> {
   if (facts === undefined || known === undefined || mayBeSkipped) return {};
-  const awaitsRepository =
-    listClaimedNames(plannedClaims, "repository").size && findRequiredChange(planned, facts);
-  return awaitsRepository || facts.upgrade?.isInconclusive
+  return changesVersionSources(plannedClaims) || facts.upgrade?.isInconclusive
     ? {}
     : { package_changes: facts.upgrade?.available };
 }
@@ -126,6 +120,7 @@ export function checkLatest({
   if (planned.state !== "latest") return [];
   const changes = definiteValue(planned.package_changes);
   if (changes !== undefined && !isUpgradePlanned({ package_changes: changes }, prior)) return [];
+  if (changes === undefined && changesVersionSources(context?.plannedClaims)) return [];
   const all = changes ?? facts.upgrade?.available ?? [];
   const allowed = listRemovablePatterns(planned, context?.removals.named ?? new Set());
   return [

@@ -68,6 +68,7 @@ import { listPackagesToInstall, observePackages } from "./status-to-attributes.t
 import { packageBatch } from "./step-batch.ts";
 import { describePendingChanges, describeUpgradeDrift, listPlanDetails } from "./upgrade/upgrade-display.ts";
 import { listAvailableChanges, listPendingChanges } from "./upgrade/upgrade-query.ts";
+import { versionSources } from "./upgrade/version-sources.ts";
 
 export const packageKind = defineStep({
   name: "package",
@@ -158,6 +159,7 @@ export const packageKind = defineStep({
     modify: planComputedValues,
     check: (request) => [...(checkChange(request) ?? []), ...checkLatest(request)],
     predict: predictLatest,
+    choosesFrom: ({ settings }) => (settings.state === "latest" ? versionSources : []),
     // The list of changes of an upgrade already includes the other packages.
     sideEffects: ({ planned, facts, removals }) =>
       planned.state === "latest"

@@ -44,6 +44,7 @@ import {
   warnAboutSources,
 } from "../package/upgrade/upgrade-plan.ts";
 import { listPendingChanges } from "../package/upgrade/upgrade-query.ts";
+import { changesVersionSources, versionSources } from "../package/upgrade/version-sources.ts";
 import { listExclusions, type PackageUpgradeFacts, packageUpgradeFacts, upgradeDetails } from "./facts.ts";
 import { type PackageUpgradeSettings, packageUpgradeSettings } from "./schema.ts";
 
@@ -105,8 +106,11 @@ step "reboot" {
       if (planUpgrade(diff, isRetargeted)) diff.setNewComputed("reboot_required");
     },
     check: checkUpgrade,
-    predict: ({ facts, mayBeSkipped }) =>
-      facts?.upgrade === undefined || mayBeSkipped ? {} : { package_changes: listChanges(facts) },
+    predict: ({ facts, mayBeSkipped, plannedClaims }) =>
+      facts?.upgrade === undefined || mayBeSkipped || changesVersionSources(plannedClaims)
+        ? {}
+        : { package_changes: listChanges(facts) },
+    choosesFrom: () => versionSources,
   },
   apply: upgradePackages,
   display: {
@@ -160,6 +164,7 @@ function checkUpgrade({
     )
   )
     return [];
+  if (known === undefined && changesVersionSources(context?.plannedClaims)) return [];
   const changes = known ?? listChanges(facts);
   return [
     ...findForbiddenChanges(planned, changes),

@@ -17,6 +17,7 @@ import type {
   PackageUpgradeScripts,
   SuccessAndLockPatterns,
 } from "../shared/package-manager.ts";
+import { refusalStatus } from "../shared/transaction.ts";
 import aptLibrary from "./apt.sh";
 import { parseDetails, parseInstalled, queryDetails, queryInstalled, readOnlyFunctions } from "./query.ts";
 import refreshScript from "./refresh.sh";
@@ -86,13 +87,16 @@ function buildTransaction({
   preferences,
   path,
   reinstalls,
+  isUpgrade,
 }: PackageChange): PackageTransactionScripts {
   const words = path
     ? [path]
     : packages.map(({ name, version }) => (version === undefined ? name : `${name}=${version}`));
   const downgrades = packages.some(({ version }) => version !== undefined) ? " --allow-downgrades" : "";
   const preferred = formatPreferences(preferences);
-  const flags = script`${raw(`${downgrades}${reinstalls ? " --reinstall" : ""}${overridesHold ? " --allow-change-held-packages" : ""}`)}${preferred}`;
+  // apt would also upgrade the other packages that are built from the same source, even if the step excludes them.
+  const siblings = isUpgrade ? " -o APT::Get::Upgrade-By-Source-Package=false" : "";
+  const flags = script`${raw(`${downgrades}${siblings}${reinstalls ? " --reinstall" : ""}${overridesHold ? " --allow-change-held-packages" : ""}`)}${preferred}`;
   const names = packages.map(({ name }) => name);
   const dryRun = (options: Script) =>
     script`c3x_try c3x_read_only apt-get -s -q -y${options} ${verb} -- ${words}`;
@@ -108,13 +112,34 @@ function buildTransaction({
       }),
     // apt normally refuses to change held packages. `--allow-change-held-packages` disables that protection, so in that
     // case list the held packages and let the dry run check them.
-    simulate: script`c3x_holds=${overridesHold ? listHolds : raw("")}
+    simulate: script`c3x_holds=${overridesHold ? listHolds : raw("")}${isUpgrade ? checkPolicy(packages, preferences) : raw("")}
 ${verb === "install" ? dryRun(flags) : orIgnoringHolds(dryRun, flags)} || return
 printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
     apply: script`if [ -n "$c3x_removes" ]; then set --; else set -- ${verb === "install" ? raw("--no-remove") : raw("")}; fi
 c3x_apt "$@"${flags} ${verb} -- ${words}`,
   };
 }
+
+/**
+ * Returns a script that fails if a pin excludes one of the versions, which is the case if it is newer than the candidate or
+ * has a negative priority (apt_preferences(5)). The version table lists the newest version first.
+ */
+const checkPolicy = (
+  packages: readonly PackageSpec[],
+  { release }: InstallPreferences = {},
+): Script => script`
+c3x_pinned=$(c3x_read_only apt-cache -o APT::Get::Always-Include-Phased-Updates=true${formatPreferences({ release })} policy -- ${packages.map(({ name }) => name)} |
+  awk -v planned=${` ${packages.map(({ name, version }) => `${name}=${version}`).join(" ")} `} '
+/^[^ ]/ { name = substr($0, 1, length($0) - 1); eligible = 0 }
+$1 == "Candidate:" { candidate = $2 "" }
+sub(/^ ([*][*][*]|   ) /, "") && /^[^ ]/ {
+  if ($1 == candidate) eligible = 1
+  if ((!eligible || $2 < 0) && index(planned, " " name "=" $1 " ")) printf ", %s %s", name, $1
+}')
+if [ -n "$c3x_pinned" ]; then
+  echo "nothing was changed: the pins of apt now exclude \${c3x_pinned#, }" >&2
+  return ${refusalStatus}
+fi`;
 
 /**
  * Checks whether a package is requested by a plain name, with no version and no characters that apt could treat as a

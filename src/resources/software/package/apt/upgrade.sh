@@ -28,9 +28,10 @@ c3x_fetch_temporary_lists() {
 }
 
 # c3x_simulate_apt ARGUMENT...
-# Simulates an apt-get command, and prints the result like c3x_parse_simulation.
+# Simulates an apt-get command, and prints the result like c3x_parse_simulation. apt only chooses a downgrade for a pin with
+# a priority of 1000 or more.
 c3x_simulate_apt() {
-  c3x_try c3x_read_only apt-get -s -q -y "$@" || return
+  c3x_try c3x_read_only apt-get -s -q -y --allow-downgrades "$@" || return
   printf '%s\n' "$c3x_out" | c3x_parse_simulation
 }
 
@@ -82,7 +83,7 @@ c3x_list_kept_back() {
 
 # c3x_simulate_versions NAME=VERSION...
 # Simulates the command with exact versions that the apply runs.
-c3x_simulate_versions() { c3x_simulate_apt --allow-downgrades install -- "$@"; }
+c3x_simulate_versions() { c3x_simulate_apt install -- "$@"; }
 
 # c3x_simulate_upgrade all|security
 # Prints the changes of an upgrade, and the packages that cannot be upgraded. Phased updates are left to apt, but a phased

@@ -78,6 +78,8 @@ export interface PackageChange {
   readonly path?: string | undefined;
   /** Whether the file replaces an installed package of the same version. */
   readonly reinstalls?: boolean;
+  /** Whether a plan chose the versions. The list is then complete, and unlike explicit versions, they cannot override a pin. */
+  readonly isUpgrade?: boolean;
   readonly preferences?: InstallPreferences | undefined;
 }
 

@@ -88,7 +88,8 @@ function selectTransaction(
     manager.upgrades.transaction?.(
       listNames("upgrade"),
       listNames("install").filter((name) => requested.includes(name)),
-    ) ?? manager.transaction({ verb: "install", packages, overridesHold: false, preferences })
+    ) ??
+    manager.transaction({ verb: "install", packages, overridesHold: false, isUpgrade: true, preferences })
   );
 }
 

@@ -21,21 +21,26 @@ import type { UpgradeFacts } from "./upgrade-query.ts";
  * Plans `package_changes` and `pending_changes`, and returns whether packages may change.
  *
  * @param isRetargeted whether the step is new or covers other packages than at the refresh. The changes are then left
- *   unknown for the `predict` hook.
+ *   unknown for the `predict` hook, as they are for an unfinished or invalidated step.
  */
 export function planUpgrade(
-  diff: Pick<SettingsDiff<UpgradeSettings>, "prior" | "config" | "setNew" | "setNewComputed" | "warn">,
+  diff: Pick<
+    SettingsDiff<UpgradeSettings>,
+    "prior" | "isUnfinished" | "config" | "setNew" | "setNewComputed" | "warn"
+  >,
   isRetargeted: boolean,
 ): boolean {
   const pending = diff.prior("pending_changes") ?? [];
-  if (!isRetargeted && pending.length === 0) return false;
-  if (!isRetargeted && diff.config(at("drift", "mode")) === "warn") {
+  const onlyWarns = diff.config(at("drift", "mode")) === "warn";
+  const isOpen = isRetargeted || (diff.isUnfinished && !onlyWarns);
+  if (!isOpen && pending.length === 0) return false;
+  if (!isOpen && onlyWarns) {
     const detail = `Conn3x does not make these changes because the drift mode is "warn": ${excerpt(pending.join(", "))}. To install them, remove mode = "warn".`;
     diff.warn(at("drift", "mode"), "package-upgrades-available", "Package upgrades are available", detail);
     return false;
   }
   diff.setNew("pending_changes", []);
-  if (isRetargeted || pending.includes(recheckEntry)) diff.setNewComputed("package_changes");
+  if (isOpen || pending.includes(recheckEntry)) diff.setNewComputed("package_changes");
   else diff.setNew("package_changes", pending);
   return true;
 }
