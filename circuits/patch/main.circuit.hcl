@@ -1,9 +1,10 @@
 circuit "patch" {
   step "upgrade" {
     package_upgrade {
-      security_only = var.security_only
-      exclude       = var.exclude
-      allow_removal = var.allow_removal
+      security_only   = var.security_only
+      exclude         = var.exclude
+      allow_removal   = var.allow_removal
+      report_outdated = true
       # Package lists that are an hour old, as the default allows, may lack the fix that prompted this run.
       cache_valid_time = 300
     }
@@ -16,6 +17,29 @@ circuit "patch" {
       only_if_required = var.reboot == "if_required"
       timeout          = var.timeout
       triggers         = { upgrade = step.upgrade.revision }
+    }
+  }
+
+  step "needrestart" {
+    when = var.restart == "outdated" && host.facts.package_manager == "apt"
+    package {
+      name               = "needrestart"
+      install_recommends = false
+    }
+  }
+
+  # After a reboot, no service is outdated. A command that is skipped does not begin the caller's maintenance.
+  step "restart" {
+    description = "restarts the services that run old code"
+
+    when = var.restart == "outdated" && host.facts.package_manager == "apt"
+    command {
+      run            = "eval \"$FUNCTIONS\"; restart_outdated"
+      only_if        = "eval \"$FUNCTIONS\"; has_outdated"
+      environment    = { FUNCTIONS = local.restart_functions, EXCLUDE = join(" ", var.restart_exclude) }
+      stderr_warning = "Outdated services were restarted"
+      timeout        = var.timeout
+      triggers       = { upgrade = step.upgrade.revision }
     }
   }
 

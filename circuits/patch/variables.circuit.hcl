@@ -29,6 +29,30 @@ variable "reboot" {
   }
 }
 
+variable "restart" {
+  description = "Which services to restart: \"never\" only reports those that run old code, and \"outdated\" installs needrestart and restarts them. Hosts without apt only report."
+  type        = string
+  default     = "never"
+  nullable    = false
+
+  validation {
+    condition     = contains(["never", "outdated"], var.restart)
+    error_message = "The value of restart must be \"never\" or \"outdated\"."
+  }
+}
+
+variable "restart_exclude" {
+  description = "The services that are not restarted, in addition to those that needrestart excludes. The wildcards * and ? are supported, as in \"postgresql*\"."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for name in var.restart_exclude : can(regex("^[\\w:.@*?-]+$", name))])
+    error_message = "Each entry in restart_exclude must be the name of a service, which may contain the wildcards * and ?."
+  }
+}
+
 variable "services" {
   description = "The systemd units that must be active afterwards, such as [\"nginx\"]."
   type        = set(string)
@@ -55,7 +79,7 @@ variable "health_url_from" {
 }
 
 variable "timeout" {
-  description = "The number of seconds to wait for the reboot, and then for each check."
+  description = "The number of seconds to wait for the reboot, for the restarts, and then for each check."
   type        = number
   default     = 600
   nullable    = false

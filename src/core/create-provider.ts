@@ -13,6 +13,7 @@ import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resou
 import { LazyMap } from "../values/lazy-map.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
 import { isNull } from "../values/value.ts";
+import { runFinalChecks } from "./apply/final-checks.ts";
 import { prefetchContent } from "./apply/prefetch-content.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
@@ -131,6 +132,7 @@ export function createProvider({
     guardedPaths: new Map(),
     writes,
     restarts: createRestartTracker(writes.changeCount),
+    finalChecks: new Map(),
     restores: new RestoreRecords(),
     stopping: stopping.signal,
     configured: { now: readProviderSettings(undefined, {}) },
@@ -297,6 +299,7 @@ export function createProvider({
       const diagnostics = handler ? await restoreUnfinished(context, handler, change) : [];
       return finish({ state: request.prior, private: request.plannedPrivate, diagnostics }).diagnostics;
     },
+    runFinalChecks: async () => secrets.hide(await runFinalChecks(context), []),
     hasDeferredStart: (type, planned) => hasDeferredStart(context, getKind(type), planned),
     async prefetch(request, followsChanges) {
       const { prepared, finish } = prepareApply(request);

@@ -10,6 +10,7 @@ import type { Kind } from "../resources/framework/kind.ts";
 import type { GuardedPaths } from "../resources/index.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
+import type { PendingFinalCheck } from "./apply/final-checks.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
 import type { HostWriteGate } from "./change/write-gate.ts";
 import type { KeyedMutex } from "./concurrency.ts";
@@ -46,6 +47,8 @@ export interface ProviderContext {
   readonly guardedPaths: Map<string, Map<ReadOnlySession, Promise<GuardedPaths>>>;
   readonly writes: HostWriteGate;
   readonly restarts: RestartTracker;
+  /** The checks that steps have requested for the end of the apply, by host and script. */
+  readonly finalChecks: Map<string, PendingFinalCheck>;
   readonly restores: RestoreRecords;
   /** The hasher for write-only values, which are never stored in plain text. */
   readonly hashes: SecretHasher;

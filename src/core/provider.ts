@@ -483,6 +483,8 @@ export interface Provider {
    * @returns warnings that describe the outcome
    */
   restoreFiles?(request: ApplyRequest, change: UnfinishedChange): Promise<readonly Diagnostic[]>;
+  /** Runs the checks that the applied steps have requested for the end of the apply, and returns their warnings. */
+  runFinalChecks?(): Promise<readonly Diagnostic[]>;
   /** Checks whether a step has left the start of a handler's service to the handlers, which must then run (rule C25). */
   hasDeferredStart?(type: string, planned: Value): boolean;
   /** Methods for applying several consecutive steps together. If omitted, each step is applied separately. */

@@ -52,8 +52,10 @@ run "installs_security_updates_and_checks_the_services" {
 
 run "rejects_invalid_values" {
   variables {
-    reboot   = "sometimes"
-    services = ["nginx'; reboot; '"]
+    restart         = "all"
+    restart_exclude = ["a b"]
+    reboot          = "sometimes"
+    services        = ["nginx'; reboot; '"]
   }
-  expect_failures = [var.reboot, var.services]
+  expect_failures = [var.reboot, var.services, var.restart, var.restart_exclude]
 }

@@ -557,6 +557,8 @@ export const diagnosticCodes: readonly string[] = [
   "out-requires-html-format",
   "outcome-unknown",
   "outdated-checkout",
+  "outdated-services",
+  "outdated-services-unknown",
   "outdated-state",
   "output-directory-failed",
   "output-file-collision",

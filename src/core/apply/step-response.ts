@@ -23,6 +23,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { resolveId } from "./apply-response.ts";
 import { type ConvergeResult, writesChangedFile } from "./converge.ts";
 import { asCreate, type DecodedStep } from "./decoded-step.ts";
+import { requestFinalCheck } from "./final-checks.ts";
 import { listExplicitSettings } from "./resource-hook-inputs.ts";
 import type { StartedStep } from "./started-step.ts";
 import { buildPrivateData, recordResult } from "./step-private-data.ts";
@@ -33,6 +34,7 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
   const { context, kind, desired, request } = step;
   const local = step.recreate ? asCreate(step) : step;
   recordServiceStart(local, after);
+  requestFinalCheck(step, after);
   const data = buildPrivateData(step);
   const filled = fillUnknownValues(kind, request.planned, after);
   const priorRevision = local.isCreate ? undefined : getFields(request.prior)!.get("revision")!.data;

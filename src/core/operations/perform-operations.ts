@@ -175,7 +175,7 @@ async function performOne(
       progress.beganCommand = true;
       return withOutputSampling(operation, progress, (onOutput) =>
         runCommand(session, operation, hidesOutput, instance, onOutput),
-      );
+      ).then((response) => reportScriptWarnings(session, operation, progress, response));
     case "role":
       return performRole(session.reader, operation.request, progress);
     case "wait":
@@ -202,13 +202,15 @@ async function performOne(
 /** Reports the standard error of a successful script as a warning, if the operation has `warns` set. */
 function reportScriptWarnings(
   { login }: ReadOnlySession,
-  operation: ScriptOperation,
+  operation: ScriptOperation | CommandOperation,
   { note, hidesOutput = false }: OperationRunState,
   response: CommandResponse,
 ): CommandResponse {
   const errorOutput = response.stderr.toString("utf8").trim();
   if (operation.warns !== undefined && errorOutput !== "") {
-    const reported = formatOutputTail(toShownOutput(hidesOutput, errorOutput));
+    const masked =
+      operation.do === "command" ? operation.shown(errorOutput, response.truncated) : errorOutput;
+    const reported = formatOutputTail(toShownOutput(hidesOutput, masked));
     note?.(
       warningDiagnostic(
         "command-warning",

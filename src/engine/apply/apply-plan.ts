@@ -43,6 +43,7 @@ async function applyChanges(options: ApplyOptions): Promise<ApplyOutcome> {
   storeFinalResults(context);
   const closed = await store.close();
   reportAll({ ...context, events: options.events }, [...closed, ...(await events.finish())]);
+  reportAll({ ...context, events: options.events }, (await provider.runFinalChecks?.()) ?? []);
   return withPendingHandlers(
     withMaintenanceOutcome(
       { ...context.counter.outcome(outputValues(store.state.outputs)), ...findUnrecordedHandlers(context) },

@@ -62,6 +62,7 @@ export type {
   SettingsDiff,
   StepDefinition,
   ValidateRequest,
+  FinalCheck,
 } from "./step-definition.ts";
 export type { ChangeContext } from "../../revision/decide-instance-action.ts";
 export type { ContentChange } from "../../revision/plan-decision.ts";

@@ -168,6 +168,8 @@ export interface CommandOperation {
    * Defaults to the script's text.
    */
   readonly work?: string;
+  /** See {@link ScriptOperation.warns}. */
+  readonly warns?: string | undefined;
   /** The exit statuses that count as success. */
   readonly accept: readonly number[];
   /** Whether only the end of output over 16 MiB is kept. By default, such output fails the operation. */

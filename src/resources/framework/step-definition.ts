@@ -9,6 +9,7 @@
  */
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Script } from "../../host/shell/script.ts";
 import type { Key } from "../../model/key.ts";
 import type { ChangeContext } from "../../revision/decide-instance-action.ts";
 import type { ChangeAction, ContentChange } from "../../revision/plan-decision.ts";
@@ -613,6 +614,15 @@ export interface ApplyResult<S, N extends string = never> {
   readonly changed: boolean;
 }
 
+/** A read-only script that runs on a host at the end of the apply, after all handlers. */
+export interface FinalCheck {
+  readonly script: Script;
+  /** Returns the warnings. It is called once, with the standard output of all checks that share this function. */
+  readonly report: (
+    results: readonly { readonly host: string; readonly output: string }[],
+  ) => readonly Diagnostic[];
+}
+
 /** The hooks that control how the operations of an apply are batched and how their results are interpreted. */
 export interface ExecutionHooks<S, F, A, N extends string = never> {
   readonly batch?: BatchHooks<S, F>;
@@ -634,6 +644,15 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
   ) => readonly Operation[];
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
+  /**
+   * Returns the check that a successful step requests, if any. Only the embedded engine runs it, and not in shards.
+   * @internal
+   */
+  readonly finalCheck?: (request: {
+    readonly settings: Stored<S>;
+    readonly facts: F;
+    readonly changed: boolean;
+  }) => FinalCheck | undefined;
   /** Returns the service that this apply started, if any, so that a handler can skip a redundant restart. */
   readonly started?: (request: {
     readonly settings: Stored<S>;

@@ -5,12 +5,15 @@ import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { followPage } from "../../integration/cli/follow-page.ts";
+import { enableServerPackages } from "../../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import type { LabHost } from "../../support/lab/host.ts";
 import { createLabProject, repositoryRoot } from "./lab-project.ts";
 
 describeLab("the patch procedure", { timeout: 600_000 }, () => {
   const lab = labHosts(3);
+  // The guide installs needrestart, which only this image offers.
+  lab.useProfile("debian-13");
 
   function createProject(variables?: object) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-patch-"));
@@ -45,6 +48,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
       balancer: balancer.address,
     });
     cpSync(join(repositoryRoot, "test/e2e/examples/cluster"), project.directory, { recursive: true });
+    await Promise.all([web1, web2].map((host) => host.must(enableServerPackages)));
     await project.apply();
     const state = project.read("terraform.tfstate");
     const listDrains = async () => {

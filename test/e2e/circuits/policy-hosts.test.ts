@@ -201,7 +201,9 @@ describeLab("the ready-made circuits", { timeout: 900_000 }, () => {
         await host().must("cp -p /usr/sbin/cron /usr/sbin/cron.new; mv /usr/sbin/cron.new /usr/sbin/cron");
         project.configure(`step "tool" {\npackage { name = "tree" }\n}
           step "name" {\nhosts_entry {\nname = "db"\naddresses = ["192.0.2.9"]\n}\n}`);
-        expect(await project.apply()).toContain("Entry will be lost at the next boot");
+        const output = await project.apply();
+        expect(output).toContain("Entry will be lost at the next boot");
+        expect(output).toContain("cron.service on web1");
         expect(await readProcess()).toBe(before);
         await host().must("DEBIAN_FRONTEND=noninteractive apt-get remove -y tree");
         expect(await readProcess()).not.toBe(before);

@@ -297,6 +297,19 @@ describeLab("diagnostic codes of packages", () => {
       settings: 'allow_removal = ["*"]',
       detail: "openssh-server (the SSH server)",
     });
+    /** This image lacks needrestart. test/e2e/circuits/outdated-services.test.ts uses the real program. */
+    const withNeedrestart = (body: string) => ({
+      setUp: `echo '${body}' >/usr/sbin/needrestart; chmod +x /usr/sbin/needrestart`,
+      phase: "apply" as const,
+      cleanUp: "rm /usr/sbin/needrestart; dpkg --purge tree",
+    });
+    const outdated = { ...withNeedrestart("echo NEEDRESTART-SVC: x.service"), detail: "x.service on" };
+    const unchecked = { ...withNeedrestart("exit 1"), detail: "missing or has failed" };
+    const reportOnly = 'exclude = ["*"]; report_outdated = true';
+    triggers("package", "outdated-services", { ...outdated, settings: 'name = "tree"' });
+    triggers("package", "outdated-services-unknown", { ...unchecked, settings: 'name = "tree"' });
+    triggers("package_upgrade", "outdated-services", { ...outdated, settings: reportOnly });
+    triggers("package_upgrade", "outdated-services-unknown", { ...unchecked, settings: reportOnly });
     triggers("package_upgrade", "excluded-package-required", {
       ...withNewVersion("Depends: x-extra"),
       settings: 'exclude = ["x-extra"]',

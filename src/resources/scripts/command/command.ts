@@ -107,7 +107,14 @@ function runUnlessSkipped(
 ): readonly Operation[] {
   const { desired, facts, isSet, prior } = request;
   if (isDone(facts) !== true && canRun(facts))
-    return condition.hasToRun(request) ? [runCommand(configuredCommand(desired, isSet))] : [];
+    return condition.hasToRun(request)
+      ? [
+          {
+            ...runCommand(configuredCommand(desired, isSet)),
+            ...(desired.stderr_warning && { warns: desired.stderr_warning }),
+          },
+        ]
+      : [];
   if (desired.store_sensitive_stdout !== true || typeof prior?.sensitive_stdout === "string") return [];
   // A null secret counts as an omitted setting, and no plan would show that it is missing.
   const cause = facts.created ? "creates" : facts.unless === 0 ? "unless" : "only_if";

@@ -73,6 +73,12 @@ export const commandStepSettings = {
       "A regular expression (RE2 syntax) that determines whether rerunning the command counts as a change. If the standard output does not match, the step's `revision` attribute stays the same and no handlers are notified. With OpenTofu or Terraform as the engine, handlers that appear in the plan run regardless. By default, every run counts as a change, and so does a run that prints more than 16 MiB.",
     check: checkRegexp,
   }),
+  stderr_warning: string({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The title of a warning that shows the end of the standard error if the command succeeds. There is no warning if that output is empty. By default, the output of a successful command is not shown.",
+  }),
   store_sensitive_stdout: bool({
     optional: true,
     description:

@@ -57,6 +57,7 @@ import {
 } from "./required-change.ts";
 import { matchesVersion, type PackageSettings, packageSettings } from "./schema.ts";
 import { findPackageLockout } from "./shared/lockout.ts";
+import { suspendedRestartsCheck } from "./shared/outdated-services.ts";
 import {
   checkSideEffects,
   listInvolvedPackages,
@@ -73,7 +74,7 @@ import { versionSources } from "./upgrade/version-sources.ts";
 export const packageKind = defineStep({
   name: "package",
   description:
-    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. It does not let needrestart restart other services, so notify a handler instead. The apply warns if it writes the new version of such a file as `.dpkg-dist`, `.rpmnew` or `.pacnew`. It does not report the files that ucf or apk keep. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. apt is tested on Debian, and apk on Alpine. dnf, zypper and pacman are tested only as Debian builds them, and yum is not tested with the real program.",
+    "Installs, upgrades or removes one or more packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The package manager runs non-interactively and keeps edited configuration files. It does not let needrestart restart other services, so notify a handler instead. If needrestart is installed, the apply ends with a warning about the services that still run old code. The apply warns if it writes the new version of such a file as `.dpkg-dist`, `.rpmnew` or `.pacnew`. It does not report the files that ucf or apk keep. A plan simulates each change and lists the other packages that it would install, change or remove. Conn3x removes a package only if a step requests its removal or lists it in `allow_removal`. apt is tested on Debian, and apk on Alpine. dnf, zypper and pacman are tested only as Debian builds them, and yum is not tested with the real program.",
   example: `step "tools" {
   for_each = toset(["curl", "git"])
   package {
@@ -180,7 +181,11 @@ export const packageKind = defineStep({
     details: listPlanDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },
-  execution: { batch: packageBatch },
+  execution: {
+    batch: packageBatch,
+    finalCheck: ({ facts, changed }) =>
+      changed && facts.manager.name === "apt" ? suspendedRestartsCheck : undefined,
+  },
 });
 
 /** Returns the claim that Conn3x derives from `version`, for an entry of `versions`. The values of such claims are JSON. */

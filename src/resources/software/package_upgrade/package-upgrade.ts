@@ -26,6 +26,7 @@ import {
   reportReadFailure,
 } from "../../framework/index.ts";
 import { matchesAnyPattern } from "../package/shared/matches-any-pattern.ts";
+import { outdatedServicesCheck, suspendedRestartsCheck } from "../package/shared/outdated-services.ts";
 import { getLockOptions, packageOperation } from "../package/shared/package-operation.ts";
 import { withPackageManager } from "../package/shared/transaction.ts";
 import {
@@ -51,7 +52,7 @@ import { type PackageUpgradeSettings, packageUpgradeSettings } from "./schema.ts
 export const packageUpgradeKind = defineStep({
   name: "package_upgrade",
   description:
-    "Upgrades the installed packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The plan lists every package with its old and new version, including new dependencies and removals. The apply installs exactly those versions, and fails without changing a package if that is no longer possible. Available upgrades count as drift. Held packages and phased updates are left alone, and edited configuration files are kept, with the same warning as in a `package` step. needrestart does not restart any services, so reboot or notify a handler to load new libraries. Removing the step does not change the host. Support for yum is not tested with the real program.",
+    "Upgrades the installed packages with the host's package manager: apt, dnf, yum, zypper, apk or pacman. The plan lists every package with its old and new version, including new dependencies and removals. The apply installs exactly those versions, and fails without changing a package if that is no longer possible. Available upgrades count as drift. Held packages and phased updates are left alone, and edited configuration files are kept, with the same warning as in a `package` step. needrestart does not restart any services, so reboot or notify a handler to load new libraries. If needrestart is installed, the apply ends with a warning about the services that still run old code. Removing the step does not change the host. Support for yum is not tested with the real program.",
   example: `step "upgrade" {
   package_upgrade {
     security_only = true
@@ -113,6 +114,12 @@ step "reboot" {
     choosesFrom: () => versionSources,
   },
   apply: upgradePackages,
+  execution: {
+    finalCheck({ settings, facts, changed }) {
+      if (settings.report_outdated === true) return outdatedServicesCheck;
+      return changed && facts.manager.name === "apt" ? suspendedRestartsCheck : undefined;
+    },
+  },
   display: {
     details: listPlanDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
