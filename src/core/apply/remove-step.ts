@@ -35,7 +35,7 @@ import { getKeepReason } from "../objects/object-removal.ts";
 import { applyDiagnostic } from "../operations/partial-failure.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
-import { findClaimingPackage } from "../ownership/claiming-package.ts";
+import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { releaseDirectories, removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
@@ -192,7 +192,10 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
   if (mayBeUnconfirmed(scope, prior, await findDeclaredChange(scope, prior))) await rollBackAbandoned(scope);
   const hasDirectories = listDirectories(data.created).length > 0;
   const decide = async () => {
-    const found = await context.facts.read(session, kind, prior, "act");
+    const [found, owned] = await Promise.all([
+      context.facts.read(session, kind, prior, "act"),
+      releaseClaimedFile(context, session, kind, prior, data),
+    ]);
     const now =
       found.state === "present"
         ? await withRecoveredSecrets(context.hashes, kind, applied, found.facts, data)
@@ -201,7 +204,7 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
       prior: withExplicitSettingsOnly(kind, now, data),
       found,
       removals: getPlannedRemovals(scope, decodePlanned(request.plannedPrivate)),
-      ownership: getRemovalOwnership(scope, { ...request, data, facts: getFacts(found) }),
+      ownership: getRemovalOwnership(scope, { ...request, data: owned, facts: getFacts(found) }),
     });
     return hasDirectories ? removal.map(withStableWorkKey) : removal;
   };

@@ -6,10 +6,12 @@
 import { posix } from "node:path";
 import { script } from "../../host/shell/script.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import { includesKey, pathKey, subtractKeys } from "../../model/key.ts";
 import type { FactQuery } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import type { PrivateData } from "../stored/private-data.ts";
 
 /** Returns a path with its other spelling under a merged /usr, because dpkg records the one that the package uses. */
 const listSpellings = (path: string): readonly string[] => {
@@ -66,18 +68,42 @@ function selectPackage(rows: readonly Row[], path: string): string | undefined {
 
 const claimsReader = { type: "package claims", read: { query: claimsQuery } };
 
+type Context = Pick<ProviderContext, "facts">;
+
+async function readClaim({ facts }: Context, session: ReadOnlySession, path: string) {
+  const found = await facts.read(session, claimsReader, { path }, "plan_removal");
+  return (found.state === "present" && found.facts) || undefined;
+}
+
 /**
  * Returns the package for whose sake a removal keeps the file of a step, or undefined if the file is to be deleted.
  *
  * @throws HostError if the host cannot be queried
  */
 export async function findClaimingPackage(
-  { facts }: Pick<ProviderContext, "facts">,
+  context: Context,
   session: ReadOnlySession,
   kind: StepKind,
   { path, on_remove }: PlainObject,
 ): Promise<string | undefined> {
   if (!kind.removal?.keepsPackagedFile || on_remove === "delete") return undefined;
-  const found = await facts.read(session, claimsReader, { path: path! }, "plan_removal");
-  return (found.state === "present" && found.facts) || undefined;
+  return readClaim(context, session, String(path));
+}
+
+/**
+ * Drops the record that an edit created its file if a package has claimed that file, so that it outlasts its last entry.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function releaseClaimedFile(
+  context: Context,
+  session: ReadOnlySession,
+  kind: StepKind,
+  { path }: PlainObject,
+  data: PrivateData,
+): Promise<PrivateData> {
+  if (!kind.occupies.editedFile || typeof path !== "string") return data;
+  const key = pathKey(path);
+  const isClaimed = includesKey(data.created, key) && (await readClaim(context, session, path));
+  return isClaimed ? { ...data, created: subtractKeys(data.created, [key]) } : data;
 }

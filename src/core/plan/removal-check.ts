@@ -24,7 +24,7 @@ import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
-import { findClaimingPackage } from "../ownership/claiming-package.ts";
+import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
@@ -120,7 +120,10 @@ async function diffRemoval(
   data: PrivateData,
 ): Promise<Pick<PlanCheckResult, "fileDiffs" | "needsNoOperation" | "facts">> {
   if (kind.plan?.editedFiles === undefined) return {};
-  const found = await context.facts.read(session, kind, plainObject(prior), "plan_check");
+  const [found, owned] = await Promise.all([
+    context.facts.read(session, kind, plainObject(prior), "plan_check"),
+    releaseClaimedFile(context, session, kind, plainObject(prior), data),
+  ]);
   if (found.state !== "present") return {};
   const stored = withExplicitSettingsOnly(kind, plainObject(lastApplied(prior, data)), data);
   const applied = await withRecoveredSecrets(context.hashes, kind, stored, found.facts, data);
@@ -132,7 +135,7 @@ async function diffRemoval(
       const operations = buildDeleteOperations(kind, {
         prior: known,
         found,
-        ownership: getStoredOwnership(data),
+        ownership: getStoredOwnership(owned),
       });
       needsNoOperation = operations.length === 0;
       return operations;

@@ -14,7 +14,7 @@ const build = (
   name: string,
 ) => `mkdir -p /tmp/${name}; cd /tmp/${name}; mkdir -p DEBIAN etc lib/systemd/system
 printf 'Package: ${name}\\nVersion: 1\\nArchitecture: all\\nMaintainer: x <x@localhost>\\nDescription: x\\n' >DEBIAN/control
-for f in conf forced diverted; do echo stock >etc/${name}.$f; echo /etc/${name}.$f; done >DEBIAN/conffiles
+for f in conf forced diverted line; do echo stock >etc/${name}.$f; echo /etc/${name}.$f; done >DEBIAN/conffiles
 printf '[Service]\\nExecStart=/bin/sleep 999\\n[Install]\\nWantedBy=multi-user.target\\n' >lib/systemd/system/${name}.service
 cat >DEBIAN/postinst <<'END'
 #!/bin/sh
@@ -47,6 +47,9 @@ describeLab("a package and its configuration", () => {
         file("late.forced", '; on_remove = "delete"'),
         step("ucf", "fragments", 'path = "/etc/late.ucf"; parts = { a = "ours" }'),
         step("unit", "file", 'path = "/usr/lib/systemd/system/late.service"; content = ""'),
+        ...["line", "own"].map((one) =>
+          step(one, "line", `path = "/etc/late.${one}"; line = "ours"; create = true`),
+        ),
         install("late"),
       ].join(""),
     );
@@ -63,6 +66,7 @@ describeLab("a package and its configuration", () => {
     expect(await sh("cd /etc; echo $(grep -l ours early.* late.*)")).toBe(
       "early.conf late.conf late.generated late.ucf",
     );
+    expect(await sh("find /etc/late.* -empty")).toBe("/etc/late.line");
   });
 
   test("installs without starting, and still restarts a running service", async () => {
