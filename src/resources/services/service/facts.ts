@@ -56,15 +56,19 @@ const findRealName = (unit: string, { id }: ServiceFacts): RealNames | undefined
  * A oneshot unit exits after it has run, and systemd may forget that it ran. To avoid a permanent diff, an inactive
  * oneshot unit that has not failed satisfies `running = true`. A static unit satisfies `enabled = true`, as it does for
  * `systemctl is-enabled`. The unit of a user only does so with lingering, without which it does not start at boot.
+ * A service that waits for its automatic restart satisfies neither value of `running`.
  *
  * @param isEnabledSet whether the value of `enabled` is configured, as opposed to read from the host
  */
 export const observeService = (
-  { running, idle, enabled, masked, fileState, user }: ServiceFacts,
+  { running, idle, awaitsRestart, enabled, masked, fileState, user }: ServiceFacts,
   settings: { readonly running: boolean | null; readonly enabled?: boolean | null },
   isEnabledSet = true,
 ) => ({
-  running: running || (idle === true && settings.running === true),
+  running:
+    running ||
+    (idle === true && settings.running === true) ||
+    (awaitsRestart === true && settings.running === false),
   enabled:
     (enabled || (fileState === "static" && settings.enabled === true)) &&
     !(user?.lingers === false && isEnabledSet && settings.enabled === true),

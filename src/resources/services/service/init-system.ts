@@ -32,6 +32,8 @@ export interface ServiceFacts {
   readonly idle?: true;
   /** Whether the service is still starting up. `running` is also true in this state. */
   readonly starting?: true;
+  /** Whether systemd is about to restart the service. `running` is false, but only a stop cancels the restart. */
+  readonly awaitsRestart?: true;
   /** The `Result` property of a unit that has failed, such as `exit-code` or `oom-kill`. See systemd.exec(5). */
   readonly crashResult?: string;
   readonly enabled: boolean;

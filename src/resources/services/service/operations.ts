@@ -182,7 +182,7 @@ function listChanges(
   // Run the start command even if the service is already starting, because the command blocks until the service is
   // ready.
   if (starts || (desired.running === true && facts.starting === true)) add("start", system.start);
-  else if (desired.running === false && differs("running")) {
+  else if (desired.running === false && (facts.running || facts.awaitsRestart)) {
     add("stop", system.stop);
     operations.push(...reportActiveTriggers(desired, facts));
   }

@@ -378,3 +378,43 @@ describe("starting a unit", () => {
     expect(scripts.match(/(?<=systemctl )[a-z-]+(?: --now)?/g)).toEqual(expected);
   });
 });
+
+describe("a service that waits for its automatic restart", () => {
+  const show = "LoadState=loaded\nUnitFileState=disabled\nActiveState=activating\nSubState=auto-restart";
+  const found = parse(Buffer.from(`systemd\nlinks\n\n${show}\nResult=exit-code\n`), ["web"])[0]!;
+  const stop = [{ purpose: "stop the service web" }];
+
+  test.each([true, false])("does not satisfy running = %s", (running) => {
+    const object = want({ running });
+    expect(observeObject(serviceKind, object, getFacts(found)!)).toMatchObject({ running: !running });
+    expect(buildApplyOperations(serviceKind, { object, found })).toMatchObject(
+      running ? [{ purpose: "start the service web" }] : stop,
+    );
+  });
+
+  test("is stopped when its step is removed", () => {
+    expect(buildDeleteOperations(serviceKind, { prior: want({ running: true }), found })).toMatchObject(stop);
+  });
+
+  test("is left alone if running is not set", () => {
+    const object = want({ enabled: false });
+    expect(observeObject(serviceKind, object, getFacts(found)!)).toMatchObject({ running: false });
+    expect(
+      buildApplyOperations(serviceKind, { object, found, prior: { ...object, running: false } }),
+    ).toEqual([]);
+  });
+});
+
+test.each([
+  [null, ["running"]],
+  [false, []],
+])("leaves running to the host in an update only if it is not configured: %s", (running, expected) => {
+  const unknown: string[] = [];
+  const diff = {
+    hasChange: (name: string) => name === "enabled",
+    config: (name: string) => want({ running, enabled: false })[name],
+    setNewComputed: (name: string) => unknown.push(name),
+  };
+  serviceKind.plan!.modify!({ diff } as never);
+  expect(unknown).toEqual(expected);
+});

@@ -93,6 +93,9 @@ export const serviceKind = defineStep({
     modify({ diff }) {
       // Masking removes the links that start a service at boot, and unmasking does not restore them.
       if (diff.hasChange("masked") && diff.config("enabled") === null) diff.setNewComputed("enabled");
+      // Otherwise, the apply would enforce the state that the refresh happened to find, such as that of a restart loop.
+      if ((diff.hasChange("enabled") || diff.hasChange("masked")) && diff.config("running") === null)
+        diff.setNewComputed("running");
     },
     check: ({ planned, facts, context }) => [
       ...(findServiceLockout(planned, facts, context) ?? []),

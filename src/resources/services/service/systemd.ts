@@ -408,7 +408,7 @@ function toServiceFacts(
     running: isRunning(show),
     ...(show.has("Offline") ? { isOffline: true as const } : {}),
     ...(isIdle(show) ? { idle: true as const } : {}),
-    ...(isStarting(show) ? { starting: true as const } : {}),
+    ...readActivation(show),
     ...(hasCrashed(show) ? { crashResult: excerpt(show.get("Result") ?? "unknown") } : {}),
     enabled: generated ? linked.started.has(name) : fileState === "enabled",
     // A runtime mask does not count as masked, because it disappears at the next boot.
@@ -476,6 +476,11 @@ const isIdle = (show: UnitProperties): boolean =>
 /** A unit that waits for its automatic restart has left the failed state, but keeps the result. */
 const hasCrashed = (show: UnitProperties): boolean =>
   /^(?:failed|auto-restart)$/.test(show.get("SubState") ?? "") && show.get("Result") !== "success";
+
+function readActivation(show: UnitProperties): Pick<ServiceFacts, "starting" | "awaitsRestart"> {
+  if (show.get("ActiveState") !== "activating") return {};
+  return isStarting(show) ? { starting: true } : { awaitsRestart: true };
+}
 
 const isStarting = (show: UnitProperties): boolean =>
   show.get("ActiveState") === "activating" && show.get("SubState") !== "auto-restart";
