@@ -93,7 +93,7 @@ variable "peers" {
 
   validation {
     condition     = alltrue([for peer in var.peers : can(cidrhost(peer.address, 0)) || can(cidrhost("${peer.address}/32", 0))])
-    error_message = "The address of each peer must be a single address, such as 10.8.0.9. The module does not route other networks."
+    error_message = "The address of each peer must be a single address, such as 10.8.0.9/32. The module does not route other networks."
   }
 }
 
