@@ -1,5 +1,5 @@
 locals {
-  # Shell functions for the services that needrestart would restart. $EXCLUDE holds the user's patterns, separated by spaces.
+  # Shell functions for the services that needrestart would restart.
   restart_functions = <<-SH
     # Prints the name and the restart hook, if there is one, of each service.
     # The batch mode also lists the services that needrestart excludes, so this reads the first section of the ordinary
@@ -12,7 +12,7 @@ locals {
         listing && /^ systemctl restart / { print $3 }
         listing && /^ \// { print parts[split($1, parts, "/")], $1 }
       ' | while read -r name hook; do
-        for pattern in $EXCLUDE; do
+        for pattern in ${join(" ", var.restart_exclude)}; do
           case $name in $pattern | $pattern.service) continue 2 ;; esac
         done
         # A stopped service may have left processes behind, and a job that is still starting must not be interrupted.

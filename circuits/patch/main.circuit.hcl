@@ -36,7 +36,7 @@ circuit "patch" {
     command {
       run            = "eval \"$FUNCTIONS\"; restart_outdated"
       only_if        = "eval \"$FUNCTIONS\"; has_outdated"
-      environment    = { FUNCTIONS = local.restart_functions, EXCLUDE = join(" ", var.restart_exclude) }
+      environment    = { FUNCTIONS = local.restart_functions }
       stderr_warning = "Outdated services were restarted"
       timeout        = var.timeout
       triggers       = { upgrade = step.upgrade.revision }

@@ -51,6 +51,7 @@ describeLab("outdated services", { timeout: 300_000 }, () => {
     const restart = 'restart = "outdated"\nrestart_exclude = ["kep?"]';
     const restarted = await patch(restart);
     expect(restarted).toMatch(/services were restarted.*first\.service second\.service/s);
+    expect(restarted).not.toContain("variable is not expanded");
     expect(await host.must(listOutdated)).toBe("kept openvpn-lab\n");
     expect(listReported(restarted)).toEqual(["kept", "openvpn-lab"]);
     expect((await host.exec("systemctl is-active stopped")).status).toBe(3);
