@@ -7,10 +7,10 @@ import type { LoginSettingsProblem } from "../host/login/index.ts";
 import { hasUnknownSecret } from "../host/login/index.ts";
 import { HostError, type ReadOnlySession, type SessionPool } from "../host/ssh/index.ts";
 import type { Kind } from "../resources/framework/kind.ts";
+import type { FinalCheck } from "../resources/framework/step-definition.ts";
 import type { GuardedPaths } from "../resources/index.ts";
 import { at } from "../values/path.ts";
 import type { Value } from "../values/value.ts";
-import type { PendingFinalCheck } from "./apply/final-checks.ts";
 import type { CachedResults } from "./caching/cached-results.ts";
 import type { HostWriteGate } from "./change/write-gate.ts";
 import type { KeyedMutex } from "./concurrency.ts";
@@ -27,6 +27,15 @@ import type { LocalTreeScans } from "./read/scan-local-directory.ts";
 import type { RestoreRecords } from "./restore/restore-records.ts";
 import type { ObjectPeer } from "./stored/object-peer.ts";
 import type { SecretHasher } from "./stored/secret-hash.ts";
+
+/** A check for the end of the apply that is pending on one host. */
+interface PendingFinalCheck {
+  readonly check: FinalCheck;
+  readonly session: ReadOnlySession;
+  /** The name of the host in messages. */
+  readonly host: string;
+  readonly address: string | undefined;
+}
 
 /** The state that all calls to one provider share. */
 export interface ProviderContext {

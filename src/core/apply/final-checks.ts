@@ -2,23 +2,13 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import { HostError } from "../../host/ssh/index.ts";
 import { withDefaults } from "../../resources/framework/hook-requests.ts";
-import type { FinalCheck } from "../../resources/framework/step-definition.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { queryHost } from "../hosts/query-host.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { ConvergeResult } from "./converge.ts";
 import type { DecodedStep } from "./decoded-step.ts";
-
-/** A check that is pending on one host. */
-export interface PendingFinalCheck {
-  readonly check: FinalCheck;
-  readonly session: ReadOnlySession;
-  /** The name of the host in messages. */
-  readonly host: string;
-  readonly address: string | undefined;
-}
 
 /** The time limit of one check, in seconds. */
 const timeout = 120;
