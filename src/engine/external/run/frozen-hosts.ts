@@ -48,7 +48,7 @@ export function watchFreezes(
     return warning && { ...(isIndivisible ? appendDetail(warning, note) : warning), severity: "error" };
   };
   if (isIndivisible) return undefined;
-  const state = describeRemovedSteps(changes, loaded);
+  const state = describeState(changes);
   return async (stage) => {
     const own = new Set(stage.map(getResourceAddress));
     const earlier = new Set([...own].flatMap((one) => loaded.resources.get(one)?.allPredecessors ?? []));
@@ -69,23 +69,11 @@ export function watchFreezes(
   };
 }
 
-/**
- * Returns the resources that exist only in the state. The plan lacks their dependencies, so each is taken to depend on its
- * whole circuit. It is then not deleted while the circuit's drain or handlers have to wait.
- */
-function describeRemovedSteps(
-  changes: readonly PlannedChange[],
-  { resources }: LoadedConfiguration,
-): StateResourcesByAddress {
-  const circuits = new Map(changes.map((change) => [getResourceAddress(change), change.circuit]));
-  const configured = groupBy(
-    [...circuits.keys()].filter((one) => resources.has(one)),
-    (one) => circuits.get(one),
-  );
-  const removed = [...circuits].flatMap(([resource, circuit]) => {
-    if (resources.has(resource) || circuit === undefined) return [];
-    const instances = new Map([[undefined, { dependencies: configured.get(circuit) ?? [] }]]);
-    return [[resource, { instances }] as const];
+/** Returns the stored dependencies, without which the selection would not know the steps that were removed. */
+function describeState(changes: readonly PlannedChange[]): StateResourcesByAddress {
+  const resources = [...groupBy(changes, getResourceAddress)].map(([resource, own]) => {
+    const instances = new Map(own.flatMap(({ key, prior }) => (prior ? [[key, prior] as const] : [])));
+    return [resource, { instances }] as const;
   });
-  return { resources: new Map(removed) };
+  return { resources: new Map(resources) };
 }
