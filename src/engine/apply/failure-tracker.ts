@@ -38,6 +38,8 @@ export class FailureTracker {
   readonly #failedHosts = new Map<string, Set<string>>();
   /** The failed hosts and the hosts whose `after` actions were skipped, keyed like {@link #failedHosts}. */
   readonly #unfinishedHosts = new Map<string, Set<string>>();
+  /** The reason for the last skipped `after` action of each `circuit` block. */
+  readonly #skipReasons = new Map<string | undefined, string>();
   readonly #closed = new Set<string>();
   /** The addresses of the instances that a freeze has left out. */
   readonly #frozen = new Set<string>();
@@ -150,11 +152,11 @@ export class FailureTracker {
     const failed = failedInPlan + this.countFailedHosts(circuit);
     if (failed <= maxFailures) return true;
     const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
-    this.replay({
-      kind: "stop",
-      circuit,
-      because: `the rollout stopped before batch ${batch + 1} because ${hosts} failed`,
-    });
+    // If none of its own hosts has failed, the rollout waits for a frozen or failed host elsewhere.
+    const awaited =
+      failedInPlan > 0 || this.#failedHosts.has(circuit) ? undefined : this.#skipReasons.get(circuit);
+    const because = awaited ?? `the rollout stopped before batch ${batch + 1} because ${hosts} failed`;
+    this.replay({ kind: "stop", circuit, because });
     return false;
   }
 
@@ -189,6 +191,7 @@ export class FailureTracker {
     }
     if (kind !== "skip") addHost(this.#failedHosts, instance.subject);
     if (kind !== "skip" || instance.isAfterAction) addHost(this.#unfinishedHosts, instance.subject);
+    if (instance.isAfterAction) this.#skipReasons.set(instance.subject.circuit, entry.because);
     const host = hostKey(instance);
     if (host !== undefined && !this.#hosts.has(host)) this.#hosts.set(host, entry);
     if (host !== undefined && kind === "blocked_host") this.#closed.add(host);
