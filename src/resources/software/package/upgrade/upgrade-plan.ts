@@ -31,6 +31,7 @@ export function planUpgrade(
   isRetargeted: boolean,
 ): boolean {
   const pending = diff.prior("pending_changes") ?? [];
+  // This goes beyond a hold (rule D1), which would install all available upgrades with any edit or unfinished work.
   const onlyWarns = diff.config(at("drift", "mode")) === "warn";
   const isOpen = isRetargeted || (diff.isUnfinished && !onlyWarns);
   if (!isOpen && pending.length === 0) return false;
