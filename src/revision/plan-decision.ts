@@ -261,7 +261,7 @@ export function getDriftType({ reasons, drift }: Decision) {
 const pendingWork: Partial<Record<ChangeReasonKind, { readonly name: string; readonly text: string }>> = {
   pending: { name: "waiting", text: "is waiting for the next apply" },
   last_apply_failed: { name: "unfinished", text: "its last apply did not finish" },
-  maintenance: { name: "in_maintenance", text: "has not run, so the host is still in maintenance" },
+  maintenance: { name: "in_maintenance", text: "has not run, so the maintenance is unfinished" },
 };
 
 /** Returns the pending work of an instance in the plan of a drift check, if any. The instance may also have drifted. */

@@ -254,7 +254,7 @@ export function describeReason(
     case "pending":
       return "it is new or still pending from an earlier apply";
     case "maintenance":
-      return "the host is still in maintenance";
+      return "the maintenance is unfinished";
     case "cannot_update":
       return `${paths.length === 0 ? "it" : pathList(paths)} cannot be changed in place`;
     case "last_apply_failed":

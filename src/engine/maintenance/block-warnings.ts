@@ -17,7 +17,7 @@ export const describeHostsInMaintenance = (
   warnPerBlock(
     hosts,
     "host-in-maintenance",
-    "Hosts are in maintenance",
+    "Maintenance is unfinished",
     (block, names) =>
       `The "after" actions of ${block} have not succeeded on ${names}, so any host that was drained may still be out of service. ${advice}`,
   );

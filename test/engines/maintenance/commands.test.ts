@@ -121,7 +121,7 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     await run(1, "apply", "-auto-approve", "-replace=shop/balancer");
     rmSync(inRoot("fail-ready"));
     expect(takeLog()).toEqual(web1("mute", "drain", "healthy", "ready"));
-    expect(await run(0, "apply", "-auto-approve")).toContain("the host is still in maintenance");
+    expect(await run(0, "apply", "-auto-approve")).toContain("the maintenance is unfinished");
     expect(takeLog()).toEqual(web1("ready"));
     // The first destination is not configured, and the second one is also the name of a step.
     await run(0, "state", "mv", "shop/balancer", "shop/proxy");
@@ -150,7 +150,7 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
     await apply(shop({ maintenance: null }));
     const { output } = await apply(shop({ release: 2 }));
     expect(output).toContain(warning);
-    expect(output).not.toContain("in maintenance");
+    expect(output).not.toMatch(/in maintenance|maintenance is unfinished/i);
     expect((await apply(shop({ release: 3 }))).output).not.toContain(warning);
   });
 });

@@ -33,10 +33,11 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
         );
         expect(failed.output.includes("out of service")).toBe(hasBegun);
         await configure(shop());
-        expect(await run(2, "plan", "-detailed-exitcode")).toContain(
-          "because the host is still in maintenance",
-        );
-        expect(await run(2, "drift")).toContain("the host is still in maintenance");
+        const plan = await run(2, "plan", "-detailed-exitcode");
+        expect(plan).toContain("because the maintenance is unfinished");
+        // The state does not show whether the drain was refused.
+        expect(plan).not.toContain("in maintenance");
+        expect(await run(2, "drift")).toContain("the maintenance is unfinished");
       }
       expect(await logOf(shop())).toEqual(web1(...old));
       await run(0, "plan", "-detailed-exitcode");
