@@ -4,7 +4,7 @@ import type { PlannedChange } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { readPart, UnreadableRecordError } from "./find-runs.ts";
 import { type HistoryStore, listRecordKeys } from "./history-store.ts";
-import type { RunSummary } from "./run-record.ts";
+import { isComparedWithCheckout, type RunSummary } from "./run-record.ts";
 import { withTimeout } from "./run-recording.ts";
 
 const maxApplies = 200;
@@ -41,7 +41,7 @@ export async function findLatestRuns(
   let applies = 0;
   const read = async (key: string) => {
     const run = await readPart(store, key, "summary");
-    if (run.operation !== "apply" && run.operation !== "destroy") return [];
+    if (!isComparedWithCheckout(run)) return [];
     applies++;
     if (!(await readPart(store, key, "index")).steps.some((step) => pending.has(step))) return [];
     return [{ run, groups: await readPart(store, key, "changes") }];

@@ -79,6 +79,10 @@ const summarySchema = v.object({
   errors: strings,
 });
 
+/** Checks whether later plans compare their checkout with a run. Only such a run has `trees` and `authorship`. */
+export const isComparedWithCheckout = ({ operation }: Pick<RunSummary, "operation">): boolean =>
+  operation === "apply" || operation === "destroy";
+
 /** A reason of the plan, with the names of settings instead of paths, and step paths instead of addresses. */
 export type RecordedReason = Omit<Reason, "paths"> & { readonly settings?: readonly string[] };
 const reasonSchema: v.GenericSchema<RecordedReason> = v.object({

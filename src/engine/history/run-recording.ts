@@ -19,7 +19,14 @@ import { readGitStatus } from "./git-status.ts";
 import { formatRecordKey, type HistoryStore, listRecordKeys, type RecordPart } from "./history-store.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
 import { describeStoreError, formatPart, parsePart } from "./record-format.ts";
-import type { ChangeGroup, CheckCoverage, RecordedChange, RunStatus, RunSummary } from "./run-record.ts";
+import {
+  type ChangeGroup,
+  type CheckCoverage,
+  isComparedWithCheckout,
+  type RecordedChange,
+  type RunStatus,
+  type RunSummary,
+} from "./run-record.ts";
 
 /** The description of a run that is about to start. */
 export interface RunDescription
@@ -158,17 +165,20 @@ async function describeRun(run: RunDescription, started: Date) {
   const { id, operation, approval, engine, project } = run;
   const user = getLocalUser().name;
   const approver = process.env.CONN3X_APPROVER || (approval === "prompt" ? user : undefined);
-  const git = await readGitStatus(project.configuration.directory);
-  const trees = git?.dirty === false ? await readConfigurationTrees(project.configuration) : undefined;
-  const authorship = git?.dirty === false ? await readAuthorship(project.configuration.directory) : undefined;
+  const { configuration } = project;
+  const isCompared = isComparedWithCheckout(run);
+  const [git, trees, authorship] = await Promise.all([
+    readGitStatus(configuration.directory),
+    isCompared && readConfigurationTrees(configuration),
+    isCompared && readAuthorship(configuration.directory),
+  ]);
   return {
     ...{ id, operation, started: started.toISOString(), user, machine: hostname() },
     command: maskSecrets(run.command, project),
     ...{ engine: engine.name, workspace: selectedWorkspace(process.env), version, approval },
     ...(approver !== undefined && { approver }),
     ...(git && { git }),
-    ...(trees && { trees }),
-    ...(authorship && { authorship }),
+    ...(git?.dirty === false && { ...(trees && { trees }), ...(authorship && { authorship }) }),
   };
 }
 
