@@ -28,7 +28,7 @@ import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
-import { frozenHostWarning, withFreezeWarning } from "./hosts/frozen-host.ts";
+import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
 import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
@@ -244,7 +244,10 @@ export function createProvider({
       if (session === undefined) return undefined;
       if (!isFresh || !context.machines.isIdentified(session)) await context.machines.refreshFreeze(session);
       const freeze = context.machines.freezes.get(session);
-      return freeze && secrets.hide([frozenHostWarning(session.login.host, freeze)], [])[0];
+      if (freeze === undefined) return undefined;
+      const mask = secrets.createTextMask([]);
+      const { by = "", until, reason } = freeze;
+      return { host: mask(session.login.host), by: mask(by), until, reason: mask(reason) };
     },
     findSession: ({ type, current, private: data, login }) =>
       findSession(context, login ?? getCurrentLogin(context, type, current, data) ?? getSshBlock(current)),

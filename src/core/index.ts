@@ -35,6 +35,7 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 // Helpers for interpreting provider responses and resource state.
 export { hostChangedError } from "./apply/preflight-check.ts";
 export { failureResponse } from "./apply/apply-response.ts";
+export { describeFreeze, type Freeze } from "../host/shell/freeze-file.ts";
 export { frozenHostWarning } from "./hosts/frozen-host.ts";
 export { failureReason } from "./hosts/host-diagnostics.ts";
 export { getEffectiveUser } from "./hosts/effective-user.ts";

@@ -6,6 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { Freeze } from "../host/shell/freeze-file.ts";
 import type { ReadOnlySession, UploadProgress } from "../host/ssh/index.ts";
 import type { Claim } from "../model/claim.ts";
 import type { Key } from "../model/key.ts";
@@ -424,9 +425,9 @@ export interface Provider {
   /**
    * Reads whether the machine behind an `ssh` block is frozen (rule P8). A machine that cannot be read is not.
    * @param isFresh whether the result of the plan can be used, if the plan has read the machine
-   * @returns the warning that describes the freeze
+   * @returns the freeze with its secrets masked, and the name of the frozen host
    */
-  readFreeze?(login: Value, isFresh: boolean): Promise<Diagnostic | undefined>;
+  readFreeze?(login: Value, isFresh: boolean): Promise<(Freeze & { readonly host: string }) | undefined>;
   /**
    * Registers an instance for which `planResource` is not called, because it comes from a saved plan or is not
    * targeted. This prevents the apply from deleting list items, such as SSH keys, that the instance still declares. No

@@ -53,6 +53,8 @@ export interface Diagnostic {
   readonly host?: string;
   /** The key of the object that a warning of a refresh blames. The warning is dropped if another step manages it. */
   readonly key?: readonly string[];
+  /** The time at which the problem ends by itself, such as the expiry of a freeze, in RFC 3339 format. */
+  readonly until?: string;
   /** The exception that caused an internal error. It is used for the stack trace and never appears in a message. */
   readonly cause?: unknown;
   /**

@@ -85,7 +85,11 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       expect(await read()).toEqual(["fix", "", ""]);
       await run("apply -auto-approve -include-frozen");
       expect(await read()).toEqual(["1", "1", ""]);
-      await run("unfreeze -limit=web1");
+      expect(await run("unfreeze -limit=web1")).toContain("web1 is now unfrozen");
+      expect(await run("unfreeze -limit=web1")).toContain("web1 is already unfrozen");
+      expect(await run("status")).not.toContain("frozen");
+      await run("freeze -limit=web1 -for=1s -reason=brief");
+      await web1.must("sleep 1");
       expect(await run("status")).not.toContain("frozen");
       await web1.must(`echo by hand >${freezeFile}`);
       await run("drift");
@@ -155,7 +159,9 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       await web2.must(`echo >${freezeFile}; printf fix >/srv/motd`);
       expect(await run(`apply -engine=${engine} saved`, name === "tofu" ? 1 : 4)).toContain("frozen");
       expect(await apply(4)).toContain("Warning: Host is frozen");
+      await web2.must(`echo 'until: 2999-01-01T00:00:00Z' >${freezeFile}`);
       expect(await run(`drift -engine=${engine}`, 2)).toContain("Warning: Host is frozen");
+      expect(await run("status -json")).toContain('"until":"2999-01-01T00:00:00Z"');
       await run(`destroy -auto-approve -engine=${engine}`, name === "tofu" ? 1 : 4);
       expect(await web1.must("cat /srv/motd || :")).toBe(name === "tofu" ? "4" : "");
       expect(await web2.must("cat /srv/motd /srv/config")).toBe("fix3");
@@ -212,7 +218,7 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
         await run("apply -auto-approve");
         write(render("2", kept));
         await lb.must(`echo >${freezeFile}`);
-        await run(`apply -auto-approve -engine=${engine}`, 4);
+        expect(await run(`apply -auto-approve -engine=${engine}`, 4)).not.toContain("host failed");
         expect(await read()).toEqual(["1", "1", ""]);
       },
     );

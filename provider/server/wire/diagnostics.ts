@@ -13,7 +13,7 @@ import {
 } from "./tfplugin6.generated.ts";
 
 type SentDiagnosticListener = (
-  sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason" | "key">,
+  sent: Pick<Diagnostic, "code" | "summary" | "detail" | "shortReason" | "key" | "until">,
 ) => void;
 
 const sentListeners = new Set<SentDiagnosticListener>();
@@ -35,7 +35,7 @@ export function onDiagnosticSent(listener: SentDiagnosticListener): () => void {
  */
 export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagnostic[] {
   return diagnostics.map(
-    ({ severity, code, summary, detail, withoutValues, shortReason, attribute, key }) => {
+    ({ severity, code, summary, detail, withoutValues, shortReason, attribute, key, until }) => {
       const sent = create(DiagnosticSchema, {
         severity: severity === "error" ? Severity.ERROR : Severity.WARNING,
         summary: escapeCiCommands(summary),
@@ -46,6 +46,7 @@ export function toWireDiagnostics(diagnostics: readonly Diagnostic[]): WireDiagn
       const unsent = {
         code,
         ...(key && { key }),
+        ...(until && { until }),
         ...(shortReason && { shortReason: escapeCiCommands(shortReason) }),
       };
       for (const listener of sentListeners)

@@ -9,6 +9,7 @@ import type { TargetHost } from "../../engine/index.ts";
 import {
   deleteFreeze,
   describeFreeze,
+  type Freeze,
   formatExpiry,
   freezePath,
   parseFreeze,
@@ -28,31 +29,27 @@ export async function runFreeze(context: CommandContext<AdHocOption | FreezeOpti
   const [reason, duration] = [context.options.value("reason")?.trim(), context.options.value("for")];
   if (!reason)
     return refuse(context, "-reason", 'Describe why the hosts are frozen, as in -reason="INC-42".');
-  return changeFreezes(context, "freeze", async (session, by) => {
+  return changeFreezes(context, "freeze", async (session, current, by) => {
     const until =
       duration === undefined
         ? undefined
         : formatExpiry((await readClock(session)) + parseDuration(duration)!);
     // Someone else may rely on a freeze that lasts longer.
-    const current = parseFreeze(
-      (await session.query(printFreeze, { purpose: `read ${freezePath}` })).stdout.toString(),
-    );
-    if (current && until && (current.until === undefined || current.until > until))
-      return `already ${describeFreeze(current)}`;
+    if (current && until && (current.until === undefined || current.until > until)) return current;
     const freeze = { by, until, reason };
     await mutate(session, writeFreeze(freeze));
-    return describeFreeze(freeze);
+    return freeze;
   });
 }
 
 export const runUnfreeze = (context: CommandContext<AdHocOption>): Promise<ExitCode> =>
-  changeFreezes(context, "unfreeze", (session) => mutate(session, deleteFreeze).then(() => "not frozen"));
+  changeFreezes(context, "unfreeze", (session) => mutate(session, deleteFreeze).then(() => undefined));
 
-/** @param change changes one host on behalf of a user, and returns the host's new condition as a phrase */
+/** @param change changes one host on behalf of a user, and returns the freeze that it then has */
 async function changeFreezes(
   context: CommandContext<AdHocOption>,
   operation: "freeze" | "unfreeze",
-  change: (session: Session, user: string) => Promise<string>,
+  change: (session: Session, current: Freeze | undefined, user: string) => Promise<Freeze | undefined>,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
   if (options.list("limit").length + options.list("circuit").length === 0)
@@ -61,34 +58,40 @@ async function changeFreezes(
       "-limit",
       "Select the hosts with -limit or -circuit. For all hosts, use -limit='*'.",
     );
-  const conditions = new Map<string, string>();
+  const freezes = new Map<string, Freeze | undefined>();
   const { failed, diagnostics } = await withHostRunner(context, async (runner) => {
     const { project, attribution, report } = runner;
     const hosts = [...groupBy(runner.hosts, ({ host }) => host).values()].map(selectLogin);
     const toChange = ({ host }: TargetHost): RecordedChange => ({
-      ...{ step: freezeStep, host, action: operation },
-      result: conditions.has(host) ? "succeeded" : "failed",
-      ...(conditions.has(host) && operation === "freeze" && { error: conditions.get(host)! }),
+      ...{ step: freezeStep, host, action: operation, freeze: freezes.get(host) },
+      result: freezes.has(host) ? "succeeded" : "failed",
     });
     await runner.forEach(hosts, {
       async run({ host }, session) {
         session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: operation }));
-        conditions.set(host, await change(session, attribution.user));
-        if (!options.flag("json")) terminal.out(`${sanitizeLine(`${host} is ${conditions.get(host)}`)}\n`);
+        const { stdout } = await session.query(printFreeze, { purpose: `read ${freezePath}` });
+        const before = parseFreeze(stdout.toString());
+        const after = await change(session, before, attribution.user);
+        freezes.set(host, after);
+        const line = `${host} is ${after === before ? "already" : "now"} ${describeCondition(after)}`;
+        if (!options.flag("json")) terminal.out(`${sanitizeLine(line)}\n`);
       },
       finished: () => undefined,
     });
     // The hosts come first, so that an unavailable backend cannot delay a freeze.
     const run = describeRun(context, project, { id: attribution.id, operation, approval: "none" as const });
     const recording = await startRecording(run, () => hosts.map(toChange));
-    report(await recording.finish(conditions.size === hosts.length ? "succeeded" : "failed"));
+    report(await recording.finish(freezes.size === hosts.length ? "succeeded" : "failed"));
   });
+  const conditions = [...freezes].map(([host, freeze]) => [host, describeCondition(freeze)]);
   if (options.flag("json"))
     terminal.json(
       `${JSON.stringify({ hosts: Object.fromEntries(conditions), diagnostics: diagnostics.map(diagnosticJson) })}\n`,
     );
   return failed ? 1 : 0;
 }
+
+const describeCondition = (freeze?: Freeze): string => (freeze ? describeFreeze(freeze) : "unfrozen");
 
 /** Prefers a login that acts as root. An unreachable host is an error even with `on_unreachable = "skip"`. */
 function selectLogin(targets: readonly TargetHost[]): TargetHost {

@@ -11,7 +11,7 @@ export const runListJson = (runs: readonly RunSummary[], hasMore: boolean): stri
 /** Renders a run with one entry for each change on each host. `changes` is null if they cannot be read. */
 export function runJson({ summary, changes }: RunRecord): string {
   const entries = changes?.flatMap((group) => {
-    const { step, hosts, type, action, reasons = [], result, error, movedFrom } = group;
+    const { step, hosts, type, action, reasons = [], result, error, freeze, movedFrom } = group;
     const reason = describeReasons(group);
     const explanation = {
       reason,
@@ -26,6 +26,7 @@ export function runJson({ summary, changes }: RunRecord): string {
       ...explanation,
       result,
       error,
+      freeze,
     }));
   });
   return JSON.stringify({ format_version: formatVersion, ...summary, changes: entries ?? null });

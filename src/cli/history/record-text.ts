@@ -3,6 +3,7 @@
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { displayWidth, sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import type { ChangeGroup, RunRecord, RunSummary } from "../../engine/history/index.ts";
+import { describeFreeze } from "../../host/shell/freeze-file.ts";
 import { at } from "../../values/path.ts";
 import { describeReason } from "../render/change-description.ts";
 import { formatElapsed } from "../render/progress.ts";
@@ -102,9 +103,11 @@ export function describeReasons({
   ]);
 }
 
-/** Describes the reasons for a change, followed by its error. */
+/** Describes the reasons for a change, followed by its error or freeze. */
 export const explainChange = (group: ChangeGroup): string =>
-  [describeReasons(group), group.error].filter((text) => text).join(". ");
+  [describeReasons(group), group.error, group.freeze && describeFreeze(group.freeze)]
+    .filter((text) => text)
+    .join(". ");
 
 const quoteArgument = (argument: string): string =>
   /^(?:[\w@%+=:,./-]|\(hidden\))+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;

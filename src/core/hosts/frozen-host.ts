@@ -8,13 +8,16 @@ import type { Value } from "../../values/value.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 
-/** Creates the warning about a frozen host. The first line of its detail describes the freeze completely. */
-export const frozenHostWarning = (host: string, freeze: Freeze): Diagnostic =>
-  warningDiagnostic(
+/** Creates the warning about a frozen host. */
+export const frozenHostWarning = (host: string, freeze: Freeze): Diagnostic => ({
+  ...warningDiagnostic(
     "host-frozen",
     "Host is frozen",
     `${host} is ${describeFreeze(freeze).replace(/\.?$/, ".")}\nApplies leave it unchanged. To lift the freeze, run "conn3x unfreeze", or delete ${freezePath} on the host.`,
-  );
+  ),
+  shortReason: `${host} is ${describeFreeze(freeze)}`,
+  ...(freeze.until && { until: freeze.until }),
+});
 
 /**
  * Adds a warning to the response about an instance if its host is known to be frozen. No request is sent.

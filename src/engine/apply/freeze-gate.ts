@@ -3,7 +3,7 @@
  * the target of one of its changes is frozen, unless the apply has already started on it. All engines of Conn3x use it.
  */
 
-import { isDelegated, isLiveReadType, type Provider } from "../../core/index.ts";
+import { describeFreeze, type Freeze, isDelegated, isLiveReadType, type Provider } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import type { ActionChange } from "../../revision/handlers/maintenance-change.ts";
@@ -148,11 +148,11 @@ const usesLogin = ({ decision, before, after }: GatedChange): boolean =>
 
 const needsMachine = (change: GatedChange): boolean => isChange(change) && usesLogin(change);
 
-const exclusionWarning = (host: string, { detail }: Diagnostic): Diagnostic =>
+const exclusionWarning = (host: string, freeze: Freeze & { readonly host: string }): Diagnostic =>
   warningDiagnostic(
     "frozen-host-excluded",
     "Changes were left out because of a freeze",
-    `The changes of ${host} were not applied, because ${detail.split("\n")[0]}\nRun the command again when the freeze has ended, or add -include-frozen.`,
+    `The changes of ${host} were not applied, because ${freeze.host} is ${describeFreeze(freeze).replace(/\.?$/, ".")}\nRun the command again when the freeze has ended, or add -include-frozen.`,
     { host },
   );
 

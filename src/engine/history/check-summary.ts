@@ -26,6 +26,8 @@ export interface Finding {
   /** The path of the step or the address of the resource. It is absent if the problem concerns the whole host. */
   readonly step?: string;
   readonly reason: string;
+  /** The time at which the problem ends by itself, in RFC 3339 format. */
+  readonly until?: string | undefined;
   /** The list is empty for a resource that is not a step. */
   readonly hosts: readonly string[];
 }
@@ -139,11 +141,10 @@ function describeUnmanaged(survey: HostFindings): readonly Finding[] {
 export const freezeStep = "(freeze)";
 
 /** Counts a frozen host as pending, because it accepts no changes until someone acts or the freeze expires. */
-function describeFreeze({ code, host, detail }: Diagnostic, changes: readonly PlannedChange[]): Finding | [] {
+function describeFreeze(warning: Diagnostic, changes: readonly PlannedChange[]): Finding | [] {
+  const { code, host, shortReason: reason = "frozen", until } = warning;
   const change = code === "host-frozen" && changes.find((one) => one.host === host);
-  return change
-    ? { state: "pending", step: freezeStep, reason: detail.split("\n")[0]!, ...locate(change) }
-    : [];
+  return change ? { state: "pending", step: freezeStep, reason, until, ...locate(change) } : [];
 }
 
 function describeUnread(change: PlannedChange, warnings: readonly Diagnostic[]): Finding {
@@ -236,12 +237,13 @@ export function toRecordedCheck(
     ([name, value]) => name !== "limit" && value?.length > 0,
   );
   return {
-    changes: findings.map(({ state, circuit, step, reason, hosts }) => ({
+    changes: findings.map(({ state, circuit, step, reason, until, hosts }) => ({
       step: step ?? (circuit || "-"),
       hosts,
       action: "check",
       result: state,
       error: reason,
+      until,
     })),
     coverage: { hosts: listHosts(circuits), scope: stepFilters.join(" "), ...(isSurvey && { isSurvey }) },
   };

@@ -1,5 +1,6 @@
 /** Derives the state of one host from sequences of runs. */
 import { expect, test } from "vitest";
+import { toRecordedCheck } from "./check-summary.ts";
 import { HostStatusBuilder } from "./host-status-builder.ts";
 import type { ChangeResult, RunSummary } from "./run-record.ts";
 
@@ -51,6 +52,23 @@ test("lists a host whose apply failed before the other hosts without drift", () 
   builder.addCheck(run, { changes: [], coverage: { hosts: ["web1", "web2"], scope: "" } });
   builder.addApply(run, [{ step: "a", result: "failed", action: "update", hosts: ["web2"] }]);
   expect(builder.build().hosts.map(({ name }) => name)).toEqual(["web2", "web1"]);
+});
+
+test.each([
+  ["2020-01-01T00:00:00Z", ["unknown", "ok"]],
+  ["2999-01-01T00:00:00Z", ["pending", "pending"]],
+])("reports the hosts of a freeze until %s as %j", (until, expected) => {
+  const builder = new HostStatusBuilder(undefined);
+  const step = "(freeze)";
+  builder.addFreeze([
+    { step, action: "freeze", result: "succeeded", hosts: ["a"], freeze: { until, reason: "" } },
+  ]);
+  const findings = [{ state: "pending", circuit: "web", step, reason: "", until, hosts: ["b"] }] as const;
+  builder.addCheck(
+    { id: "", started: "" },
+    toRecordedCheck({ circuits: findings, findings, errors: [] }, {}),
+  );
+  expect(builder.build().hosts.map(({ state }) => state)).toEqual(expected);
 });
 
 test("reports a removed host only if the latest apply did not finish it", () => {

@@ -1,4 +1,5 @@
 /** @module Derives the state of each host from the applies and drift checks that have covered it. */
+import { describeFreeze } from "../../core/index.ts";
 import { concernsUnmanagedObjects, freezeStep, type RecordedCheck } from "./check-summary.ts";
 import type { ChangeGroup, ChangeResult, RunSummary } from "./run-record.ts";
 
@@ -16,6 +17,7 @@ interface HostProblem {
   readonly state: HostState;
   readonly step: string;
   readonly reason: string;
+  readonly until?: string | undefined;
 }
 
 export interface HostStatus {
@@ -112,8 +114,9 @@ export class HostStatusBuilder {
       const entry = this.#getEntry(host);
       if (entry.isFreezeKnown || entry.checkedScopes.has("")) continue;
       entry.isFreezeKnown = true;
-      if (change!.action === "freeze" && !entry.findings.some(({ step }) => step === freezeStep))
-        entry.findings.push(toProblem({ ...change!, result: "pending" }));
+      const { freeze, step } = change!;
+      if (freeze && !entry.findings.some((one) => one.step === step))
+        entry.findings.push({ state: "pending", step, reason: describeFreeze(freeze), until: freeze.until });
     }
   }
 
@@ -147,7 +150,8 @@ export class HostStatusBuilder {
     const { compare } = new Intl.Collator("en", { numeric: true });
     const names = new Set([...this.#listNames(), ...(this.#unfinished ?? [])]);
     const hosts = [...names].map((name): HostStatus => {
-      const { lastApply, lastCheck, stateAfterApply, applyProblem, findings } = this.#getEntry(name);
+      const { lastApply, lastCheck, stateAfterApply, applyProblem, ...entry } = this.#getEntry(name);
+      const findings = entry.findings.filter(({ until }) => !until || Date.parse(until) > Date.now());
       const states = [stateAfterApply ?? (lastCheck ? "ok" : "unknown"), ...findings.map((one) => one.state)];
       const problems = [...(applyProblem ? [applyProblem] : []), ...findings].sort(compareUrgency);
       return { name, state: findMostUrgent(states), lastApply, lastCheck, problems };
@@ -183,10 +187,11 @@ const findMostUrgent = (states: readonly HostState[]): HostState =>
   hostStates.find((state) => states.includes(state)) ?? "ok";
 
 /** A stored result can be any string, so only a known state is passed on. */
-const toProblem = ({ result, step, error = "" }: ChangeGroup): HostProblem => ({
+const toProblem = ({ result, step, error = "", until }: ChangeGroup): HostProblem => ({
   state: problemStates.find((state) => state === result) ?? "failed",
   step,
   reason: error,
+  until,
 });
 
 function findApplyProblem(changes: readonly ChangeGroup[]): HostProblem | undefined {

@@ -107,6 +107,12 @@ const changeGroupSchema = v.object({
   result: openEnum<ChangeResult>(),
   /** A one-line description of the failure. */
   error: v.optional(v.string()),
+  /** The time at which the finding of a check ends by itself. */
+  until: v.optional(v.string()),
+  /** The freeze that `conn3x freeze` has left on the hosts. */
+  freeze: v.optional(
+    v.object({ by: v.optional(v.string()), until: v.optional(v.string()), reason: v.string() }),
+  ),
   /** The other end of a move in the state. */
   movedFrom: v.optional(v.string()),
 });

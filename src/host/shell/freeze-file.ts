@@ -8,9 +8,9 @@ export const freezePath = "/var/lib/conn3x-freeze";
 
 /** The content of a freeze file. Parsed strings are short and safe to print. */
 export interface Freeze {
-  readonly by: string | undefined;
+  readonly by?: string | undefined;
   /** The expiry by the host's clock, such as `2027-01-04T17:00:00Z`. */
-  readonly until: string | undefined;
+  readonly until?: string | undefined;
   /** The reason, which is empty if the file has none or cannot be read. */
   readonly reason: string;
 }
