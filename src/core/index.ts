@@ -131,7 +131,7 @@ export {
   isLocalAccount,
   isOpenAssertion,
   isReboot,
-  runsRole,
+  runsAnsible,
   leavesHostUnchanged,
   makesLastingChanges,
 } from "./guards/kind-safeguards.ts";

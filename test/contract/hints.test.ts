@@ -43,7 +43,10 @@ describe("looks up the user or group on the host", () => {
 describe("suggests an absolute path instead of ~", () => {
   const paths = /^(.*_path|path|cwd|home|creates|target|directory|host_source|unix_socket|.*_file)$/;
 
-  test.each(settings.filter(({ name }) => paths.test(name)))("$title", ({ attribute }) => {
+  const isOnHost = ({ name, attribute }: (typeof settings)[number]) =>
+    paths.test(name) && !attribute.localInputs;
+
+  test.each(settings.filter(isOnHost))("$title", ({ attribute }) => {
     const check = attribute.check as (value: Plain, show: typeof showValues) => string | undefined;
     expect(check("~ann/x", showValues)).toContain('such as "/home/ann/x"');
   });

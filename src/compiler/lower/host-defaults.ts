@@ -8,8 +8,10 @@ import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
 /** Returns the settings of a step, together with each omitted one that its kind declares with `fromHost`. */
 export function withHostDefaults(body: HclBody, { kind, nameRange }: StepDeclaration): HclBody {
   const build = buildAt(nameRange);
-  const defaults = Object.entries(kind!.schema.attributes).flatMap(([name, { fromHost }]) =>
-    fromHost === undefined || findAttribute(body, name)
+  const defaults = Object.entries(kind!.schema.attributes).flatMap(([name, { fromHost, fromHostWith }]) =>
+    fromHost === undefined ||
+    findAttribute(body, name) ||
+    (fromHostWith && !findAttribute(body, fromHostWith))
       ? []
       : build.attribute(name, fromHost === "vars" ? buildEvaluatedVars(build) : build.path("host", fromHost)),
   );

@@ -90,7 +90,7 @@ export const leavesHostUnchanged = (type: string): boolean =>
   findSafety(type)?.effect === "waits" || isCheck(type);
 
 /** Checks whether a resource type runs an Ansible role. It can do anything, like a command, although it can also drift. */
-export const runsRole = isTypeOf("ansible");
+export const runsAnsible = isTypeOf("ansible");
 
 /** Checks whether a resource type reboots its host. */
 export const isReboot = isTypeOf("reboot");

@@ -30,7 +30,7 @@ import { InstanceFailure } from "../provider-context.ts";
 import type { HostWriter } from "./host-writer.ts";
 import { concurrentGroups, groupIntoRequests, isConcurrent, isPipelined } from "./operation-groups.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
-import { performRole } from "./perform-role.ts";
+import { performAnsible } from "./perform-ansible.ts";
 import { inlineSmallFiles, openPipeline } from "./pipeline-operations.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
@@ -176,8 +176,8 @@ async function performOne(
       return withOutputSampling(operation, progress, (onOutput) =>
         runCommand(session, operation, hidesOutput, instance, onOutput),
       ).then((response) => reportScriptWarnings(session, operation, progress, response));
-    case "role":
-      return performRole(session.reader, operation.request, progress);
+    case "ansible":
+      return performAnsible(session, operation.request, progress);
     case "wait":
       progress.beganWait = true;
       return waitFor(session.reader, operation, { hidesOutput, ...(stopping && { stopping }) });

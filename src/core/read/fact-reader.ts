@@ -24,12 +24,12 @@ import {
 } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { ReadableResourceType } from "../../resources/framework/kind.ts";
-import type { CommandResponse, Probe, RoleProbe } from "../../resources/framework/operation.ts";
+import type { AnsibleProbe, CommandResponse, Probe } from "../../resources/framework/operation.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { hiddenFileContents, logOptions, queryHost } from "../hosts/query-host.ts";
 import { type CanonicalNameCache, createCanonicalNames, withHostIds } from "./canonical-names.ts";
 import { getEarlierFacts, recordFacts } from "./earlier-facts.ts";
-import { queryRole } from "./query-role.ts";
+import { queryAnsible } from "./query-ansible.ts";
 import type { RecentRefreshes } from "./recent-refreshes.ts";
 
 /** A reader that combines concurrent reads into batched queries. */
@@ -342,15 +342,15 @@ const emptyResponse: CommandResponse = { status: 0, stdout: Buffer.alloc(0), std
 async function runFollowUpQuery<F, S extends Plain>(
   session: ReadOnlySession,
   { type, read }: ReadableResourceType<F, S>,
-  probe: Probe | RoleProbe,
+  probe: Probe | AnsibleProbe,
   found: Extract<ReadResult<F>, { readonly state: "present" }>,
   stopping: AbortSignal | undefined,
 ): Promise<ReadResult<F>> {
   let answer: CommandResponse | undefined;
   try {
     const options = { written: { purpose: `read details of ${type}` }, reads: true };
-    answer = await (probe.type === "role"
-      ? queryRole(session, probe, stopping)
+    answer = await (probe.type === "ansible"
+      ? queryAnsible(session, probe, stopping)
       : queryHost(session, probe, options));
     const facts = read.followUp!.parse({ response: answer, facts: found.facts });
     return { ...found, facts };

@@ -4,21 +4,20 @@
  */
 
 import { isUtf8 } from "node:buffer";
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
+import type { AnsibleSources } from "../../host/shell/ansible-request.ts";
 import { largeFileBytes } from "../../host/shell/large-file-hashes.ts";
 import { checkConfiguredPath } from "../../platform/files/file-access-boundary.ts";
 import { getRegularFileSize, readRegular } from "../../platform/files/read-regular.ts";
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
-import type { LocalFile, LocalFiles } from "../../resources/framework/local-file.ts";
-import type { LocalEntry, LocalTree } from "../../resources/framework/local-tree.ts";
+import { combinedInputs, type LocalFile, type LocalFiles } from "../../resources/framework/local-file.ts";
+import type { LocalEntry } from "../../resources/framework/local-tree.ts";
 import { maxDiffBytes } from "../../resources/framework/plan-display.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
-import { getFields } from "../../values/nested-values.ts";
-import type { AttributeSchema } from "../../values/schema/schema.ts";
-import type { Value } from "../../values/value.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { isUnknown, type Value } from "../../values/value.ts";
 import { hashFile } from "./hash-file.ts";
-import { loadRunner } from "./query-role.ts";
 import { describeSourceError, type LocalTreeScans, scanDirectory } from "./scan-local-directory.ts";
 
 /** The local files of an object that refers to none. */
@@ -35,49 +34,67 @@ export async function inspectLocalFiles(
   onLargeFile?: () => void,
 ): Promise<LocalFiles> {
   const fields = getFields(object)!;
-  const names = [...listFlaggedSettings(kind, "localFile"), ...listFlaggedSettings(kind, "localInputs")];
-  const files = names.flatMap((name) => {
-    const [value, type] = [fields.get(name)?.data, kind.schema.attributes[name]!.localInputs];
-    if (typeof value !== "string" || (type && isSkippedByCondition(fields))) return [];
-    const file = type ? inspectInputs(type, value, scans) : inspectLocalFile(value, onLargeFile);
-    return file.then((found) => [value, found] as const);
+  const files = listFlaggedSettings(kind, "localFile").flatMap((name) => {
+    const value = fields.get(name)?.data;
+    if (typeof value !== "string") return [];
+    return inspectLocalFile(value, onLargeFile).then((found) => [value, found] as const);
   });
+  const inputs = inspectAnsibleInputs(kind, fields, scans);
+  if (inputs !== undefined) files.push(inputs.then((found) => [combinedInputs, found]));
   return files.length === 0 ? noLocalFiles : new Map(await Promise.all(files));
 }
 
-type InputType = NonNullable<AttributeSchema["localInputs"]>;
-
-/** Returns one hash for the files of a role or an inventory. All hosts of a plan share the scan. */
-async function inspectInputs(type: InputType, value: string, scans: LocalTreeScans): Promise<LocalFile> {
-  const key = `${type} ${value}`;
-  if (!scans.has(key)) scans.set(key, scanInputs(type, value));
-  const tree = await scans.get(key)!;
-  if ("problem" in tree) return { state: "unreadable", why: tree.problem };
-  const sha256 = createHash("sha256")
-    .update(JSON.stringify([...tree.entries]))
-    .digest("hex");
-  return { state: "file", size: 0, sha256 };
+/** Returns one hash for the files of a playbook or role, once their paths are known. */
+function inspectAnsibleInputs(
+  kind: Kind,
+  fields: ReadonlyMap<string, Value>,
+  scans: LocalTreeScans,
+): Promise<LocalFile> | undefined {
+  const names = listFlaggedSettings(kind, "localInputs");
+  if (names.length === 0 || isSkippedByCondition(fields)) return undefined;
+  if (names.some((name) => isUnknown(fields.get(name)!))) return undefined;
+  const entries = names.map((name) => [kind.schema.attributes[name]!.localInputs, fields.get(name)!.data]);
+  const key = JSON.stringify(entries);
+  const known = inputScans.get(scans) ?? new Map<string, Promise<InputScan>>();
+  inputScans.set(scans, known);
+  if (!known.has(key)) known.set(key, scanInputs(Object.fromEntries(entries)));
+  // A machine that the apply creates is not in a dynamic inventory yet.
+  const hostSetting = listFlaggedSettings(kind, "fromHost").find(
+    (name) => kind.schema.attributes[name]!.fromHost === "name",
+  );
+  const host = isWhollyKnown(fields.get("ssh")!) ? fields.get(hostSetting!)?.data : undefined;
+  return known.get(key)!.then((scan) => scan(typeof host === "string" ? host : undefined));
 }
 
-/** The files that differ between two installations of the same content. */
-const volatileNames = [".git", "__pycache__", ".galaxy_install_info"];
+type InputScan = (host: string | undefined) => LocalFile;
 
-/** Combines the inputs into one tree. Their positions replace their paths, so that it is the same in every checkout. */
-async function scanInputs(type: InputType, value: string): Promise<LocalTree> {
-  const paths = await (await loadRunner()).inputListers[type](value);
-  if (typeof paths === "string") return { problem: paths };
-  const entries = new Map<string, LocalEntry>();
-  for (const [i, path] of paths.entries()) {
-    const file = await inspectLocalFile(path);
-    if (file.state === "file") {
-      entries.set(`${i}`, { type: "file", sha256: file.sha256, executable: false });
-      continue;
+/** The scans of each plan, which all of its hosts share. */
+const inputScans = new WeakMap<LocalTreeScans, Map<string, Promise<InputScan>>>();
+
+/** Hashes the inputs together. Their positions replace their paths, so that the hash is the same in every checkout. */
+async function scanInputs(sources: AnsibleSources): Promise<InputScan> {
+  const inputs = await (await import("../../host/ansible/list-inputs.ts")).listAnsibleInputs(sources);
+  if (typeof inputs === "string") return () => ({ state: "unreadable", why: inputs });
+  const hashes: string[] = [];
+  for (const group of inputs.groups) {
+    const entries: [string, LocalEntry][] = [];
+    for (const [i, request] of group.entries()) {
+      const file = await inspectLocalFile(request.path);
+      if (file.state === "file")
+        entries.push([`${i}`, { type: "file", sha256: file.sha256, executable: false }]);
+      const tree = file.state === "file" ? { entries: [] } : await scanDirectory(request);
+      if ("problem" in tree) return () => ({ state: "unreadable", why: tree.problem });
+      // Git does not track directories, so those of a project differ between checkouts.
+      for (const [name, entry] of tree.entries)
+        if (entry.type !== "directory" || sources.playbook === null) entries.push([`${i}/${name}`, entry]);
     }
-    const tree = await scanDirectory({ path, exclude: volatileNames });
-    if ("problem" in tree) return tree;
-    for (const [name, entry] of tree.entries) entries.set(`${i}/${name}`, entry);
+    hashes.push(hash("sha256", JSON.stringify(entries)));
   }
-  return { entries };
+  const sha256 = hash("sha256", hashes.join());
+  return (host) => {
+    const why = host && inputs.explainExclusion(host);
+    return why ? { state: "unreadable", why } : { state: "file", size: 0, sha256 };
+  };
 }
 
 async function inspectLocalFile(path: string, onLargeFile?: () => void): Promise<LocalFile> {
@@ -87,7 +104,7 @@ async function inspectLocalFile(path: string, onLargeFile?: () => void): Promise
     if (size >= largeFileBytes) onLargeFile?.();
     if (size > maxDiffBytes) return { state: "file", size, sha256: await hashFile(path) };
     const bytes = await readRegular(path);
-    const sha256 = createHash("sha256").update(bytes).digest("hex");
+    const sha256 = hash("sha256", bytes);
     return { state: "file", size, sha256, ...(isUtf8(bytes) && { text: bytes.toString("utf8") }) };
   } catch (error) {
     return { state: "unreadable", why: describeSourceError(path, error) };

@@ -7,6 +7,12 @@ import { relative } from "node:path";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAge } from "../../diagnostics/format-age.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
+import {
+  findGitRepository,
+  type GitRepository,
+  isObjectId,
+  queryGit,
+} from "../../platform/process/git-repository.ts";
 import { getLocalUser } from "../../platform/process/local-user.ts";
 import { mayStartPrograms } from "../../platform/process/start.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
@@ -17,7 +23,6 @@ import { isStateUpkeep, type Plan, type PlannedChange } from "../plan.ts";
 import { hasRewrittenCommit } from "./commit-authorship.ts";
 import { hasTrees, listSubmodules } from "./configuration-trees.ts";
 import { findLatestRuns, type LatestRun } from "./find-latest-runs.ts";
-import { findGitRepository, type GitRepository, isObjectId, queryGit } from "./git-repository.ts";
 import { type HistoryLocation, openHistory } from "./open-history.ts";
 import type { RunSummary } from "./run-record.ts";
 import { withTimeout } from "./run-recording.ts";

@@ -1,5 +1,5 @@
 /** @module Recognizes a rewritten commit by its author and author date, which a rebase keeps even if the trees change. */
-import { findGitRepository, type GitRepository, queryGit } from "./git-repository.ts";
+import { findGitRepository, type GitRepository, queryGit } from "../../platform/process/git-repository.ts";
 import type { Authorship } from "./run-record.ts";
 
 /** Returns the authorship of `HEAD` in the repository that contains `directory`, or undefined if Git cannot provide it. */

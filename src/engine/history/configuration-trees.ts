@@ -4,7 +4,12 @@ import { join, relative, sep } from "node:path";
 import type { Configuration } from "../../compiler/index.ts";
 import { listReadPaths } from "../../platform/files/file-access-boundary.ts";
 import { isInside } from "../../platform/files/resolve-path.ts";
-import { findGitRepository, type GitRepository, isObjectId, queryGit } from "./git-repository.ts";
+import {
+  findGitRepository,
+  type GitRepository,
+  isObjectId,
+  queryGit,
+} from "../../platform/process/git-repository.ts";
 import type { RecordedTree } from "./run-record.ts";
 
 /**

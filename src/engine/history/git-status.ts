@@ -1,5 +1,5 @@
 /** @module Determines the checked-out commit, and whether the working tree differs from it. */
-import { findGitRepository, queryGit } from "./git-repository.ts";
+import { findGitRepository, queryGit } from "../../platform/process/git-repository.ts";
 import type { RunSummary } from "./run-record.ts";
 
 /**

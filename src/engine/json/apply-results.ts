@@ -74,10 +74,14 @@ export class ApplyEventRecorder {
       ...outcome.notDone.map((address) => [address, "not_done"] as const),
       ...outcome.failed.map(({ address }) => [address, "failed"] as const),
     ]);
+    const partlyDone = new Set(
+      outcome.diagnostics.flatMap(({ code, address }) => (code === "failed-after-change" ? address : [])),
+    );
     return changes.map((change) => {
       const completion = this.#completions.get(change.address);
       const status = unfinished.get(change.address);
       if (status === undefined) return toFinishedResult(change, completion);
+      if (partlyDone.has(change.address)) return { change, status, effect: classifyEffect(change) };
       return { change, status, effect: isHalfReplaced(change, completion) ? "removed" : "none" };
     });
   }

@@ -1,6 +1,6 @@
 /** @module Classifies a planned change by its effect on the host. */
 
-import { declaresAbsence, isCheck, runsRole } from "../../core/index.ts";
+import { declaresAbsence, isCheck, runsAnsible } from "../../core/index.ts";
 import { isLiveRead } from "../../resources/framework/kind.ts";
 import { kinds } from "../../resources/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
@@ -161,5 +161,5 @@ function changesRevision({ before, after }: PlannedChange): boolean {
 function hasReadableObject(type: string): boolean {
   const kind = kinds.get(type);
   if (kind === undefined) return true;
-  return kind.role === "step" && isObservable(kind.schema) && !runsRole(type);
+  return kind.role === "step" && isObservable(kind.schema) && !runsAnsible(type);
 }

@@ -3,8 +3,9 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { writeFile } from "../../platform/files/write.ts";
 import { startProgram } from "../../platform/process/start.ts";
-import type { PlainObject } from "../../values/plain-data.ts";
+import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { quote } from "../shell/script.ts";
 import {
   createPrivateAgentPool,
@@ -13,24 +14,16 @@ import {
   type ReadOnlySession,
 } from "../ssh/index.ts";
 
-/** The settings with which Ansible reaches a host. */
+/** The settings with which Ansible reaches one host. */
 export interface AnsibleConnection {
   /** The connection variables, which may contain the become password. */
-  readonly vars: PlainObject;
-  /** The `become` keywords of the play. Variables would override those of the role's tasks. */
-  readonly keywords: PlainObject;
+  readonly loginVars: PlainObject;
+  /** The variables that are set only if the project defines them, because they also override the keywords of tasks. */
+  readonly replacedVars: PlainObject;
   readonly env: NodeJS.ProcessEnv;
   /** Closes the connection that Ansible has left open. */
   release(): Promise<void>;
 }
-
-/** The variables with which an inventory could change the login. Ansible treats null as unset. */
-const unsetVariables = Object.fromEntries(
-  `ssh_host ssh_port ssh_user ssh_pass ssh_password password ssh_private_key_file private_key_file private_key
-  become become_user become_method become_pass sudo_user sudo_pass su_user su_pass doas_user doas_pass`
-    .split(/\s+/)
-    .map((name) => [`ansible_${name}`, null]),
-);
 
 const agents = createPrivateAgentPool();
 
@@ -44,15 +37,12 @@ export async function prepareConnection(
 ): Promise<AnsibleConnection> {
   // An earlier step may have moved sshd or replaced its key.
   const { login, passphrases } = session.access.describeLogin?.() ?? { login: session.login };
-  const keywords = { become: login.become, become_method: login.becomeMethod };
-  const common = { ...unsetVariables, ansible_become_password: login.becomePassword ?? null };
-  if (login.transport === "local")
-    return {
-      keywords,
-      vars: { ...common, ansible_connection: "local" },
-      env: process.env,
-      release: async () => {},
-    };
+  const { becomePassword } = login;
+  const become = becomePassword === undefined ? {} : setAll(becomePasswordVariables, becomePassword);
+  if (login.transport === "local") {
+    const loginVars = { ...become, ansible_connection: "local" };
+    return { loginVars, replacedVars: {}, env: process.env, release: async () => {} };
+  }
   const { user, port } = await loadEffectiveLogin(login);
   const command = await prepareOpensshCommand(login, directory, { agents, passphrases });
   const socket = join(directory, "s");
@@ -71,22 +61,19 @@ export async function prepareConnection(
   const args = command.args.filter(
     (_, i, all) => ![all[i], all[i - 1]].some((one) => one === "-p" || one === "-l"),
   );
+  const { programs, env } = await confineAskpass(command.env, directory);
   return {
-    keywords,
-    vars: {
-      ...common,
-      ansible_connection: "ssh",
-      ansible_host: login.address,
-      ansible_port: port,
-      ansible_user: user,
-      ansible_ssh_executable: "ssh",
+    loginVars: {
+      ...become,
+      ...programs,
+      ...setAll(["host", "ssh_host"], login.address),
+      ...setAll(["port", "ssh_port"], port),
+      ...setAll(["user", "ssh_user"], user),
       ansible_ssh_args: [...options, ...args].map((word) => quote(word)).join(" "),
-      ansible_ssh_common_args: "",
-      ansible_ssh_extra_args: "",
-      ...{ ansible_scp_executable: "scp", ansible_scp_extra_args: "" },
-      ...{ ansible_sftp_executable: "sftp", ansible_sftp_extra_args: "" },
+      ...setAll(["ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args"], ""),
     },
-    env: { ...command.env, CONN3X_SEVERAL_LOGINS: "1" },
+    replacedVars: { ansible_connection: "ssh" },
+    env,
     async release() {
       command.release();
       const exit = ["-F", "none", "-o", `ControlPath=${socket}`, "-O", "exit", "host"];
@@ -94,6 +81,33 @@ export async function prepareConnection(
         await once(startProgram("ssh", exit, { stdio: "ignore" }), "exit").catch(() => {});
     },
   };
+}
+
+/** Returns an object that gives one value to several variables, whose names lack the prefix `ansible_`. */
+export const setAll = (names: readonly string[], value: Plain): PlainObject =>
+  Object.fromEntries(names.map((name) => [`ansible_${name}`, value]));
+
+const becomePasswordVariables = ["become_password", "become_pass", "sudo_pass", "su_pass", "doas_pass"];
+
+/**
+ * Selects the programs for the host. If the login has a secret, they are wrappers that enable the askpass program,
+ * because the `ssh` processes of other hosts would otherwise use it too.
+ */
+async function confineAskpass(env: NodeJS.ProcessEnv, directory: string) {
+  const names = ["SSH_ASKPASS", "SSH_ASKPASS_REQUIRE", "SHELL"].filter(
+    (name) => env[name] !== process.env[name],
+  );
+  const exports = names.map((name) => `${name}=${quote(env[name]!)}`).join(" ");
+  const programs: Record<string, string> = {};
+  for (const program of ["ssh", "scp", "sftp"]) {
+    const path = names.length === 0 ? program : join(directory, program);
+    programs[`ansible_${program}_executable`] = path;
+    if (path !== program)
+      await writeFile(path, `#!/bin/sh\nCONN3X_SEVERAL_LOGINS=1 ${exports} exec ${program} "$@"\n`, {
+        mode: 0o700,
+      });
+  }
+  return { programs, env: { ...env, ...Object.fromEntries(names.map((name) => [name, process.env[name]])) } };
 }
 
 /** Ansible disables these methods unless it has the password itself. */

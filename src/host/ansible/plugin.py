@@ -1,49 +1,53 @@
 """The plug-ins through which Conn3x talks to ansible-playbook.
 
-Ansible loads this file twice, as a vars plug-in and as the callback for standard output. The variables arrive as JSON on
-standard input, so that they are in no file, argument or environment. The events leave as JSON lines on descriptor 3.
+Ansible loads this file twice, as a vars plug-in and as the callback for standard output. The input arrives as JSON on
+standard input, so that it is in no file, argument or environment. The events leave as JSON lines on descriptor 3.
+
+Each run has two playbooks. The first one only gathers the facts of other hosts. Its start lets the callback define the
+variables before Ansible loads the second one.
 """
 
 import json
 import os
 import sys
 
+from ansible import constants
 from ansible.plugins.callback import CallbackBase
+from ansible.plugins.loader import become_loader, connection_loader, shell_loader
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.release import __version__
 
 DOCUMENTATION = """
 name: conn3x
 short_description: Connects Ansible to Conn3x
-description: Receives the variables of a step, and reports the progress of its role.
+description: Receives the variables of a step, and reports the progress of its playbook.
 """
 
 RUN_DIRECTORY = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
 
-def read_input():
-    data = json.load(sys.stdin)
-    # Since ansible-core 2.19, a string is a template only if it is marked as trusted.
-    if [int(part) for part in __version__.split(".")[:2]] < [2, 19]:
-        from ansible.utils.unsafe_proxy import wrap_var
+def get_input():
+    """Returns the result of `toPluginInput` in run-playbook.ts. It is kept in `sys`, which both copies of this module share."""
+    if not hasattr(sys, "conn3x_input"):
+        data = json.load(sys.stdin)
+        # Since ansible-core 2.19, a string is a template only if it is marked as trusted.
+        if [int(part) for part in __version__.split(".")[:2]] < [2, 19]:
+            from ansible.utils.unsafe_proxy import wrap_var
 
-        data["vars"] = {name: wrap_var(value) for name, value in data["vars"].items()}
-    return data
+            data = wrap_var(data)
+        sys.conn3x_input = data
+    return sys.conn3x_input
 
 
 class VarsModule(BaseVarsPlugin):
-    """Supplies the host's variables next to the playbook, where they take precedence over those of any inventory."""
-
-    data = None
+    """Supplies the host's variables next to a role's playbook, where they take precedence over those of any inventory."""
 
     def get_vars(self, loader, path, entities):
         if os.path.realpath(path) != RUN_DIRECTORY:
             return {}
-        if VarsModule.data is None:
-            VarsModule.data = read_input()
         # A group can have the name of a host.
         names = [one.name for one in entities if hasattr(one, "address")]
-        return dict(VarsModule.data["vars"]) if VarsModule.data["host"] in names else {}
+        return dict(get_input()["hostVars"]) if get_input()["host"] in names else {}
 
 
 def emit(**event):
@@ -54,6 +58,54 @@ def emit(**event):
     except OSError:
         # Conn3x has been killed, so no further task may start.
         os._exit(1)
+
+
+def abort(message):
+    """Ends the run, because Ansible only warns about an exception in a callback."""
+    sys.stderr.write("ERROR! %s\n" % message)
+    sys.exit(1)
+
+
+def restrict_facts(manager, host, is_local):
+    """Keeps the settings of Ansible's own plug-ins and programs independent of facts."""
+    names = ["ansible_rsync_path"]
+    for kind, loader in [("connection", connection_loader), ("become", become_loader), ("shell", shell_loader)]:
+        list(loader.all(class_only=True))
+        for options in constants.config.get_configuration_definitions(kind).values():
+            names += [entry["name"] for option in options.values() for entry in option.get("vars", [])]
+    constants.RESTRICTED_RESULT_KEYS = tuple(constants.RESTRICTED_RESULT_KEYS) + tuple(names)
+    get_vars = manager.get_vars
+
+    def get_task_vars(*args, **named):
+        found = get_vars(*args, **named)
+        connection = found.get("ansible_connection") or getattr(named.get("task"), "connection", None)
+        if not is_local and found.get("inventory_hostname") == host and str(connection).endswith("local"):
+            found["ansible_facts"] = dict(found.get("ansible_facts", {}), discovered_interpreter_python=sys.executable)
+        return found
+
+    manager.get_vars = get_task_vars
+
+
+def set_login(manager, host, data):
+    """Sets the login for one host, above the inventory, the facts and the play's variables."""
+    defined = manager.get_vars(host=host)
+    replaced = {name: value for name, value in data["replacedVars"].items() if name in defined}
+    for name, value in dict(replaced, **data["loginVars"]).items():
+        manager.set_host_variable(host.name, name, value)
+
+
+def describe_project(plays, inventory):
+    """Returns the `AnsibleProject` of run-playbook.ts."""
+    roles = [one for play in plays for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
+    patterns = [["all"] if "{" in str(play.hosts) else play.hosts for play in plays]
+    outputs = ["DEFAULT_LOG_PATH", "CACHE_PLUGIN_CONNECTION", "DEFAULT_VAULT_PASSWORD_FILE"]
+    return {
+        "roles": [one.get_role_path() for one in roles],
+        "inventories": inventory._sources,
+        "privateFiles": [path for path in [getattr(constants, name, None) for name in outputs] if path],
+        "hosts": list(inventory.hosts),
+        "matchedHosts": list({host.name for pattern in patterns for host in inventory.get_hosts(pattern)}),
+    }
 
 
 def name_task(task):
@@ -69,7 +121,7 @@ def unpack(result):
 
 def describe(values):
     failed = [one for one in values.get("results", []) if hasattr(one, "get") and one.get("failed")]
-    parts = [values.get(key) for key in ("censored", "msg", "stderr", "module_stderr")]
+    parts = [values.get(key) for key in ("censored", "msg", "stdout", "stderr", "module_stderr")]
     return "\n".join([str(part).strip() for part in parts if part] + [describe(one) for one in failed])
 
 
@@ -78,9 +130,61 @@ class CallbackModule(CallbackBase):
     CALLBACK_TYPE = "stdout"
     CALLBACK_NAME = "conn3x"
 
+    manager = None
+    # The number of plays that have matched the host. It is None until the second playbook starts.
+    matching_plays = None
+
+    def v2_playbook_on_start(self, playbook):
+        try:
+            if self.manager is None:
+                self.manager = playbook.get_plays()[0].get_variable_manager()
+                self.start_gathering(get_input())
+            else:
+                self.start_playbook(playbook.get_plays(), get_input())
+        except Exception as error:
+            abort("Conn3x failed to prepare the run with ansible-core %s: %r" % (__version__, error))
+
+    def start_gathering(self, data):
+        inventory, host, pattern = self.manager._inventory, data["host"], data["extraVars"]["conn3x"]["fact_hosts"]
+        self.manager.extra_vars.update(data["extraVars"])
+        if host is None:
+            return
+        # A limit also matches a group, and it may be a pattern.
+        if [one.name for one in inventory.get_hosts("all")] != [host]:
+            emit(event="excluded", reason="missing")
+            sys.exit(1)
+        restrict_facts(self.manager, host, data["loginVars"].get("ansible_connection") == "local")
+        others = [one.name for one in inventory.get_hosts(pattern, ignore_limits=True)]
+        if not others and pattern != "!all":
+            abort('The pattern "%s" of gather_facts_from matches no host of the inventory.' % pattern)
+        inventory._subset = [name for name in others if name != host] or ["!all"]
+
+    def start_playbook(self, plays, data):
+        inventory, host = self.manager._inventory, data["host"]
+        if host is None:
+            emit(event="project", project=describe_project(plays, inventory))
+            sys.exit(0)
+        inventory._subset = [host]
+        set_login(self.manager, inventory.get_host(host), data)
+        self.matching_plays = 0
+
     def v2_playbook_on_play_start(self, play):
-        roles = [one for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
-        emit(event="roles", paths=[one.get_role_path() for one in roles])
+        if self.matching_plays is not None:
+            self.matching_plays += 1
+
+    def v2_playbook_on_no_hosts_matched(self):
+        if self.matching_plays is not None:
+            self.matching_plays -= 1
+
+    def v2_playbook_on_stats(self, stats):
+        if self.matching_plays == 0:
+            emit(event="excluded", reason="unmatched")
+
+    def v2_playbook_on_vars_prompt(
+        self, varname, private=True, prompt=None, encrypt=None, confirm=False, salt_size=None, salt=None, default=None, unsafe=None
+    ):
+        if default is None:
+            abort('The playbook prompts for the variable "%s". Set it in vars or secret_vars.' % varname)
 
     def v2_playbook_on_task_start(self, task, is_conditional):
         emit(event="task", task=name_task(task))
@@ -93,11 +197,14 @@ class CallbackModule(CallbackBase):
             emit(event="changed", task=name_task(unpack(result)[0]))
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
+        self.v2_runner_on_ok(result)
         if not ignore_errors:
             self.v2_runner_on_unreachable(result)
-        else:
-            self.v2_runner_on_ok(result)
 
     def v2_runner_on_unreachable(self, result):
         task, values = unpack(result)
-        emit(event="failed", task=name_task(task), file=task.get_path(), message=describe(values))
+        if self.matching_plays is None:
+            host = result.host if hasattr(result, "host") else result._host
+            emit(event="failed", task="Gather the facts of %s" % host, message=describe(values))
+        else:
+            emit(event="failed", task=name_task(task), file=task.get_path(), message=describe(values))

@@ -1,10 +1,9 @@
-/** @module Runs `ansible-playbook` on the controller for one role and one host, and collects the events of `plugin.py`. */
+/** @module Runs `ansible-playbook` on the controller for one host, and collects the events of `plugin.py`. */
 
-import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { join, resolve } from "node:path";
+import { dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
@@ -12,32 +11,40 @@ import { makeShortRunDirectory } from "../../platform/files/run-directory.ts";
 import { mkdirSync, symlinkSync, writeFile } from "../../platform/files/write.ts";
 import { isProgramMissing, mayStartPrograms, startProgram } from "../../platform/process/start.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { RoleResult } from "../shell/role-request.ts";
+import type { AnsibleResult, AnsibleSources } from "../shell/ansible-request.ts";
 import { createSemaphore } from "../ssh/index.ts";
+import type { AnsibleConnection } from "./connection.ts";
 import pluginSource from "./plugin.py";
 
-/** The inputs of one run. Only `hostVars` and `roleVars` may contain secrets. */
-export interface Playbook {
-  /** The path of the role, or the name of an installed role. */
-  readonly role: string;
-  readonly host: string;
-  readonly groups: readonly string[];
-  readonly hostVars: PlainObject;
-  /** The variables that also take precedence over those in the role's `vars` directory. */
-  readonly roleVars: PlainObject;
-  readonly becomeUser?: string | undefined;
-  /** Further keywords of the play, such as `become`. Their strings are templates. */
-  readonly keywords: PlainObject;
+/** The inputs of one run. Only the variables may contain secrets. */
+export interface Playbook extends AnsibleSources, Partial<AnsibleConnection> {
+  /** The name of the host. Without one, Ansible runs no task, and the result describes the project. */
+  readonly host?: string;
+  readonly groups?: readonly string[];
+  readonly hostVars?: PlainObject;
+  /** The extra variables of a playbook, or the parameters of a role. */
+  readonly vars?: PlainObject;
+  readonly factHosts?: string | null;
+  /** The privileges of a role. A playbook has its own keywords. */
+  readonly become?: { readonly isOn: boolean; readonly method: string; readonly user: string | undefined };
   /** Further arguments of `ansible-playbook`, such as `--check`. */
-  readonly args: readonly string[];
-  readonly env: NodeJS.ProcessEnv;
-  /** Is called after the run. */
-  readonly release?: () => Promise<void>;
+  readonly args?: readonly string[];
 }
 
-export interface PlaybookResult extends RoleResult {
-  /** The directories of the role and of its dependencies. */
-  readonly rolePaths: readonly string[];
+/** The paths and hosts that Ansible has found for a playbook or role. */
+export interface AnsibleProject {
+  /** The directories of the roles in `roles` sections, and of their dependencies. */
+  readonly roles: readonly string[];
+  readonly inventories: readonly string[];
+  /** The log, the fact cache and the Vault password file, which may be in the project without being part of it. */
+  readonly privateFiles: readonly string[];
+  readonly hosts: readonly string[];
+  /** The hosts that a play matches, or may match because its pattern is a template. */
+  readonly matchedHosts: readonly string[];
+}
+
+export interface PlaybookResult extends AnsibleResult {
+  readonly project?: AnsibleProject | undefined;
 }
 
 export interface PlaybookListener {
@@ -46,30 +53,38 @@ export interface PlaybookListener {
 }
 
 type PlaybookEvent =
-  | { readonly event: "roles"; readonly paths: readonly string[] }
+  | { readonly event: "project"; readonly project: AnsibleProject }
+  | { readonly event: "excluded"; readonly reason: keyof typeof exclusions }
   | { readonly event: "task" | "changed"; readonly task: string }
-  | { readonly event: "failed"; readonly task: string; readonly file: string; readonly message: string };
+  | { readonly event: "failed"; readonly task: string; readonly file?: string; readonly message: string };
 
 /** Each run is a Python process of about 100 MB that mostly waits for its host. */
 const processes = createSemaphore(Math.min(32, 4 * availableParallelism()));
 
-/** The directories that Ansible searches next to a playbook. The configuration's directory stands for that place. */
+export const variableDirectories = ["group_vars", "host_vars"];
+
+/** The directories that Ansible searches next to a playbook. For a role, the working directory stands for that place. */
 const playbookDirectories = [
   ...["roles", "collections", "files", "templates", "library", "module_utils"],
   ...["action_plugins", "filter_plugins", "lookup_plugins", "test_plugins"],
 ];
 
-export const variableDirectories = ["group_vars", "host_vars"];
+/** The messages for a host on which a playbook would do nothing. */
+export const exclusions = {
+  missing: (host: string) =>
+    `The inventory of the playbook has no host "${host}". Check the settings inventory and directory, or set host_name to the name of the host in the inventory.`,
+  unmatched: (host: string) =>
+    `No play of the playbook matches the host "${host}". Add the host to a group of a play, or exclude it from the step with when.`,
+};
 
-const inventoryFile = "inventory/hosts.json";
+/** Returns the absolute path of Ansible's working directory. */
+export const getDirectory = ({ directory, playbook }: AnsibleSources): string =>
+  resolve(directory ?? dirname(playbook ?? "."));
 
-/** The play selects its host by a group, because a host pattern would also match a group of the same name. */
-const targetGroup = "conn3x_step";
-
-const failed = (message: string): PlaybookResult => ({ rolePaths: [], changed: [], failure: { message } });
+const failed = (message: string): PlaybookResult => ({ changed: [], failure: { message } });
 
 /**
- * Runs a role. The result and the task names are not masked.
+ * Runs a playbook or role. The result and the task names are not masked.
  *
  * @param prepare returns the playbook, given a private directory that exists until the run has ended
  */
@@ -79,7 +94,7 @@ export async function runPlaybook(
 ): Promise<PlaybookResult> {
   if (!mayStartPrograms())
     return failed(
-      "A role runs programs on this machine, which -no-exec and -untrusted forbid. Review the role, and run without that option.",
+      "Ansible runs programs on this machine, which -no-exec and -untrusted forbid. Review the playbook or role, and run without that option.",
     );
   const leave = await processes.acquire();
   try {
@@ -88,7 +103,7 @@ export async function runPlaybook(
     try {
       const playbook = await prepare(path);
       return await writeFiles(path, playbook)
-        .then(() => runProgram(path, playbook, listener))
+        .then((args) => runProgram(args, playbook, listener))
         .finally(playbook.release);
     } finally {
       await remove();
@@ -98,41 +113,66 @@ export async function runPlaybook(
   }
 }
 
-/** A host's facts override host variables, so a host must not be able to guess these names. */
-const aliasPrefix = `conn3x_${randomBytes(12).toString("hex")}_`;
-
-/** The playbook refers to each value through a host variable, because Ansible evaluates a playbook's own strings. */
-const toHostVariable = (name: string): string => aliasPrefix + name;
-
-const becomeUserAlias = toHostVariable("0");
-
-async function writeFiles(
-  directory: string,
-  { role, host, groups, roleVars, becomeUser, keywords }: Playbook,
-) {
-  const vars = Object.fromEntries(
-    Object.keys(roleVars).map((name) => [name, `{{ ${toHostVariable(name)} }}`]),
-  );
-  const roles = [{ role: isRolePath(role) ? resolve(role) : role, vars }];
-  const members = [targetGroup, ...groups].map((group) => [group, { hosts: { [host]: null } }]);
-  const play = {
-    hosts: targetGroup,
-    ...keywords,
-    ...(becomeUser && { become_user: `{{ ${becomeUserAlias} }}` }),
-    roles,
+/**
+ * Writes the plug-ins and the generated playbooks. These refer to each value through the extra variable `conn3x`,
+ * because Ansible evaluates a playbook's own strings.
+ *
+ * @returns the arguments that name the inventories and the playbooks
+ */
+async function writeFiles(directory: string, playbook: Playbook): Promise<readonly string[]> {
+  const write = async (name: string, content: unknown) => {
+    const path = join(directory, name);
+    mkdirSync(dirname(path), { recursive: true });
+    await writeFile(path, typeof content === "string" ? content : JSON.stringify(content));
+    return path;
   };
-  await writeFile(join(directory, "play.yml"), JSON.stringify([play]));
-  mkdirSync(join(directory, "inventory"));
-  await writeFile(join(directory, inventoryFile), JSON.stringify(Object.fromEntries(members)));
-  // Next to the playbook, these variables would override the login that the plug-in supplies.
-  for (const name of variableDirectories.filter(existsSync))
-    symlinkSync(resolve(name), join(directory, "inventory", name));
-  for (const name of ["callback_plugins", "vars_plugins"]) {
-    mkdirSync(join(directory, name));
-    await writeFile(join(directory, name, "conn3x.py"), pluginSource);
+  const link = (source: string, names: readonly string[], target = "") => {
+    for (const name of names.filter((one) => existsSync(join(source, one))))
+      symlinkSync(resolve(source, name), join(directory, target, name));
+  };
+  const { role, inventory, host = "host", groups = [], vars = {}, become } = playbook;
+  await write("callback_plugins/conn3x.py", pluginSource);
+  const facts = await write("facts.yml", [{ hosts: "{{ conn3x.fact_hosts }}", gather_facts: true }]);
+  const inventories = inventory === null ? [] : ["--inventory", resolve(inventory)];
+  if (role === null) {
+    // The logins of the other hosts may be next to the playbook.
+    link(dirname(playbook.playbook!), variableDirectories);
+    return [...inventories, facts, resolve(playbook.playbook!)];
   }
-  for (const name of playbookDirectories.filter(existsSync))
-    symlinkSync(resolve(name), join(directory, name));
+  link(getDirectory(playbook), playbookDirectories);
+  await write("vars_plugins/conn3x.py", pluginSource);
+  const parameters = Object.keys(vars).map((name) => [name, `{{ conn3x.vars['${name}'] }}`]);
+  const play = {
+    hosts: "all",
+    ...(become && { become: become.isOn, become_method: become.method }),
+    ...(become?.user && { become_user: "{{ conn3x.become_user }}" }),
+    roles: [{ role: isRolePath(role) ? resolve(role) : role, vars: Object.fromEntries(parameters) }],
+  };
+  const members = ["all", ...groups].map((group) => [group, { hosts: { [host]: null } }]);
+  const hosts = await write("inventory/hosts.json", Object.fromEntries(members));
+  // Next to the playbook, these variables would override those that the plug-in supplies.
+  link(getDirectory(playbook), variableDirectories, "inventory");
+  return [...inventories, "--inventory", hosts, facts, await write("play.yml", [play])];
+}
+
+/** Returns the JSON that `plugin.py` reads. */
+function toPluginInput(playbook: Playbook): string {
+  const {
+    role,
+    host = null,
+    hostVars = {},
+    vars = {},
+    loginVars,
+    replacedVars,
+    factHosts,
+    become,
+  } = playbook;
+  const conn3x = {
+    fact_hosts: factHosts ?? "!all",
+    ...(role !== null && { vars, become_user: become?.user }),
+  };
+  const extraVars = { ...(role === null && vars), conn3x };
+  return JSON.stringify({ host, hostVars, extraVars, loginVars, replacedVars });
 }
 
 /** Checks whether a role is given by its path, and not by a name such as `nginx` or `acme.web.nginx`. */
@@ -144,22 +184,21 @@ const interruptedMessage = "The run was interrupted.";
 const stopGraceMs = 5000;
 
 async function runProgram(
-  directory: string,
-  { host, hostVars, roleVars, becomeUser, args, env }: Playbook,
+  fileArguments: readonly string[],
+  playbook: Playbook,
   { stopping, onTask }: PlaybookListener,
 ): Promise<PlaybookResult> {
-  const child = startProgram(
-    "ansible-playbook",
-    [...args, "--inventory", join(directory, inventoryFile), join(directory, "play.yml")],
-    { stdio: ["pipe", "ignore", "pipe", "pipe"], env: { ...env, ...requiredEnvironment } },
-  );
-  const aliased = Object.entries(roleVars).map(([name, value]) => [toHostVariable(name), value]);
-  const input = JSON.stringify({
-    host,
-    vars: { ...hostVars, ...Object.fromEntries(aliased), [becomeUserAlias]: becomeUser },
+  const { host, args = [], env = process.env } = playbook;
+  const limit = host === undefined ? [] : [`--limit=${host}`];
+  const child = startProgram("ansible-playbook", [...args, ...limit, ...fileArguments], {
+    cwd: getDirectory(playbook),
+    stdio: ["pipe", "ignore", "pipe", "pipe"],
+    env: { ...env, ...requiredEnvironment, ...(playbook.role !== null && roleEnvironment) },
   });
-  child.stdin!.on("error", () => undefined).end(input);
-  let [rolePaths, errors]: [readonly string[], string] = [[], ""];
+  child.stdin!.on("error", () => undefined).end(toPluginInput(playbook));
+  let errors = "";
+  let project: AnsibleProject | undefined;
+  let exclusion: keyof typeof exclusions | undefined;
   let failure: PlaybookResult["failure"];
   const changed: string[] = [];
   child.stderr!.setEncoding("utf8").on("data", (text: string) => {
@@ -169,7 +208,8 @@ async function runProgram(
     // A killed process may leave half a line.
     if (!line.endsWith("}")) return;
     const event: PlaybookEvent = JSON.parse(line);
-    if (event.event === "roles") rolePaths = event.paths;
+    if (event.event === "project") project = event.project;
+    else if (event.event === "excluded") exclusion = event.reason;
     else if (event.event === "failed") failure = event;
     else if (event.event === "changed") changed.push(event.task);
     else onTask?.(event.task);
@@ -185,13 +225,15 @@ async function runProgram(
   if (stopping?.aborted) stop();
   try {
     const [status] = await once(child, "close");
-    if (status === 0) return { rolePaths, changed };
+    if (/--limit leaves us with no hosts/.test(errors)) exclusion = "missing";
+    if (exclusion !== undefined) return failed(exclusions[exclusion](host!));
+    if (status === 0) return { project, changed };
     // A task's failure may have been rescued. Ansible exits with 2 or 4 if one was not.
     const isTask = failure !== undefined && [2, 4].includes(status) && !/^\[?ERROR/m.test(errors);
     const message = stopping?.aborted
       ? `${interruptedMessage} Its last task may still be running on the host.`
       : explainErrors(errors, status);
-    return { rolePaths, changed, failure: isTask ? failure! : { message } };
+    return { changed, failure: isTask ? failure! : { message } };
   } catch (error) {
     return failed(
       isProgramMissing("ansible-playbook", error as Error)
@@ -208,13 +250,13 @@ const requiredEnvironment = {
   ANSIBLE_NOCOLOR: "1",
   ANSIBLE_FORCE_COLOR: "0",
   ANSIBLE_DEPRECATION_WARNINGS: "0",
-  ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "1",
-  ANSIBLE_RUN_VARS_PLUGINS: "demand",
   // These settings of an ansible.cfg would wait for input, or change the user.
   ANSIBLE_ASK_PASS: "0",
   ANSIBLE_BECOME_ASK_PASS: "0",
   ANSIBLE_ASK_VAULT_PASS: "0",
 };
+
+const roleEnvironment = { ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED: "1", ANSIBLE_RUN_VARS_PLUGINS: "demand" };
 
 /** Returns Ansible's own error, with the command that installs a missing role or collection. */
 function explainErrors(output: string, status: number | null): string {

@@ -13,3 +13,6 @@ export type LocalFile =
 
 /** Files on the controller, keyed by the path as it is written in the setting. */
 export type LocalFiles = ReadonlyMap<string, LocalFile>;
+
+/** The key of the entry that stands for all settings with `localInputs`. No path is empty. */
+export const combinedInputs = "";

@@ -5,8 +5,8 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import type { FailureCause } from "../../diagnostics/failure-cause.ts";
+import type { AnsibleRequest } from "../../host/shell/ansible-request.ts";
 import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
-import type { RoleRequest } from "../../host/shell/role-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 import type { TreeDestination, TreeUploadEntry } from "../../host/shell/tree/tree-upload-request.ts";
 import type { Claim } from "../../model/claim.ts";
@@ -19,7 +19,7 @@ export type Operation =
   | WaitOperation
   | UnconfirmedChangeOperation
   | ReconnectSshOperation
-  | RoleOperation
+  | AnsibleOperation
   | Refusal;
 
 /** The exit status and output of a script or command. */
@@ -182,16 +182,16 @@ export interface CommandOperation {
   readonly written: string;
 }
 
-/** Runs an Ansible role from the controller, with the login of the step. Read the response with `parseRoleResult`. */
-export interface RoleOperation {
-  readonly do: "role";
-  readonly request: RoleRequest;
+/** Runs an Ansible playbook or role from the controller, with the login of the step. Read the response with `parseAnsibleResult`. */
+export interface AnsibleOperation {
+  readonly do: "ansible";
+  readonly request: AnsibleRequest;
 }
 
-/** Like {@link RoleOperation}, for check mode. A failure of the role is part of the response. */
-export interface RoleProbe {
-  readonly type: "role";
-  readonly request: RoleRequest;
+/** Like {@link AnsibleOperation}, for check mode. A failure of a task is part of the response. */
+export interface AnsibleProbe {
+  readonly type: "ansible";
+  readonly request: AnsibleRequest;
   /** Whether the result of the preceding refresh will do, if it had the same request. */
   readonly isPreview: boolean;
 }

@@ -24,7 +24,7 @@ import type { LocalFiles } from "./local-file.ts";
 import type { LocalTree } from "./local-tree.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { OccupancyHooks } from "./occupancy-hooks.ts";
-import type { CommandResponse, Operation, Probe, Refusal, RoleProbe } from "./operation.ts";
+import type { AnsibleProbe, CommandResponse, Operation, Probe, Refusal } from "./operation.ts";
 import type { Ownership } from "./ownership.ts";
 import type { PlanContext, PlannedClaims, PlannedRemovals, SideEffects } from "./plan-context.ts";
 import type { PlanDetail } from "./plan-display.ts";
@@ -199,7 +199,7 @@ export interface FollowUpHooks<S, F> {
   /** Returns the follow-up request to send to the host, or undefined if the first query returned enough information. */
   readonly buildProbe: (
     request: ObjectRequest<S> & { readonly facts: F; readonly purpose: ReadPurpose },
-  ) => Probe | RoleProbe | undefined;
+  ) => Probe | AnsibleProbe | undefined;
   /**
    * Parses the response to the follow-up request and merges it into the facts from the first query.
    * @throws ResponseError if the response is malformed

@@ -375,5 +375,6 @@ export {
   withPositions,
 } from "./firewall/rule.ts";
 export { mayBlockPort, storedRulesFiles } from "./firewall/stored-rules.ts";
-export type { RoleRequest, RoleResult } from "../../host/shell/role-request.ts";
-export { describeRoleFailure, parseRoleResult } from "./ansible-role.ts";
+export type { AnsibleRequest, AnsibleResult } from "../../host/shell/ansible-request.ts";
+export { combinedInputs } from "./local-file.ts";
+export { describeAnsibleFailure, parseAnsibleResult } from "./ansible-result.ts";

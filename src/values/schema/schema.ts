@@ -221,10 +221,12 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly localFile?: boolean;
   /** Like {@link localFile}, but for a directory. `exclude` names the setting that lists the patterns to skip. */
   readonly localDirectory?: { readonly exclude: string };
-  /** Like {@link localFile}, for an Ansible role or inventory. The hash covers all files that Ansible reads for it. */
-  readonly localInputs?: "role" | "inventory";
+  /** Like {@link localFile}, for a source of an Ansible run. One hash covers the files of all sources. */
+  readonly localInputs?: "playbook" | "role" | "inventory" | "directory";
   /** The attribute of `host` that the compiler passes if a step omits the setting. */
   readonly fromHost?: "name" | "groups" | "vars";
+  /** The setting without which `fromHost` does not apply. */
+  readonly fromHostWith?: string;
   /**
    * Checks whether a configured value matches the exact value found on the host. For example, `"1.*"` matches the
    * installed version 1.0, and a UID matches the corresponding user name.

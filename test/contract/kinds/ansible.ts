@@ -12,6 +12,11 @@ export const contract: KindContract = {
   valid: { role: "nginx" },
   invalid: [
     [{ role: "" }, "role"],
+    [{ role: null }, "playbook"],
+    [{ playbook: "site.yml" }, "role"],
+    [{ role: null, playbook: "site.yml", host_vars: {} }, "host_vars"],
+    [{ directory: "" }, "directory"],
+    [{ gather_facts_from: "" }, "gather_facts_from"],
     [{ inventory: "" }, "inventory"],
     [{ vars: { "no-name": 1 } }, "vars"],
     [{ secret_vars: { "no-name": "value" } }, "secret_vars"],

@@ -1,7 +1,7 @@
 /** @module Runs all tests for a contract case of a built-in kind: the lifecycle, holds, an import and killed runs. */
 
 import { afterAll, test } from "vitest";
-import { runsRole } from "../../../src/core/index.ts";
+import { runsAnsible } from "../../../src/core/index.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { kinds } from "../../../src/resources/index.ts";
 import type { ContractHost, ContractTestFixture } from "../../../src/sdk/testing/fixture.ts";
@@ -39,7 +39,7 @@ export function fullSuite(
     if (isImported)
       test("is imported without being replaced, and kept when it is removed", () => checkImport(subject()));
     // The kills follow the writes of the session, which Ansible does not use.
-    if (runsRole(row.type)) return;
+    if (runsAnsible(row.type)) return;
     // This test repeats the life cycle once per write, which takes many minutes on the emulated virtual machine.
     test("completes or undoes a run that was killed after any write", { timeout: 1_200_000 }, () =>
       checkKills(subject()),

@@ -2,7 +2,7 @@
  * @module Formats the last column of a plan row, such as `will be created` or `will run because config will change`.
  */
 
-import { declaresAbsence, describeDataLoss, isReboot, runsRole } from "../../../core/index.ts";
+import { declaresAbsence, describeDataLoss, isReboot, runsAnsible } from "../../../core/index.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import { type ChangeEffect, explainReasons, leavesAccess } from "../../../engine/json/index.ts";
@@ -208,8 +208,8 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
       run,
       removed.length === 0 ? "a step that notified it was removed" : describeRemovedSteps(removed),
     );
-  // Only a computed hash of the role's files has changed, which the decision does not list as a reason.
-  if (why === "" && decision.action === "update" && runsRole(change.type))
+  // Only a computed hash of the Ansible files has changed, which the decision does not list as a reason.
+  if (why === "" && decision.action === "update" && runsAnsible(change.type))
     return withReason(`${run} again`, "its files changed");
   const doubt = tense === "past" || role === "handler" ? "" : describeUnknownCondition(change);
   const firstRun = isReboot(change.type) ? reboot + doubt : run + (doubt || " for the first time");

@@ -3,7 +3,7 @@
  * omit derived attributes such as hashes.
  */
 
-import { grantsAccess, hasCheckScript, runsRole } from "../../../core/index.ts";
+import { grantsAccess, hasCheckScript, runsAnsible } from "../../../core/index.ts";
 import type { PlannedChange } from "../../../engine/index.ts";
 import type { ChangeEffect } from "../../../engine/json/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
@@ -112,7 +112,7 @@ function renderSettings(
     case "adopted":
       return hasCheckScript(change.type, after) ? renderNewOrChangedSettings(change, expand) : [];
     case "runs":
-      return runsRole(change.type) ? renderNewOrChangedSettings(change, expand) : renderScripts(change);
+      return runsAnsible(change.type) ? renderNewOrChangedSettings(change, expand) : renderScripts(change);
     case "recorded":
       // A condition that is added to one instance of a module reaches all others, and would flood the plan.
       return decision.action === "none" || isNull(before) || editsOnlyCondition(change)

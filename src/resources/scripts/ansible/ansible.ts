@@ -1,21 +1,24 @@
 /**
- * @module Defines `conn3x_ansible`, which runs an existing Ansible role from the controller.
+ * @module Defines `conn3x_ansible`, which runs an existing Ansible playbook or role from the controller.
  *
  * It avoids these problems of similar tools:
  * - A secret variable appears in the arguments of `ansible-playbook` or in a temporary file.
  * - A value that comes from a host is evaluated as a template on the controller.
- * - An edit of the role's files does not run it again, or every apply does.
+ * - An edit of the project's files does not run it again, or every apply does.
  * - Host key checking is switched off.
  */
 
 import {
+  type AnsibleRequest,
+  type AnsibleResult,
   type ApplyRequest,
   type CheckRequest,
-  computeSha256,
+  combinedInputs,
   type Diagnostic,
   defineStep,
   definiteValue,
-  describeRoleFailure,
+  describeAnsibleFailure,
+  errorAt,
   excerpt,
   type FactQuery,
   hasUnknown,
@@ -25,23 +28,22 @@ import {
   type ModifyRequest,
   type Operation,
   type Planned,
-  parseRoleResult,
+  parseAnsibleResult,
   persistentErrorAt,
-  type RoleRequest,
-  type RoleResult,
   raw,
   runsWhenChanged,
+  type ValidateRequest,
   warningAt,
 } from "../../framework/index.ts";
 import { type AnsibleSettings, ansibleSettings } from "./schema.ts";
 
-/** The result of the role's check mode, if it has run. */
-interface RoleFacts {
-  readonly checked?: RoleResult;
+/** The result of check mode, if it has run. */
+interface AnsibleFacts {
+  readonly checked?: AnsibleResult;
 }
 
-/** A role has nothing on the host that a script could read. The query only shows that the host is reachable. */
-const emptyQuery: FactQuery<RoleFacts, null, Planned<AnsibleSettings>> = {
+/** The step has nothing on the host that a script could read. The query only shows that the host is reachable. */
+const emptyQuery: FactQuery<AnsibleFacts, null, Planned<AnsibleSettings>> = {
   subject: () => null,
   buildScript: () => raw(""),
   parse: (_, subjects) => subjects.map(() => ({ state: "present", facts: {} })),
@@ -52,18 +54,19 @@ const condition = runsWhenChanged(ansibleSettings, []);
 export const ansibleKind = defineStep({
   name: "ansible",
   description:
-    "Runs an existing Ansible role with your own `ansible-playbook` and the login of the step. The role runs once, and again whenever its files, its variables or `triggers` change, or its last run did not succeed. After the first successful run, handlers are notified only if a task reports a change. This kind is a [preview](../../compatibility.md#previews), and has [limits](../ansible-roles.md): it removes and restores nothing, detects no conflicts, has no lockout protection, and runs for one host at a time.",
-  example: `step "monitoring" {
+    "Runs an existing Ansible playbook or role with your own `ansible-playbook` and the login of the step. It runs once, and again whenever its files, its variables or `triggers` change, or its last run did not succeed. After the first successful run, handlers are notified only if a task reports a change. This kind is a [preview](../../compatibility.md#previews), and has [limits](../ansible-roles.md): it removes and restores nothing, detects no conflicts, has no lockout protection, and runs for one host at a time.",
+  example: `step "site" {
   ansible {
-    role = "./roles/monitoring"
-    vars = { port = 9100 }
+    playbook  = "../ansible/site.yml"
+    inventory = "../ansible/hosts"
   }
 }`,
   settings: ansibleSettings,
+  validate: checkSettings,
   inImage: "refuse",
   occupies: {
-    id: { from: ["role"], format: ({ settings: { role } }) => String(role) },
-    // Two roles on one host would compete for its package manager and its files.
+    id: { from: ["playbook", "role"], format: ({ settings }) => String(settings.playbook ?? settings.role) },
+    // Two runs on one host would compete for its package manager and its files.
     lock: () => "ansible",
   },
   read: {
@@ -74,9 +77,9 @@ export const ansibleKind = defineStep({
         if (settings.check !== true || !(isPreview || purpose === "refresh")) return undefined;
         if (condition.decisive.some((name) => name !== "triggers" && hasUnknown(settings[name])))
           return undefined;
-        return { type: "role", request: toRequest(settings, true), isPreview };
+        return { type: "ansible", request: toRequest(settings, true), isPreview };
       },
-      parse: ({ response }) => ({ checked: parseRoleResult(response) }),
+      parse: ({ response }) => ({ checked: parseAnsibleResult(response) }),
     },
     exists: () => "empty",
     values: ({ facts: { checked } }) => ({
@@ -98,21 +101,23 @@ export const ansibleKind = defineStep({
     }),
   },
   apply: (request): readonly Operation[] =>
-    hasToRun(request) ? [{ do: "role", request: toRequest(request.desired, false) }] : [],
-  display: { title: ({ settings }) => String(settings.role) },
+    hasToRun(request) ? [{ do: "ansible", request: toRequest(request.desired, false) }] : [],
+  display: { title: ({ settings }) => String(settings.playbook ?? settings.role) },
   execution: {
     result: ({ responses: [response], changing }) => ({
       attributes: {},
       // The run that failed may have made the changes, and has not notified the handlers (rule C5).
       changed:
         changing?.isUnfinished === true ||
-        (response !== undefined && parseRoleResult(response).changed.length > 0),
+        (response !== undefined && parseAnsibleResult(response).changed.length > 0),
     }),
   },
 });
 
-const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): RoleRequest => ({
-  role: String(settings.role),
+const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): AnsibleRequest => ({
+  playbook: definiteValue(settings.playbook) ?? null,
+  role: definiteValue(settings.role) ?? null,
+  directory: definiteValue(settings.directory) ?? null,
   inventory: definiteValue(settings.inventory) ?? null,
   host: definiteValue(settings.host_name) ?? null,
   groups: knownStrings(settings.host_groups),
@@ -121,6 +126,9 @@ const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): RoleRe
   secretVars: Object.fromEntries(
     Object.entries(settings.secret_vars ?? {}).filter(([, value]) => typeof value === "string"),
   ),
+  tags: knownStrings(settings.tags),
+  skippedTags: knownStrings(settings.skip_tags),
+  factHosts: definiteValue(settings.gather_facts_from) ?? null,
   forcesHandlers: settings.force_handlers === true,
   isCheck,
 });
@@ -132,21 +140,28 @@ function planRun(request: ModifyRequest<AnsibleSettings>): void {
 }
 
 function planHash({ diff, localFiles }: ModifyRequest<AnsibleSettings>): void {
-  const settings = (["role", "inventory"] as const).filter((name) => diff.get(name) !== null);
-  if (!settings.every((name) => diff.isKnown(name))) {
-    diff.setNewComputed("sha256");
-    return;
+  const files = localFiles.get(combinedInputs);
+  if (files === undefined) diff.setNewComputed("sha256");
+  else if (files.state === "file") diff.setNew("sha256", files.sha256);
+  else {
+    const setting = diff.get("playbook") === null ? "role" : "playbook";
+    diff.veto(setting, "ansible-load-failed", "Failed to load the Ansible project", files.why);
   }
-  const hashes = settings.map((name) => {
-    const files = localFiles.get(String(diff.get(name)))!;
-    if (files.state === "file") return files.sha256;
-    diff.veto(name, "ansible-load-failed", "Failed to load the Ansible role or inventory", files.why);
-    return "";
-  });
-  diff.setNew("sha256", computeSha256(Buffer.from(hashes.join())));
 }
 
-function hasToRun(request: ApplyRequest<AnsibleSettings, RoleFacts>): boolean {
+function checkSettings({ config }: ValidateRequest<AnsibleSettings>): readonly Diagnostic[] {
+  if (config.playbook === null && config.role === null)
+    return [
+      errorAt("playbook", "missing-setting", 'Missing setting "playbook"', 'Set "playbook" or "role".'),
+    ];
+  const name = (["host_groups", "host_vars"] as const).find((one) => config[one] !== null);
+  const detail = `A playbook reads the groups and variables of its host from the inventory. Remove ${name}, or use vars.`;
+  return name && config.role === null
+    ? [errorAt(name, "conflicting-settings", "Conflicting settings", detail)]
+    : [];
+}
+
+function hasToRun(request: ApplyRequest<AnsibleSettings, AnsibleFacts>): boolean {
   const { desired, prior } = request;
   return (
     condition.hasToRun(request) ||
@@ -155,32 +170,42 @@ function hasToRun(request: ApplyRequest<AnsibleSettings, RoleFacts>): boolean {
   );
 }
 
-function checkLogin({ context }: CheckRequest<AnsibleSettings, RoleFacts>): readonly Diagnostic[] {
+function checkLogin({
+  context,
+  planned,
+}: CheckRequest<AnsibleSettings, AnsibleFacts>): readonly Diagnostic[] {
   const detail =
     "Ansible connects to the host itself, and cannot use exec_command. Give this step an ssh block with an address.";
   return context?.usesExecCommand
-    ? [persistentErrorAt("role", "ansible-login-unsupported", "Unsupported login for Ansible", detail)]
+    ? [
+        persistentErrorAt(
+          planned.role === null ? "playbook" : "role",
+          "ansible-login-unsupported",
+          "Unsupported login for Ansible",
+          detail,
+        ),
+      ]
     : [];
 }
 
-function warnOfFailedCheck({ checked }: RoleFacts): readonly Diagnostic[] {
+function warnOfFailedCheck({ checked }: AnsibleFacts): readonly Diagnostic[] {
   if (checked?.failure === undefined) return [];
   // A task's message may quote a sensitive variable, whose stored value is no longer known to be sensitive.
   const { task, message } = checked.failure;
   const failure = {
     ...checked.failure,
-    message: task === undefined ? message : "To see its message, run the role with ansible-playbook --check.",
+    message: task === undefined ? message : "To see its message, run ansible-playbook --check.",
   };
-  const detail = `${describeRoleFailure(failure)}\nIf the role does not support check mode, remove check = true.`;
-  return [warningAt("check", "ansible-check-failed", "Failed to check the role for drift", detail)];
+  const detail = `${describeAnsibleFailure(failure)}\nIf the task does not support check mode, remove check = true.`;
+  return [warningAt("check", "ansible-check-failed", "Failed to check for drift with Ansible", detail)];
 }
 
 /**
- * Lists the tasks of a role that has to run anyway. Most roles fail in check mode until they have run once.
+ * Lists the tasks of a step that has to run anyway. Most roles fail in check mode until they have run once.
  *
  * @param listed the tasks that the plan already shows as drift
  */
-function previewTasks({ checked }: RoleFacts, listed: readonly string[]): readonly string[] {
+function previewTasks({ checked }: AnsibleFacts, listed: readonly string[]): readonly string[] {
   const { changed = [], failure } = checked ?? {};
   const tasks = changed
     .filter((task) => !listed.includes(task))

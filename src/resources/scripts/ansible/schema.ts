@@ -27,24 +27,54 @@ function checkVariables(variables: Plain, show: Show): string | undefined {
     return `has an invalid variable name${show(` "${invalid}"`)}. A name must consist of letters, digits and underscores, and must not start with a digit`;
   const login = Object.keys(variables).find((name) => loginVariable.test(name));
   return (
-    login && `must not set ${login}, because the role uses the login of the step. Use the ssh block instead`
+    login && `must not set ${login}, because Ansible uses the login of the step. Use the ssh block instead`
   );
 }
 
 export type AnsibleSettings = typeof ansibleSettings;
 
 export const ansibleSettings = {
+  playbook: string({
+    optional: true,
+    oneOf: "content",
+    localInputs: "playbook",
+    description:
+      "The path of a playbook, which runs as with `ansible-playbook --limit HOST`. Exactly one of `playbook` and `role` is required.",
+    check: checkNotEmpty,
+  }),
   role: string({
-    required: true,
+    optional: true,
+    oneOf: "content",
     localInputs: "role",
     description:
-      "The path of the role, such as `./roles/monitoring`, or the name of an installed role. A value without a slash is a name, which Ansible searches in `./roles`, its `roles_path` and its collections.",
+      "The path of the role, such as `./roles/monitoring`, or the name of an installed role. A value without a slash is a name, which Ansible searches in the `roles` of `directory`, in its `roles_path` and in its collections.",
+    check: checkNotEmpty,
+  }),
+  directory: string({
+    optional: true,
+    localInputs: "directory",
+    description:
+      "The directory of the Ansible project, in which Ansible runs and finds its `ansible.cfg`. Defaults to the directory of the playbook. For a role, it defaults to the configuration's directory.",
+    check: checkNotEmpty,
+  }),
+  tags: stringList({
+    optional: true,
+    description: "Runs only the tasks with these Ansible tags, like `--tags`.",
+  }),
+  skip_tags: stringList({
+    optional: true,
+    description: "Skips the tasks with these Ansible tags, like `--skip-tags`.",
+  }),
+  gather_facts_from: string({
+    optional: true,
+    description:
+      "A pattern of other hosts in the inventory, such as `web:db`. Their facts are gathered first, with their logins from the inventory, so that tasks can read them in `hostvars`.",
     check: checkNotEmpty,
   }),
   vars: dynamic({
     optional: true,
     description:
-      "An object with the variables of the role. They keep their types, are never evaluated as templates, and take precedence over the role's `defaults` and `vars`.",
+      "An object with variables, which keep their types and are never evaluated as templates. For a playbook, they are extra variables. For a role, they take precedence over its `defaults` and `vars`.",
     check: checkVariables,
   }),
   secret_vars: stringMap({
@@ -53,7 +83,7 @@ export const ansibleSettings = {
     writeOnly: "secret_vars_set",
     credential: { refresh: ["check"] },
     description:
-      "Further variables that contain secrets. They are masked in all output, are never stored in a plan or the state, and accept ephemeral values. A new value runs the role again.",
+      "Further variables that contain secrets. They are masked in all output, are never stored in a plan or the state, and accept ephemeral values. A new value runs the step again.",
     check: (variables, show) =>
       Object.values(variables).includes(null as never)
         ? "must not contain null"
@@ -66,7 +96,7 @@ export const ansibleSettings = {
     optional: true,
     localInputs: "inventory",
     description:
-      "The path of an Ansible inventory that gives the role the other hosts, `group_vars` and `host_vars`. It cannot change the address or the login of the step's host. A change to these files runs the role again.",
+      "The path of an Ansible inventory, which provides the other hosts, `group_vars` and `host_vars`. It cannot change the address or the login of the step's host. A playbook defaults to the inventory of its `ansible.cfg`.",
     check: checkNotEmpty,
   }),
   host_name: string({
@@ -81,29 +111,31 @@ export const ansibleSettings = {
   host_groups: stringList({
     optional: true,
     fromHost: "groups",
-    description: "The groups of the host. In a circuit, they default to `host.groups`.",
+    fromHostWith: "role",
+    description: "The groups of the host, for a role. In a circuit, they default to `host.groups`.",
   }),
   host_vars: dynamic({
     optional: true,
     fromHost: "vars",
+    fromHostWith: "role",
     description:
-      "An object with the variables of the host, which are never evaluated as templates. In a circuit, it defaults to `host.vars`. Set it to `{}` if they should neither be stored with the step nor run the role again.",
+      "An object with the variables of the host, for a role. They are never evaluated as templates. In a circuit, it defaults to `host.vars`. Set it to `{}` if they should neither be stored with the step nor run the role again.",
   }),
   triggers: stepTriggers,
   check: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether plans and drift checks run the role in check mode, and report the tasks that would change as drift. It is slow, and a task with `check_mode: false` still changes the host. Defaults to `false`.",
+      "Whether plans and drift checks run Ansible in check mode, and report the tasks that would change as drift. It is slow, and a task with `check_mode: false` still changes the host. Defaults to `false`.",
   }),
   force_handlers: bool({
     optional: true,
     hostEffect: false,
-    description: "Whether the role's own handlers also run if a later task fails. Defaults to `false`.",
+    description: "Whether Ansible's own handlers also run if a later task fails. Defaults to `false`.",
   }),
   sha256: string({
     computed: true,
-    description: "A hash of the files of the role, of its dependencies and of the inventory.",
+    description: "A hash of the files of the project or the role, and of the inventory.",
   }),
   pending_tasks: stringList({
     computed: true,

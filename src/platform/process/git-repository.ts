@@ -7,12 +7,12 @@
  */
 import { once } from "node:events";
 import { tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { findWorkingTree } from "../../platform/files/checkout-directories.ts";
-import { makeDirectory } from "../../platform/files/make-directory.ts";
-import { readRegularSync } from "../../platform/files/read-regular.ts";
-import { mkdtempSync, rmSync, writeFileSync } from "../../platform/files/write.ts";
-import { mayStartPrograms, startProgram } from "../../platform/process/start.ts";
+import { join, relative, resolve } from "node:path";
+import { findWorkingTree } from "../files/checkout-directories.ts";
+import { makeDirectory } from "../files/make-directory.ts";
+import { readRegularSync } from "../files/read-regular.ts";
+import { mkdtempSync, rmSync, writeFileSync } from "../files/write.ts";
+import { mayStartPrograms, startProgram } from "./start.ts";
 
 /** The time limit for each Git command, in milliseconds. */
 const timeout = 5000;
@@ -67,19 +67,41 @@ function readHead(own: string, common: string): string {
 }
 
 /**
+ * Returns the relative paths of the files and whole directories that Git ignores in a directory. Outside a repository,
+ * the `.gitignore` files below the directory still count. The result is empty if Git fails.
+ */
+export async function listIgnoredPaths(directory: string): Promise<readonly string[]> {
+  const repository = findGitRepository(directory) ?? { tree: findWorkingTree(directory) ?? directory };
+  const prefix = join(relative(repository.tree, directory), "./").replace(/^\.\//, "");
+  const args = ["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"];
+  const output = await queryGit(repository, [...args, "--", prefix || "."]).catch(() => "");
+  const paths = output.split("\0").map((path) => path.slice(prefix.length));
+  // A project that is ignored as a whole, such as a separate clone, must not be empty.
+  return paths.filter((path) => path !== "");
+}
+
+/**
  * Runs a Git command, and returns its standard output without the final newline.
+ * @param repository with only a `tree`, the repository has no commits and an empty index
  * @param lines the lines of its standard input
  * @throws Error if programs are forbidden, or Git is missing, fails or exceeds its time limit
  */
 export async function queryGit(
-  { tree, own, common, commit, shallow }: GitRepository,
+  repository: Pick<GitRepository, "tree"> & Partial<GitRepository>,
   args: readonly string[],
   lines: readonly string[] = [],
 ): Promise<string> {
   if (!mayStartPrograms()) throw new Error("programs are forbidden");
   const temporary = mkdtempSync(join(tmpdir(), "conn3x-git-"));
+  const {
+    tree,
+    own = temporary,
+    common = temporary,
+    commit = "ref: refs/heads/main",
+    shallow = "",
+  } = repository;
   try {
-    for (const name of ["refs", "info"]) makeDirectory(join(temporary, name));
+    for (const name of ["refs", "info", "objects"]) makeDirectory(join(temporary, name));
     const format = commit.length === 64 ? "sha256" : "sha1";
     // Git sets this on file systems without modes, such as Windows drives in WSL, where every file would seem modified.
     const hasModes = !/^\s*filemode\s*=\s*false/im.test(readText(join(common, "config")));

@@ -1,12 +1,19 @@
-/** @module The request to run an Ansible role for a host, and its result. */
+/** @module The request to run an Ansible playbook or role for a host, and its result. */
 
 import type { PlainObject } from "../../values/plain-data.ts";
 
-/** A request to run a role for the host of a session. */
-export interface RoleRequest {
+/** The files that Ansible runs. Either `playbook` or `role` is set. Relative paths start in the current directory. */
+export interface AnsibleSources {
+  readonly playbook: string | null;
   /** The path of the role, or the name of an installed role. */
-  readonly role: string;
+  readonly role: string | null;
   readonly inventory: string | null;
+  /** The working directory of Ansible. Defaults to that of the playbook, or else to the current one. */
+  readonly directory: string | null;
+}
+
+/** A request to run a playbook or role for the host of a session. */
+export interface AnsibleRequest extends AnsibleSources {
   /** The name of the host in Ansible's inventory. Defaults to the name in the login. */
   readonly host: string | null;
   readonly groups: readonly string[];
@@ -14,12 +21,16 @@ export interface RoleRequest {
   readonly vars: PlainObject;
   /** Further variables, whose values are masked in the result. */
   readonly secretVars: Readonly<Record<string, string>>;
+  readonly tags: readonly string[];
+  readonly skippedTags: readonly string[];
+  /** The pattern of the other hosts whose facts are gathered first. */
+  readonly factHosts: string | null;
   readonly forcesHandlers: boolean;
   readonly isCheck: boolean;
 }
 
-/** The outcome of a role. */
-export interface RoleResult {
+/** The outcome of a playbook or role. */
+export interface AnsibleResult {
   /** The names of the tasks that have reported a change, in order. */
   readonly changed: readonly string[];
   /** Set if the run has failed. `task` and `file` are missing if the failure is not that of a task. */

@@ -1,0 +1,85 @@
+/** @module Finds the files whose changes run an Ansible playbook or role again. */
+
+import { existsSync, statSync } from "node:fs";
+import { dirname, join, relative, resolve } from "node:path";
+import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
+import { listIgnoredPaths } from "../../platform/process/git-repository.ts";
+import type { AnsibleSources } from "../shell/ansible-request.ts";
+import { exclusions, getDirectory, runPlaybook, variableDirectories } from "./run-playbook.ts";
+
+interface InputPath {
+  readonly path: string;
+  /** The patterns of the entries that do not count. */
+  readonly exclude: readonly string[];
+}
+
+export interface AnsibleInputs {
+  /** The files and directories of the playbook or role, and then those of a role's inventory. */
+  readonly groups: readonly (readonly InputPath[])[];
+  /** Returns the reason why the playbook would do nothing on a host, if that is the case. */
+  explainExclusion(host: string): string | undefined;
+}
+
+/** The files that differ between two installations of the same content. */
+const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible", "*.retry"];
+
+/** The files of Conn3x and of the engines. */
+const ownNames = [
+  ...[".conn3x*", ".terraform*", "*.tfstate", "*.tfstate.*", "{,*.}tfplan", "*.plan"],
+  "*.{circuit.hcl,circuittest.hcl,tf,tofu,tfvars}{,.json}",
+];
+
+/**
+ * Lets Ansible load a playbook or role without running a task.
+ *
+ * @returns the reason instead if Ansible, a file, a role or a module is missing or invalid
+ */
+export async function listAnsibleInputs(sources: AnsibleSources): Promise<AnsibleInputs | string> {
+  const { playbook, inventory } = sources;
+  const missing = [playbook, inventory, sources.directory].find((path) => path !== null && !existsSync(path));
+  if (missing !== undefined) return `${missing} does not exist.`;
+  const directory = getDirectory(sources);
+  if (!isDirectory(directory)) return `${sources.directory} is not a directory.`;
+  const { project, failure } = await runPlaybook(async () => sources);
+  // The path of an import may contain a variable of the step, which is not available here.
+  if (failure && !(playbook !== null && / is undefined/.test(failure.message))) return failure.message;
+  const roles = [...new Set(project?.roles)];
+  const withVolatile = (path: string) => ({ path, exclude: volatileNames });
+  if (playbook === null) {
+    const own = [...roles, ...listVariableDirectories(directory)];
+    const groups = [own, ...(inventory === null ? [] : [listInventoryPaths(inventory)])];
+    return { groups: groups.map((paths) => paths.map(withVolatile)), explainExclusion: () => undefined };
+  }
+  const root = resolvePath(directory).target;
+  const others = [dirname(playbook), ...roles, ...(project?.inventories ?? []).flatMap(listInventoryPaths)];
+  const outside = others.map((path) => resolvePath(path).target).filter((path) => !isInside(path, root));
+  const skipped = [
+    ...(project?.privateFiles ?? []).map((path) => resolve(root, path)),
+    // A configuration in a directory of its own may have further files, such as templates and saved plans.
+    ...(isInside(resolve(playbook), resolve()) ? [] : [resolve()]),
+  ];
+  const describe = async (path: string) => {
+    const inside = skipped.filter((one) => isInside(one, path)).map((one) => relative(path, one));
+    const literal = [...inside, ...(isDirectory(path) ? await listIgnoredPaths(path) : [])];
+    return { path, exclude: [...volatileNames, ...ownNames, ...literal.map(toLiteralPattern)] };
+  };
+  const [hosts, matched] = [new Set(project?.hosts), new Set(project?.matchedHosts)];
+  return {
+    groups: [await Promise.all([...new Set([root, ...outside])].map(describe))],
+    explainExclusion: (host) =>
+      !project || matched.has(host) ? undefined : exclusions[hosts.has(host) ? "unmatched" : "missing"](host),
+  };
+}
+
+const isDirectory = (path: string): boolean => statSync(path).isDirectory();
+
+const toLiteralPattern = (path: string): string => `/${path.replace(/[\\*?[\]{}]/g, "\\$&")}`;
+
+const listVariableDirectories = (directory: string): readonly string[] =>
+  variableDirectories.map((name) => join(directory, name)).filter(existsSync);
+
+/** Returns an inventory and the directories of variables that Ansible reads with it. */
+const listInventoryPaths = (inventory: string): readonly string[] =>
+  !existsSync(inventory)
+    ? []
+    : [inventory, ...(isDirectory(inventory) ? [] : listVariableDirectories(dirname(inventory)))];
