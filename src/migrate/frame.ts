@@ -2,7 +2,7 @@
 
 import type { Expr, StaticType } from "./expression/expr.ts";
 import type { Input, Member, Unit } from "./output/unit.ts";
-import type { EvaluationResult, InventorySummary } from "./project/inventory-summary.ts";
+import type { HclEvaluator, InventorySummary } from "./project/inventory-summary.ts";
 import type { Play, Project } from "./project/project.ts";
 import type { Role } from "./project/role.ts";
 import type { Definition } from "./project/variable-file.ts";
@@ -10,18 +10,6 @@ import { getEntries, listItems, type YamlEntries, type YamlNode } from "./projec
 import type { DifferenceName } from "./report/differences.ts";
 import type { Outcomes } from "./report/outcomes.ts";
 import type { OperatingSystem } from "./variables/operating-systems.ts";
-
-/**
- * Evaluates HCL source. The result is undefined if it depends on a host, or on a reference without a definition.
- *
- * @param define returns the source of `var.NAME`, `local.NAME` or `host.NAME`
- */
-export type HclEvaluator = (
-  source: string,
-  define: (root: string, name: string) => string | undefined,
-  /** Receives the path of each file or directory that the evaluation accesses. */
-  onRead?: (path: string) => void,
-) => EvaluationResult;
 
 /** Findings that affect code which has already been generated. A new one makes the translation start again. */
 export interface Decisions {
@@ -61,14 +49,6 @@ export interface Run {
   readonly systems: readonly OperatingSystem[];
   /** The variables of roles that stay inputs although the project does not set them, or `all`. */
   readonly inputs: readonly string[];
-  /** The roles that become `ansible` steps. `found` receives those in the project, and their dependencies. */
-  readonly keptRoles: {
-    readonly names: readonly string[];
-    readonly found: Set<Role>;
-    readonly inventory: string | undefined;
-    /** Returns a path as the generated configuration names it. */
-    readonly toOutputPath: (path: string) => string;
-  };
   readonly evaluate: HclEvaluator;
   readonly decisions: Decisions;
   readonly outcomes: Outcomes;

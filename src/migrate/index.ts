@@ -6,6 +6,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { OutputDirectory, OutputDirectoryError } from "../platform/files/output-directory.ts";
 import { isInside, resolvePath } from "../platform/files/resolve-path.ts";
 import type { Decisions } from "./frame.ts";
+import { keepPlaybook } from "./keep/keep-playbook.ts";
 import { ExpansionError, MigrationError } from "./migration-error.ts";
 import { findTasksAt, printDirectory } from "./output/print-directory.ts";
 import { Project, type ProjectOptions } from "./project/project.ts";
@@ -13,7 +14,7 @@ import { findRealPath } from "./project/project-files.ts";
 import { formatMarkdownReport, formatTerminalReport, reportFile } from "./report/format-report.ts";
 import { type Translation, type TranslationOptions, translateProject } from "./translate-project.ts";
 
-export type { HclEvaluator } from "./frame.ts";
+export type { HclEvaluator } from "./project/inventory-summary.ts";
 
 /** An error that the validation has found in the output. */
 export interface OutputError {
@@ -36,6 +37,7 @@ export interface MigrationOptions extends ProjectOptions, TranslationOptions {
 export type MigrationResult =
   | {
       readonly report: string;
+      /** For a kept playbook, the number of kinds of constructs that need a review. */
       readonly manualTasks: number;
       readonly placeholders: number;
       readonly isValid: boolean;
@@ -59,7 +61,14 @@ export async function migrateAnsible(given: MigrationOptions): Promise<Migration
   let output: OutputDirectory | undefined;
   try {
     output = new OutputDirectory(options.out);
-    const { translation, errors } = await translateUntilValid(new Project(options), options, output);
+    const project = new Project(options);
+    if (options.keepsPlaybook) {
+      const { texts, report, findings } = keepPlaybook(project, options);
+      output.stage(texts, new Map());
+      output.commit();
+      return { report, manualTasks: findings, placeholders: 0, isValid: true };
+    }
+    const { translation, errors } = await translateUntilValid(project, options, output);
     const { outcomes } = translation;
     for (const { file, message } of errors)
       outcomes.notes.add(`conn3x validate reports an error${file ? ` in ${file}` : ""}. ${message}`);

@@ -1,16 +1,15 @@
 /** @module Translates all plays of a project into the files of a configuration, without writing them. */
 
 import { dirname, join, relative } from "node:path";
-import { quote } from "../lang/hcl/print/quote.ts";
 import { reference } from "./expression/expr.ts";
-import type { Decisions, HclEvaluator, Run } from "./frame.ts";
+import type { Decisions, Run } from "./frame.ts";
 import { abandon, attempt } from "./migration-error.ts";
 import { nameRepeatedConditions } from "./output/name-repeated-conditions.ts";
 import { type DirectoryContent, listMemberValues, listUsedInputs } from "./output/print-directory.ts";
 import type { Input } from "./output/unit.ts";
 import { isProcedure } from "./plays/is-procedure.ts";
 import { translatePlay } from "./plays/translate-play.ts";
-import { summarizeInventory } from "./project/inventory-summary.ts";
+import { type HclEvaluator, locateInventory, summarizeInventory } from "./project/inventory-summary.ts";
 import type { Project } from "./project/project.ts";
 import { isYamlName } from "./project/role.ts";
 import { flattenBlocks } from "./project/task.ts";
@@ -31,8 +30,6 @@ export interface TranslationOptions {
   /** The operating systems of the hosts, such as `Debian-13`. */
   readonly systems: readonly string[];
   readonly inputs: Run["inputs"];
-  /** The names of the roles that become `ansible` steps. */
-  readonly keptRoles: readonly string[];
   readonly plays: "auto" | "circuits" | "procedures";
   readonly vaultPassword: string | undefined;
   readonly evaluate: HclEvaluator;
@@ -45,7 +42,7 @@ export interface Translation {
   readonly outcomes: Outcomes;
 }
 
-const hostsVariable = `variable "hosts" {
+export const hostsVariable = `variable "hosts" {
 description = "The hosts by name. To use an Ansible inventory instead, run the migration with -inventory."
 type = map(object({
 address = string
@@ -82,24 +79,16 @@ export function translateProject(
 
 function translateOnce(project: Project, options: TranslationOptions, decisions: Decisions): Translation {
   const before = countDecisions(decisions);
-  const { evaluate, vaultPassword } = options;
-  const evaluateWithPassword = (source: string, onRead: (path: string) => void) =>
-    evaluate(source, () => (vaultPassword === undefined ? undefined : quote(vaultPassword)), onRead);
+  const { evaluate } = options;
   const inventory =
     options.inventory === undefined
       ? undefined
-      : summarizeInventory(options.inventory, project, decisions.deferred, evaluateWithPassword);
+      : summarizeInventory(locateInventory(options.inventory, project, decisions.deferred), project, options);
   const run: Run = {
     project,
     inventory,
     systems: options.systems.map(parseOperatingSystem),
     inputs: inventory ? options.inputs : ["all"],
-    keptRoles: {
-      names: options.keptRoles,
-      found: new Set(),
-      inventory: options.inventory,
-      toOutputPath: (path) => relative(options.out, path),
-    },
     evaluate: (source, define) => evaluate(source, define, (path) => project.files.checkGeneratedRead(path)),
     decisions,
     outcomes: new Outcomes(),
@@ -176,8 +165,8 @@ function recordExtraVariables(
 }
 
 /** Lists the tasks in the files of roles that no include has reached. */
-function markUnreachedTasks({ project, outcomes, keptRoles }: Run): void {
-  for (const role of project.roles.filter((one) => !keptRoles.found.has(one)))
+function markUnreachedTasks({ project, outcomes }: Run): void {
+  for (const role of project.roles)
     for (const path of ["tasks", "handlers"]
       .flatMap((folder) => project.files.list(join(role.directory, folder)))
       .filter(isYamlName))
@@ -207,12 +196,9 @@ function addProjectNotes(run: Run): void {
   const { project, inventory } = run;
   const { notes } = run.outcomes;
   const { files, directory, settings } = project;
-  const unfinished = project.roles.filter(({ name }) =>
-    run.outcomes.all.some(({ owner, status }) => owner === name && /manual|placeholder/.test(status)),
-  );
-  if (unfinished.length > 0)
+  if (!project.isBareRole && run.outcomes.all.some(({ status }) => /manual|placeholder/.test(status)))
     notes.add(
-      `To let Ansible run the roles that need manual work, run the migration with -keep-roles ${unfinished.map(({ name }) => name).join(",")}.`,
+      "To let Ansible run the playbook until the manual work is done, run the migration with -keep-playbook.",
     );
   if (!inventory && settings.has("inventory"))
     notes.add(
@@ -222,7 +208,7 @@ function addProjectNotes(run: Run): void {
     notes.add(
       "The variables in group_vars and host_vars were not read. To use them, run the migration with -inventory.",
     );
-  if (inventory && project.roles.length > run.keptRoles.found.size)
+  if (inventory && project.roles.length > 0)
     notes.add(
       run.inputs.includes("all")
         ? "Each module receives the variables that the inventory defines now. If you add one to the inventory later, also pass it in the module block."
@@ -249,6 +235,6 @@ function addProjectNotes(run: Run): void {
       "ansible.cfg sets hash_behaviour = merge, but a dictionary replaces those of lower precedence in the translation.",
     );
   for (const role of project.roles)
-    if (!run.keptRoles.found.has(role) && files.typeOf(join(role.directory, "meta", "argument_specs.yml")))
+    if (files.typeOf(join(role.directory, "meta", "argument_specs.yml")))
       notes.add(`The module for ${role.name} does not check the rules in meta/argument_specs.yml.`);
 }

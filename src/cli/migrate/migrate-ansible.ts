@@ -4,13 +4,15 @@ import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import type { SingleValueOptionSpec } from "../command-line/option.ts";
+import type { BooleanOptionSpec, SingleValueOptionSpec } from "../command-line/option.ts";
 import { createHclEvaluator } from "./hcl-evaluator.ts";
 import { validateOutput } from "./validate-output.ts";
 
-type MigrateOption = SingleValueOptionSpec<
-  "out" | "inventory" | "roles-path" | "os" | "inputs" | "keep-roles" | "plays" | "vault-password-file"
->;
+type MigrateOption =
+  | SingleValueOptionSpec<
+      "out" | "inventory" | "roles-path" | "os" | "inputs" | "plays" | "vault-password-file"
+    >
+  | BooleanOptionSpec<"keep-playbook">;
 
 export async function runMigrateAnsible({
   terminal,
@@ -19,6 +21,7 @@ export async function runMigrateAnsible({
 }: CommandContext<MigrateOption>): Promise<ExitCode> {
   const { migrateAnsible } = await import("../../migrate/index.ts");
   const [out, passwordFile] = [options.value("out") ?? "conn3x", options.value("vault-password-file")];
+  const keepsPlaybook = options.flag("keep-playbook");
   let vaultPassword: string | undefined;
   try {
     if (passwordFile !== undefined)
@@ -35,7 +38,7 @@ export async function runMigrateAnsible({
     rolesPaths: options.value("roles-path")?.split(":") ?? [],
     systems: options.value("os")?.split(",") ?? [],
     inputs: options.value("inputs")?.split(",") ?? [],
-    keptRoles: options.value("keep-roles")?.split(",") ?? [],
+    keepsPlaybook,
     plays: (options.value("plays") ?? "auto") as "auto",
     vaultPassword,
     evaluate: createHclEvaluator(),
@@ -49,11 +52,12 @@ export async function runMigrateAnsible({
     return 1;
   }
   const isComplete = result.manualTasks + result.placeholders === 0 && result.isValid;
-  const next = isComplete
-    ? 'Review the differences, and then run "conn3x plan" in that directory.'
-    : 'Run "conn3x validate" in that directory to find the remaining work.';
+  const next =
+    isComplete || keepsPlaybook
+      ? 'Review the differences, and then run "conn3x plan" in that directory.'
+      : 'Run "conn3x validate" in that directory to find the remaining work.';
   terminal.out(
-    `${result.report}\nWrote the configuration to ${sanitizeLine(out)}. ${sanitizeLine(join(out, "MIGRATION.md"))} lists every task.\n${next}\n`,
+    `${result.report}\nWrote the configuration to ${sanitizeLine(out)}. ${sanitizeLine(join(out, "MIGRATION.md"))} ${keepsPlaybook ? "has this report" : "lists every task"}.\n${next}\n`,
   );
   return isComplete ? 0 : 2;
 }

@@ -7,7 +7,7 @@ export const migrateCommands: readonly CommandDefinition[] = [
     name: "migrate ansible",
     summary: "Translate an Ansible playbook or role into circuits and modules",
     description:
-      "This command writes a module for each role, a circuit for each play, and the report MIGRATION.md, which classifies every task. It runs no code from the project, does not connect to hosts, and never overwrites files. The exit code is 2 if some tasks or values must be translated by hand.",
+      "This command writes a module for each role, a circuit for each play, and the report MIGRATION.md, which classifies every task. It runs no code from the project, does not connect to hosts, and never overwrites files. The exit code is 2 if some tasks or values must be translated by hand, or if a kept playbook has constructs that behave differently with --limit.",
     args: [
       { name: "PLAYBOOK_OR_ROLE", description: "A playbook, or the directory of a role", required: true },
     ],
@@ -45,10 +45,10 @@ export const migrateCommands: readonly CommandDefinition[] = [
           "Variables of roles that stay input variables although neither the inventory nor the playbook sets them, separated by commas",
       },
       {
-        kind: "value",
-        name: "keep-roles",
-        value: "NAMES",
-        description: "Roles that become ansible steps instead of being translated, separated by commas",
+        kind: "flag",
+        name: "keep-playbook",
+        initial: false,
+        description: "Translate nothing, and write a circuit that runs the unchanged playbook with Ansible",
       },
       {
         kind: "value",

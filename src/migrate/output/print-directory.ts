@@ -72,7 +72,7 @@ export function printDirectory(content: DirectoryContent, isForCheck: boolean): 
 }
 
 /** @param declaresAny false in the root module, where `-var` takes a plain string only if there is no type */
-function printInput(input: Input, declaresAny: boolean): string {
+export function printInput(input: Input, declaresAny: boolean): string {
   const { name, description, isRequired } = input;
   const text = description?.includes("\n") ? `${description}\n` : description;
   const lines = [

@@ -56,8 +56,25 @@ export function buildHosts(
   convert: (text: string) => Expr,
 ): Expr {
   if (isLocalhost(pattern) && !inventory?.hosts.has(pattern)) return object({ localhost: localHost });
+  return filterHosts(
+    reference(inventory ? "local.inventory" : "var.hosts", "map"),
+    matchHosts(pattern, inventory, convert),
+  );
+}
+
+/** Returns the hosts of a map that meet a condition of {@link matchHosts}. */
+export const filterHosts = (all: Expr, condition: Expr): Expr =>
+  literalValue(condition) === true
+    ? all
+    : hcl("map")`{ for name, host in ${all} : name => host if ${condition} }`;
+
+/** Returns the condition under which a pattern selects the `host` with a `name`. */
+export function matchHosts(
+  pattern: string,
+  inventory: InventorySummary | undefined,
+  convert: (text: string) => Expr,
+): Expr {
   const [name, groups] = [reference("name", "string"), reference("host.groups", "list")];
-  const all = reference(inventory ? "local.inventory" : "var.hosts", "map");
   const [, group, position] = /^([\w.-]+)\[(\d+)\]$/.exec(pattern) ?? [];
   if (group !== undefined) {
     const names = [...(inventory?.hosts ?? [])].filter(
@@ -65,9 +82,9 @@ export function buildHosts(
     );
     if (names.length !== 1 || position !== "0")
       abandon("The pattern selects a host by its position in the inventory. Name the host instead.");
-    return buildHosts(names[0]![0], inventory, convert);
+    return matchHosts(names[0]![0], inventory, convert);
   }
-  const condition = combineTerms(pattern, (term) => {
+  return combineTerms(pattern, (term) => {
     if (!term.includes("{{") && term.includes("[") && !term.startsWith("~"))
       abandon("The pattern selects hosts by their position in the inventory. Define a group instead.");
     if (!term.includes("{{") && isWildcard(term))
@@ -82,7 +99,4 @@ export function buildHosts(
       isKnown && !isHost ? undefined : equals(name, value),
     );
   });
-  return literalValue(condition) === true
-    ? all
-    : hcl("map")`{ for name, host in ${all} : name => host if ${condition} }`;
 }

@@ -1,15 +1,28 @@
 /** @module Reads an inventory to find out which variables it defines. Its values never reach the output. */
 import { dirname, join } from "node:path";
+import { quote } from "../../lang/hcl/print/quote.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { call, type Expr, object, reference } from "../expression/expr.ts";
 import { abandon } from "../migration-error.ts";
 import { findNamedPath, ProjectFiles } from "./project-files.ts";
 
 /** The result of evaluating HCL. `isSensitive` checks the part of the value below some attributes. */
-export type EvaluationResult =
+type EvaluationResult =
   | { readonly value: Plain; isSensitive(attributes: readonly string[]): boolean }
   | { readonly error: string }
   | undefined;
+
+/**
+ * Evaluates HCL source. The result is undefined if it depends on a host, or on a reference without a definition.
+ *
+ * @param define returns the source of `var.NAME`, `local.NAME` or `host.NAME`
+ */
+export type HclEvaluator = (
+  source: string,
+  define: (root: string, name: string) => string | undefined,
+  /** Receives the path of each file or directory that the evaluation accesses. */
+  onRead?: (path: string) => void,
+) => EvaluationResult;
 
 interface InventoryHost {
   readonly groups: readonly string[];
@@ -37,16 +50,12 @@ const loginSecret = /\bansible_((ssh_|become_|sudo_|su_)?pass(word)?|(ssh_)?priv
 /** The password of an inventory that has no encrypted data. */
 const noPassword = "";
 
-/**
- * @param evaluate evaluates HCL source in which `var.vault_password` is the password, or returns an error
- * @throws MigrationError if the inventory is invalid
- */
-export function summarizeInventory(
+/** Finds the files of an inventory, which needs no vault password. */
+export function locateInventory(
   given: string,
-  { directory: playbookDirectory, files: projectFiles }: { directory: string; files: ProjectFiles },
+  { directory: playbookDirectory }: { directory: string },
   deferred: ReadonlySet<string>,
-  evaluate: (source: string, onRead: (path: string) => void) => EvaluationResult,
-): InventorySummary {
+) {
   const path = findNamedPath(given) ?? abandon(`The inventory ${given} does not exist.`);
   const files = new ProjectFiles(dirname(path), [playbookDirectory], undefined);
   const folders = [dirname(path), playbookDirectory].flatMap((base) => [
@@ -72,9 +81,23 @@ export function summarizeInventory(
     });
     return call("map", "provider::conn3x::ansible_inventory", convertPath(path), options);
   };
+  return { paths, text, needsPassword, toCall };
+}
+
+/** @throws MigrationError if the inventory is invalid, or is encrypted and there is no password */
+export function summarizeInventory(
+  { text, needsPassword, toCall }: ReturnType<typeof locateInventory>,
+  { files: projectFiles }: { files: ProjectFiles },
+  { evaluate, vaultPassword }: { evaluate: HclEvaluator; vaultPassword: string | undefined },
+): InventorySummary {
+  const password = vaultPassword === undefined ? undefined : quote(vaultPassword);
   // The paths are checked afterwards, because the inventory turns the error of a lookup into an unevaluated value.
   const readPaths = new Set<string>();
-  const result = evaluate(toCall((one) => one).source, (one) => void readPaths.add(one));
+  const result = evaluate(
+    toCall((one) => one).source,
+    () => password,
+    (one) => void readPaths.add(one),
+  );
   for (const one of readPaths) projectFiles.checkIndirectRead(one);
   if (result === undefined)
     abandon(

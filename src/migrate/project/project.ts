@@ -30,6 +30,8 @@ export interface ProjectOptions {
   readonly path: string;
   readonly rolesPaths: readonly string[];
   readonly vaultPassword: string | undefined;
+  /** Whether Ansible will run the playbook. An import that cannot be read is then a play without `hosts`. */
+  readonly keepsPlaybook?: boolean;
 }
 
 const maximumImportDepth = 20;
@@ -60,10 +62,12 @@ export class Project {
   readonly #rolesPaths: readonly string[];
   readonly #playbookTexts = new Map<string, string>();
   readonly #roles = new Map<string, Role>();
+  readonly #keepsPlaybook: boolean;
   #imports = 0;
 
   /** @throws MigrationError if a playbook cannot be read */
-  constructor({ path: given, rolesPaths, vaultPassword }: ProjectOptions) {
+  constructor({ path: given, rolesPaths, vaultPassword, keepsPlaybook = false }: ProjectOptions) {
+    this.#keepsPlaybook = keepsPlaybook;
     const path =
       findNamedPath(given) ?? abandon(`${given} does not exist. Pass a playbook or the directory of a role.`);
     this.isBareRole = statSync(path).isDirectory();
@@ -101,6 +105,17 @@ export class Project {
    * @throws MigrationError if the role does not exist
    */
   findRole(name: string, play: Play, parent: Role | undefined): Role {
+    const directory =
+      this.findRoleDirectory(name, play, parent) ??
+      abandon(
+        `The role ${name} was not found inside the project. Pass the directory that contains it with -roles-path.`,
+      );
+    const role = this.#roles.get(directory) ?? loadRole(this.files, directory);
+    this.#roles.set(directory, role);
+    return role;
+  }
+
+  findRoleDirectory(name: string, play: Play, parent?: Pick<Role, "collection" | "directory">) {
     const base = dirname(play.path);
     const folders = [
       join(base, "roles"),
@@ -111,19 +126,12 @@ export class Project {
     const collections = parent
       ? [parent.collection ?? []].flat()
       : listItems(play.keywords.get("collections")).map(getScalar);
-    const directory = [
+    return [
       ...[name, ...collections.map((one) => `${one}.${name}`)].flatMap((one) =>
         this.#listCollectionPaths(one, base, folders),
       ),
       ...folders.map((one) => resolve(one, name)),
     ].find((one) => isRoleDirectory(this.files, one));
-    if (directory === undefined)
-      abandon(
-        `The role ${name} was not found inside the project. Pass the directory that contains it with -roles-path.`,
-      );
-    const role = this.#roles.get(directory) ?? loadRole(this.files, directory);
-    this.#roles.set(directory, role);
-    return role;
   }
 
   /** Returns the possible directories of a role with a name of the form `NAMESPACE.COLLECTION.ROLE`. */
@@ -186,11 +194,13 @@ export class Project {
         return keywords.has("hosts")
           ? [{ node, keywords, path, imports }]
           : abandon(`The play at ${locate(node)} has no hosts. Pass a playbook or the directory of a role.`);
+      const file = resolve(dirname(path), String(getScalar(imported)));
+      if (this.#keepsPlaybook && !this.files.typeOf(file)) return [{ node, keywords, path, imports }];
       if (!isConstant(imported))
         abandon(
           `The name of the playbook at ${locate(node)} is computed. Migrate each possible playbook separately.`,
         );
-      return this.#readPlaybook(resolve(dirname(path), String(getScalar(imported))), [...imports, keywords]);
+      return this.#readPlaybook(file, [...imports, keywords]);
     });
   }
 }

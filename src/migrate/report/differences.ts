@@ -2,8 +2,6 @@ import { moduleDifferences } from "../modules/module-differences.ts";
 
 /** The named differences that keywords and control flow cause, each with the explanation for the report. */
 const keywordDifferences = {
-  "kept-role":
-    "The role became an `ansible` step. It runs when its files or variables change, and not in every run. It shares no handlers, registered results or facts with other steps, and `-tags` selects it only as a whole.",
   "fixed-file-list":
     "The loop lists the files that `with_fileglob` matched during the migration. A file that you add later is ignored, unless you add it to the list or use the function `fileset`.",
   "controller-path":

@@ -102,7 +102,7 @@ export function formatTerminalReport(all: Outcomes, width: number): string {
 }
 
 /** Escapes text from the project, so that it cannot add links, images or HTML to the report. */
-const escapeMarkdown = (text: string): string =>
+export const escapeMarkdown = (text: string): string =>
   sanitizeLine(text).replace(/[\\|[\]<>*`]|(?<!\w)_|&(?=#?\w+;)/g, "\\$&");
 
 const formatTable = (titles: readonly string[], rows: readonly (readonly string[])[]): string =>

@@ -1,4 +1,4 @@
-/** @module Gives a step that no module translator has built the keywords of its task. */
+/** @module Gives a manual step the keywords of its task. */
 import { call, type Expr, literal, literalValue } from "../expression/expr.ts";
 import { and } from "../expression/logic.ts";
 import { asBool } from "../expression/parameter-types.ts";
@@ -19,8 +19,8 @@ export function enterManualTask(frame: Frame, node: YamlNode): Frame {
 }
 
 /**
- * Returns a member with the condition, the login, `run_on` and `run_once` of a frame. A manual one also gets the
- * environment. A keyword without a translation becomes a placeholder in `when`, so that the step cannot run without it.
+ * Returns a member with the condition, the login, the environment, `run_on` and `run_once` of a frame.
+ * A keyword without a translation becomes a placeholder in `when`, so that the step cannot run without it.
  */
 export function copyKeywords(frame: Frame, member: Member): Member {
   const missing: Expr[] = [];
@@ -48,10 +48,7 @@ export function copyKeywords(frame: Frame, member: Member): Member {
   if (runOn) options.set("run_on", runOn);
   const runsOnce = translate("run_once", () => literalValue(convertFlag(frame, "run_once")) ?? abandon(""));
   if (runsOnce && member.type !== "handler") options.set("run_once", literal(true));
-  const environment = translate("environment", () => {
-    const value = check(buildEnvironment(frame));
-    return value && member.kind !== "manual" ? abandon("") : value;
-  });
+  const environment = translate("environment", () => check(buildEnvironment(frame)));
   if (environment) settings.set("environment", environment);
   const blocks = translate("become", () => {
     const login = buildLogin(frame);

@@ -33,7 +33,6 @@ import { createScope, getInput, lookupPlayDefault } from "../variables/variable-
 import { computeRunCondition, isNeverRun, testsCheckMode } from "./conditions.ts";
 import { countTask } from "./count-task.ts";
 import { addRoleHandlers, describeValue, listHandlers, type TaskListTranslator } from "./handlers.ts";
-import { addKeptRole, isKeptRole } from "./keep-role.ts";
 import { getRoleModule, readEntry } from "./role-module.ts";
 import { buildTags, findOptInName, listTags } from "./tags.ts";
 
@@ -88,9 +87,8 @@ function addEntryLayer(
 export function callRoleEntry(outer: Frame, node: YamlNode, translate: TaskListTranslator): void {
   const error = attempt(() => {
     const { name, keywords, parameters } = parseRoleEntry(node);
-    const role = attempt(() => outer.run.project.findRole(name, outer.play.play, outer.roles[0]));
-    const roleVars =
-      role instanceof MigrationError ? [] : withDependencies(outer, role).map(({ vars }) => vars);
+    const role = outer.run.project.findRole(name, outer.play.play, outer.roles[0]);
+    const roleVars = withDependencies(outer, role).map(({ vars }) => vars);
     const frame = {
       ...enterFrame(outer, keywords),
       parameters: addEntryLayer(outer.parameters, parameters),
@@ -157,18 +155,11 @@ function skipRepeatedCall(caller: Frame, role: Role, call: RoleCall): Frame | un
 export function callRole(outer: Frame, call: RoleCall, translate: TaskListTranslator): void {
   const { run, play, body } = outer;
   countTask(outer, call.node, outer.depth > 20);
-  const isKept = isKeptRole(outer, call.name);
-  const role = attempt(() => run.project.findRole(call.name, play.play, outer.roles[0]));
-  if (role instanceof MigrationError) {
-    if (!isKept) throw role;
-    if (!isNeverRun(outer, undefined)) addKeptRole(outer, undefined, call);
-    return;
-  }
+  const role = run.project.findRole(call.name, play.play, outer.roles[0]);
   if (outer.depth > 20) abandon(`The role ${role.name} depends on itself.`);
   const caller = isNeverRun(outer, undefined) ? undefined : skipRepeatedCall(outer, role, call);
   if (caller === undefined) return;
   if (call.isPublic && !play.roles.includes(role)) play.roles.unshift(...withDependencies(outer, role));
-  if (isKept) return void addKeptRole(caller, role, call);
   const frame: Frame = {
     ...caller,
     roles: [role, ...caller.roles],

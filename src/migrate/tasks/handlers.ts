@@ -117,7 +117,6 @@ export function markUnusedHandlers(frame: Frame): void {
     handlers.filter(({ node }) => reached.has(node)).map(({ node }) => [getName(node), node]),
   );
   for (const { node, role } of handlers) {
-    if (role && frame.run.keptRoles.found.has(role)) continue;
     const other = getName(node) === undefined ? undefined : used.get(getName(node));
     markTasks(
       { ...frame, roles: role ? [role] : [] },

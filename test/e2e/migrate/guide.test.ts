@@ -75,8 +75,8 @@ describeLab("the guide for Ansible users", { timeout: 600_000 }, () => {
             join(directory, args.at(-1)!, "login.tf"),
             `provider "conn3x" {\nssh {\n${ssh}\n}\n}\n`,
           );
-        // The kept role runs its command again, as any run of Ansible does.
-        if (args.join(" ").startsWith("-chdir=kept apply")) {
+        // The kept playbook runs its command again, as any run of Ansible does.
+        if (args.join(" ") === "-chdir=kept apply -auto-approve") {
           const { snapshot, history } = await inspectHost();
           const log = "/var/log/shop-installed";
           expect({ ...snapshot, [log]: 0 }).toEqual({ ...afterAnsible!.snapshot, [log]: 0 });
@@ -110,6 +110,7 @@ describeLab("the guide for Ansible users", { timeout: 600_000 }, () => {
 
       await host.reset();
       await host.must(installPython);
+      await runConn3x(["-chdir=kept", "apply", "-auto-approve", "-state=bare.tfstate"]);
       await runConn3x([inOutput, "apply", "-auto-approve", "-state=bare.tfstate"]);
       // The report names this difference as no-password.
       await host.must("sed -Ei 's/^(alice|bob):\\*:/\\1:!:/' /etc/shadow");

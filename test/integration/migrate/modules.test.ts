@@ -27,7 +27,6 @@ async function translate(tasks: readonly string[]) {
     path,
     out,
     plays: "circuits",
-    keptRoles: [],
     evaluate: createHclEvaluator(),
     validate: validateOutput,
   });
