@@ -4,6 +4,7 @@
  */
 import type { Path } from "../values/path.ts";
 import type { FailureCause } from "./failure-cause.ts";
+import { formatHostList } from "./name-list.ts";
 import { quoted } from "./quote-names.ts";
 import type { SourceFile, SourceRange } from "./source.ts";
 
@@ -140,9 +141,6 @@ export function sortByLocation(
   );
 }
 
-/** The maximum number of hosts that a diagnostic lists by name. Any further hosts are only counted. */
-const maxListedHosts = 20;
-
 /** Adds sentences to a diagnostic's detail, on a new line. */
 export const appendDetail = (diagnostic: Diagnostic, sentences: string): Diagnostic => ({
   ...diagnostic,
@@ -156,9 +154,8 @@ export const appendDetail = (diagnostic: Diagnostic, sentences: string): Diagnos
  * @param others the names of the other hosts in the order in which they were reported. It must not be empty.
  */
 export function appendAffectedHosts(detail: string, others: readonly string[]): string {
-  const named = others.slice(0, maxListedHosts).join(", ");
-  const more = others.length > maxListedHosts ? ` and ${others.length - maxListedHosts} more` : "";
-  const hosts = others.length === 1 ? `host "${named}"` : `${others.length} other hosts: ${named}${more}`;
+  const named = formatHostList(others);
+  const hosts = others.length === 1 ? `host "${named}"` : `${others.length} other hosts: ${named}`;
   return `${detail}\n\nThe same problem occurs on ${hosts}.`.trimStart();
 }
 

@@ -188,6 +188,7 @@ export {
   suggestOrListChoices,
   suggestName,
 } from "../../diagnostics/suggestions.ts";
+export { formatHostList } from "../../diagnostics/name-list.ts";
 export { quoted } from "../../diagnostics/quote-names.ts";
 export {
   asRefusal,

@@ -2,7 +2,13 @@
  * @module Reports the services that still run replaced programs or libraries. needrestart(1) or dnf's needs-restarting
  * finds them.
  */
-import { type Diagnostic, type FinalCheck, raw, warningDiagnostic } from "../../../framework/index.ts";
+import {
+  type Diagnostic,
+  type FinalCheck,
+  formatHostList,
+  raw,
+  warningDiagnostic,
+} from "../../../framework/index.ts";
 
 /** Prints one `NEEDRESTART-SVC` line per service, as the batch mode of needrestart does, or `unchecked`. */
 const listServices = `if command -v needrestart >/dev/null; then needrestart -b -l -r l || echo unchecked
@@ -21,10 +27,7 @@ export const outdatedServicesCheck: FinalCheck = {
   report: reportOutdatedServices,
 };
 
-function listHosts(hosts: Iterable<string>): string {
-  const all = [...new Set(hosts)].sort();
-  return `${all.slice(0, 10).join(", ")}${all.length > 10 ? ` and ${all.length - 10} more` : ""}`;
-}
+const listHosts = (hosts: Iterable<string>): string => formatHostList([...new Set(hosts)].sort());
 
 function reportOutdatedServices(results: Parameters<FinalCheck["report"]>[0]): readonly Diagnostic[] {
   const hostsByService = new Map<string, string[]>();
