@@ -1,10 +1,10 @@
 circuit "patch" {
   step "upgrade" {
     package_upgrade {
-      security_only   = var.security_only
-      exclude         = var.exclude
-      allow_removal   = var.allow_removal
-      report_outdated = true
+      security_only            = var.security_only
+      exclude                  = var.exclude
+      allow_removal            = var.allow_removal
+      report_outdated_services = true
       # Package lists that are an hour old, as the default allows, may lack the fix that prompted this run.
       cache_valid_time = 300
     }

@@ -305,7 +305,7 @@ describeLab("diagnostic codes of packages", () => {
     });
     const outdated = { ...withNeedrestart("echo NEEDRESTART-SVC: x.service"), detail: "x.service on" };
     const unchecked = { ...withNeedrestart("exit 1"), detail: "missing or has failed" };
-    const reportOnly = 'exclude = ["*"]; report_outdated = true';
+    const reportOnly = 'exclude = ["*"]; report_outdated_services = true';
     triggers("package", "outdated-services", { ...outdated, settings: 'name = "tree"' });
     triggers("package", "outdated-services-unknown", { ...unchecked, settings: 'name = "tree"' });
     triggers("package_upgrade", "outdated-services", { ...outdated, settings: reportOnly });

@@ -116,7 +116,7 @@ step "reboot" {
   apply: upgradePackages,
   execution: {
     finalCheck({ settings, facts, changed }) {
-      if (settings.report_outdated === true) return outdatedServicesCheck;
+      if (settings.report_outdated_services === true) return outdatedServicesCheck;
       return changed && facts.manager.name === "apt" ? suspendedRestartsCheck : undefined;
     },
   },

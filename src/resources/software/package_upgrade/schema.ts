@@ -32,11 +32,11 @@ export const packageUpgradeSettings = {
       'The names of the packages that the upgrade may remove, for example because a new version conflicts with them. The wildcards `*` and `?` are supported, so `["*"]` allows all packages. The plan lists every removal, and fails if one is not allowed. Defaults to an empty list.',
     check: checkPatterns,
   }),
-  report_outdated: bool({
+  report_outdated_services: bool({
     optional: true,
     hostEffect: false,
     description:
-      "Whether the run ends with a check for services that run old code, even if the step was applied without an upgrade. The check uses needrestart or `dnf needs-restarting`, and warns if both are missing. By default, only a host with needrestart is checked, after apt has changed it. Neither check runs with OpenTofu, Terraform or a `fleet` block. Defaults to `false`.",
+      "Whether the run ends with a warning that lists the services that still use replaced programs or libraries, even if the step was applied without an upgrade. The check uses needrestart or `dnf needs-restarting`, and warns if both are missing. By default, only a host with needrestart is checked, after apt has changed it. Neither check runs with OpenTofu, Terraform or a `fleet` block. Defaults to `false`.",
   }),
   ...managerOptions,
   ...upgradeAttributes,
