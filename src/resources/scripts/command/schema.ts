@@ -77,7 +77,7 @@ export const commandStepSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "The title of a warning that shows the end of the standard error if the command succeeds. There is no warning if that output is empty. By default, the output of a successful command is not shown.",
+      "The title of a warning that the apply shows if the command succeeds but writes to its standard error. The warning includes the end of that output, unless `sensitive` is set. By default, the output of a successful command is not shown.",
   }),
   store_sensitive_stdout: bool({
     optional: true,
