@@ -70,3 +70,19 @@ test.each(["file", "line"] as const)("%s: keeps a file that an earlier step crea
   await embedded.apply("");
   expect(existsSync(at("made"))).toBe(true);
 });
+
+test.each([
+  ["removed", []],
+  ["completed and then removed", [true]],
+  ["completed and then disabled", [true, false]],
+  ["disabled", [false]],
+])("deletes what the killed run created for a newly enabled step that is %s", async (_, conditions) => {
+  const text = (when: boolean) =>
+    step("made", `when = ${when}\n${bodies.file().replace("made", "made/file")}`);
+  await embedded.apply(text(false));
+  await embedded.killAfter(text(true), /web__made/);
+  expect(existsSync(at("made/file"))).toBe(true);
+  for (const when of conditions) await embedded.apply(text(when));
+  if (conditions.at(-1) !== false) await embedded.apply("");
+  expect(existsSync(at("made"))).toBe(false);
+});

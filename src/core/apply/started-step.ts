@@ -3,7 +3,6 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { Key } from "../../model/key.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import { isNull } from "../../values/value.ts";
 import { plansAdoption } from "../adoption/verify-adopted-object.ts";
 import { prefetchRunningCommands } from "../operations/still-running-commands.ts";
 import { predictDirectories } from "../ownership/missing-directories.ts";
@@ -33,7 +32,7 @@ export async function startStep(step: DecodedStep): Promise<StartedStep> {
   const reading = readBeforeApply(step);
   prefetchRunningCommands(session, step.kind);
   const mayCreateDirectories =
-    isNull(request.prior) && !plansAdoption(request.decision) && session.createdDirectories !== undefined;
+    step.isCreate && !plansAdoption(request.decision) && session.createdDirectories !== undefined;
   const [found, directories, machine] = await Promise.all([
     reading,
     mayCreateDirectories && request.onBegin ? predictDirectories(step, reading) : undefined,

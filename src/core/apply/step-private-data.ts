@@ -85,21 +85,21 @@ export function reportBegin(work: StartedStep): SaveConfirmation | undefined {
   const { onBegin, plannedPrivate, prior } = request;
   if (onBegin === undefined || !("on_remove" in schema.attributes)) return undefined;
   const { created, machine } = buildPrivateData(work);
+  const current = uniqueKeys([...created, ...(work.directories ?? [])]);
   if (isNull(prior)) {
-    const [planned, current] = [work.data.created, uniqueKeys([...created, ...(work.directories ?? [])])];
+    const planned = work.data.created;
     if (current.length === planned.length && subtractKeys(current, planned).length === 0) return undefined;
     return onBegin(updatePrivate(schema, plannedPrivate, { created: current }), "planned");
   }
   const added = work.isCreate || work.recreate ? [] : listAddedKeys(work, created);
   const saving = added.length === 0 ? undefined : onBegin(toUnsettledPrivate(work, added), "prior");
   // If the update changes the resource ID, for example through a new port in a firewall rule, the prior state does not
-  // identify the new object. Record the new ID for crash recovery.
+  // identify the new object. Neither does a skipped instance. Record the new ID for crash recovery.
   const { id } = work.desired;
-  if (typeof id !== "string" || id === plainObject(prior).id) return saving;
-  return onBegin(
-    encodePlanned(schema, { ...noPrivateData, created, ...(machine && { machine }) }, { creating: id }),
-    "planned",
-  );
+  const isRecorded = work.isCreate ? current.length === 0 : id === plainObject(prior).id;
+  if (typeof id !== "string" || isRecorded) return saving;
+  const data = { ...noPrivateData, created: current, ...(machine && { machine }) };
+  return onBegin(encodePlanned(schema, data, { creating: id }), "planned");
 }
 
 /**

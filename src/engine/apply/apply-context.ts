@@ -112,7 +112,7 @@ export const isRecreated = ({ decision }: Pick<PlannedInstance, "decision">): bo
 /** Writes a journal entry before a resource is created, so that the next run can recover if this process is killed. */
 export function journalCreate(
   { store }: ApplyContext,
-  { key, type, loaded, resource, subject, decision }: PlannedInstance,
+  { key, type, loaded, resource, subject, decision, existing }: PlannedInstance,
   { planned, plannedPrivate, marks }: ApplyTimePlan,
 ): void {
   // A handler only runs an action, such as a restart, so a crash cannot leave an untracked resource behind.
@@ -130,8 +130,10 @@ export function journalCreate(
     skipDestroy: loaded?.lifecycle.skipDestroy,
   });
   const { module, name } = splitResourceAddress(resource);
-  // With the old entry, the run after a kill would find the object up to date and skip its handlers.
-  if (isRecreated({ decision }) && store.state.get(resource, key) !== undefined) store.remove(resource, key);
+  // With the old entry, the run after a kill would find the object up to date and skip its handlers. A skipped
+  // instance would make it adopt the object.
+  const isOutdated = isRecreated({ decision }) || wasSkipped(existing && getFields(existing.object));
+  if (isOutdated && store.state.get(resource, key) !== undefined) store.remove(resource, key);
   store.begin(type.name, name, instance, module);
 }
 

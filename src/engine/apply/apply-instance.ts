@@ -236,6 +236,8 @@ function storeResponse(
   const isUnfinished = hasFailed && response.mayBeComplete === true;
   if (!isNull(response.state) && isWhollyKnown(response.state)) {
     const begun = store.begun.resources.get(resource)?.instances.get(key);
+    // A newly enabled step continues as an interrupted create.
+    if (isUnfinished && begun && isSkipped(response.state)) return;
     storeInstance(context, instance, response, plan.marks, hasFailed && !updates);
     if (!(isUnfinished && updates && begun)) return;
     // Storing the prior object has ended the record of the object with a new ID that the update may have created.

@@ -9,6 +9,7 @@ import {
   type PlanRequest,
   type PlanResponse,
   type Provider,
+  privateDataForDelete,
 } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { Decision, DependencyChange, Reason } from "../../revision/plan-decision.ts";
@@ -116,8 +117,8 @@ export async function planInstance(
   const configured = instance.validated ?? evaluateCachedConfig(instance, evaluator, accesses, report);
   if (configured === undefined) return undefined;
   const { marks } = configured;
-  const stored = refreshed === undefined || isNull(refreshed.object) ? undefined : refreshed;
   const config = internLogin(configured.config, subject.host, instance.share);
+  const stored = findExistingObject(instance, config);
   const hide = (reported: readonly Diagnostic[]) => withoutSecrets(reported, config, marks);
   if (instance.validated === undefined && !report(hide(provider.validateResourceConfig(type.name, config))))
     return undefined;
@@ -153,6 +154,19 @@ export async function planInstance(
   return conditions === undefined ? planned : { ...planned, conditions };
 }
 
+/** The object of an interrupted create counts only if its step is now disabled, so that a replacement removes it. */
+function findExistingObject(
+  { refreshed, interruptedCreate, loaded }: InstanceToPlan,
+  config: Value,
+): RefreshedInstance | undefined {
+  const fields = getFields(config)!;
+  const isAbandoned =
+    isSkippedByCondition(fields) && !isKeptByLiveCondition(fields) && isObservable(loaded.type.schema);
+  const found = refreshed ?? (isAbandoned ? interruptedCreate : undefined);
+  if (found === undefined || isNull(found.object)) return undefined;
+  return refreshed ?? { ...found, private: privateDataForDelete(loaded.type.schema, found.private) };
+}
+
 const isHeldNeed = ({ code }: Diagnostic): boolean => code === "needs-held-object";
 
 /**
@@ -173,7 +187,7 @@ function skipInstance(
   // The apply would evaluate the condition again if any value were unknown.
   const known = rebuild(config, (value) => (isWhollyKnown(value) ? value : nullValue(value.type)));
   const validated = { config: setPath(known, at("when"), () => boolValue(false)), marks };
-  return planInstance({ ...instance, validated }, planner, problems);
+  return planInstance({ ...instance, validated, interruptedCreate: undefined }, planner, problems);
 }
 
 /**
