@@ -85,8 +85,10 @@ export function createRestartTracker(
     },
     recordStart(name, start, before) {
       const changes = changeCount(name);
-      if (changes === before + changesPerStep)
-        getHost(name).started.set(start.serviceKey, { start, changes, verifiedAt: now() });
+      // If another change has overlapped with the start, the start is never recent.
+      const isAlone = changes === before + changesPerStep;
+      const record = isAlone ? { start, changes, verifiedAt: now() } : { start, changes: -1 };
+      getHost(name).started.set(start.serviceKey, record);
     },
     recentStart(name, renewal) {
       const last = renewal && getHost(name).started.get(renewal.serviceKey);

@@ -64,14 +64,21 @@ async function discard(
   successor?: RestoringHandler,
 ): Promise<void> {
   await deleteReturnedFiles(context, [handler], note);
-  const stores = describeStores(context, [handler]);
   if (successor) successor.progress.hasInheritedFiles = true;
-  await sendStoreRequest(
-    handler.session,
-    "delete the old versions of the handler's files",
-    discardStore(stores, successor?.store),
-  );
+  await discardOldVersions(context, [handler], successor);
 }
+
+/** Deletes the old versions of some handlers on one host, or passes them on to `successor`. */
+export const discardOldVersions = (
+  context: ProviderContext,
+  handlers: readonly RestoringHandler[],
+  successor?: RestoringHandler,
+): Promise<string> =>
+  sendStoreRequest(
+    handlers[0]!.session,
+    "delete the old versions of the handler's files",
+    discardStore(describeStores(context, handlers), successor?.store),
+  );
 
 /**
  * Completes the removals of a handler, and deletes the old versions that its steps have saved or passes them on. A skipped handler does so
@@ -145,12 +152,11 @@ export async function discardInheritedFiles(
   context: ProviderContext,
   handler: RestoringHandler,
 ): Promise<readonly Diagnostic[]> {
-  const { session, progress } = handler;
+  const { progress } = handler;
   const hasOlderFiles = listInitialMarkers(context, handler).length > 0;
   if (!progress.hasInheritedFiles || progress.outcome || hasOlderFiles) return [];
   progress.hasInheritedFiles = false;
-  const script = discardStore(describeStores(context, [handler]));
-  return sendStoreRequest(session, "delete the old versions of the handler's files", script).then(
+  return discardOldVersions(context, [handler]).then(
     () => [],
     (error) => [leftoverWarning(error)],
   );

@@ -10,7 +10,7 @@ import type { HostWriter } from "../operations/host-writer.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
 import { isReverted } from "./finish-handler.ts";
 import { withTimeLimit } from "./recover-service.ts";
-import { restoreAfterFailure } from "./restore-on-failure.ts";
+import { isFirstStart, keepFirstFiles, restoreAfterFailure } from "./restore-on-failure.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { listGroup, listServiceHandlers, sendStoreRequest } from "./restoring-handlers.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";
@@ -61,15 +61,16 @@ export function createHandlerRestore(
     /** Wraps `run`, so that its failure restores the files and adds the outcome to the error. */
     onFailure:
       <T>(run: (writer: HostWriter) => Promise<T>) =>
-      (writer: HostWriter): Promise<T> =>
-        run(writer).catch(async (error: unknown) => {
+      (writer: HostWriter): Promise<T> => {
+        // The action ends a deferred start.
+        const recover = handler && isFirstStart(context, handler) ? keepFirstFiles : restoreAfterFailure;
+        return run(writer).catch(async (error: unknown) => {
           const failure = toDiagnostic(error);
           // An interrupt has not found a fault, so the handler counts as unfinished.
           if (handler === undefined || failure.code === "run-interrupted") throw error;
-          throw new InstanceFailure(
-            appendDetail(failure, await restoreAfterFailure(context, handler, failure)),
-          );
-        }),
+          throw new InstanceFailure(appendDetail(failure, await recover(context, handler, failure)));
+        });
+      },
     /** Remembers the handler's name, because a later restore on the host reports the handlers that it does not repeat. */
     recordSuccess(name: string): void {
       const { hosts, completed } = context.restores;

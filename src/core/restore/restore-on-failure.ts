@@ -8,7 +8,7 @@ import { settle } from "../concurrency.ts";
 import type { UnfinishedChange } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decideRestore } from "./decide-restore.ts";
-import { discardInheritedFiles } from "./finish-handler.ts";
+import { discardInheritedFiles, discardOldVersions } from "./finish-handler.ts";
 import { recoverService, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
@@ -20,6 +20,29 @@ import {
   queryMarkers,
   sendStoreRequest,
 } from "./restoring-handlers.ts";
+
+/**
+ * Checks whether this run has found a handler's service stopped, and the handler has never succeeded. The old files are then
+ * not known to work. They may be the stock configuration of a package, which must not be loaded now or at the next boot.
+ */
+export function isFirstStart(context: ProviderContext, handler: RestoringHandler): boolean {
+  const history = context.restarts.hosts.get(getHostIdentity(handler.session));
+  const key = findAction(handler)?.service?.serviceKey ?? "";
+  return (
+    (history?.started.has(key) || history?.deferred.has(key)) === true &&
+    !listGroup(context, handler).some((one) => hasRunBefore(context, one) || wasRestored(context, one))
+  );
+}
+
+/** Deletes the old versions after a failed first start, because the next attempt may find the service running. */
+export async function keepFirstFiles(context: ProviderContext, handler: RestoringHandler): Promise<string> {
+  const group = listGroup(context, handler);
+  for (const { progress } of group) progress.outcome = "kept";
+  await settle(discardOldVersions(context, group));
+  return `The new files stay, because the service was not running with the old ones.\n${nextStep}`;
+}
+
+const nextStep = "The handler stays pending. Fix or revert the change, then apply again.";
 
 /** Restores the files of a handler that has failed, and returns the text to add to its error. */
 export async function restoreAfterFailure(
@@ -56,6 +79,7 @@ export async function restoreUnfinished(
   const isHandled = progress.outcome !== undefined && progress.outcome !== "started";
   if (isHandled) return [];
   if (!group.some((one) => one.progress.saving)) return discardInheritedFiles(context, handler);
+  if (isFirstStart(context, handler)) await keepFirstFiles(context, handler);
   if (!group.some((one) => hasRunBefore(context, one))) return [];
   const cause = `${session.login.host}: the apply ${context.stopping.aborted ? "was interrupted" : "failed"} before this handler could finish`;
   // A verification that was interrupted has not shown that the new files work.
@@ -103,9 +127,11 @@ const notRestoredWarning = (detail: string) =>
 /** An external engine drops a pending handler from the state, so an earlier restore is then the only evidence. */
 const hasRunBefore = (context: ProviderContext, handler: RestoringHandler): boolean =>
   handler.lastRun === undefined
-    ? context.engine !== "embedded" &&
-      listInitialMarkers(context, handler).some(({ state }) => state === "restored")
+    ? context.engine !== "embedded" && wasRestored(context, handler)
     : !isSkipped(handler.lastRun);
+
+const wasRestored = (context: ProviderContext, handler: RestoringHandler): boolean =>
+  listInitialMarkers(context, handler).some(({ state }) => state === "restored");
 
 async function restore(context: ProviderContext, group: readonly RestoringHandler[]): Promise<string> {
   const { session } = group[0]!;
@@ -175,7 +201,7 @@ async function recover(
     restored.length > 0 &&
       completed.length > 0 &&
       `These handlers had already succeeded, and did not run again:${formatList(completed)}`,
-    "The handler stays pending. Fix or revert the change, then apply again.",
+    nextStep,
     returned.length > 0 &&
       context.engine !== "embedded" &&
       "If you destroy the resources or delete the handler instead, delete the removed files manually.",

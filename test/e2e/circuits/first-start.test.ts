@@ -42,6 +42,11 @@ describeLab("the first start of a service", { timeout: 600_000 }, () => {
 printf '[Service]\\nExecStartPre=+sh -c "grep -q Conn3x ${file} || echo ${unit} >>/run/stock"\\n' >$d/probe.conf`);
     await host.must(": >/run/stock; echo 'APT::Install-Recommends false;' >/etc/apt/apt.conf.d/99small");
     await host.must(enableServerPackages);
+    // A failed first start must not fall back to the stock configuration either.
+    await host.must("systemd-run --unit=other -p Type=forking busybox httpd -p 81");
+    for (const _ of [1, 2]) await project.run(1, "apply", "-auto-approve");
+    expect(await host.must("cat /run/stock; ss -Hltn sport = :80")).toBe("");
+    await host.must("systemctl stop other");
     await project.apply();
     expect(await host.must("cat /run/stock")).toBe("");
     expect(await host.must(`systemctl is-active ${Object.keys(units).join(" ")}`)).toBe("active\n".repeat(3));
