@@ -8,6 +8,7 @@ export { createHandlerRestore, type HandlerRestore } from "./handler-restore.ts"
 export {
   attributeToRestore,
   findRestoredMarker,
+  listOverwrittenStores,
   listRemovalMarkers,
   listRestoringHandlers,
   savesFiles,

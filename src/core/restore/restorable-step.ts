@@ -81,6 +81,18 @@ export function listRemovalMarkers(
   });
 }
 
+/** Returns the directories with a restored removal that a step may overwrite, although it does not notify their handlers. */
+export function listOverwrittenStores(
+  { context, session, kind }: StepScope,
+  object: Value,
+): readonly string[] {
+  if (kind.delivery === undefined) return [];
+  const stores = context.machines
+    .getRestoreMarkers(session)
+    .flatMap(({ state, to, store }) => (state === "restored" && to === "gone" ? store : []));
+  return [...new Set(stores)].filter((store) => !listStores(object).includes(store));
+}
+
 /**
  * Rewords the plan lines of a removal if the files differ from the last apply only because a handler has restored them.
  *

@@ -1,6 +1,11 @@
 /** @module Saves the files of a step for the handlers that restore them, and records the step's result (rule C24). */
 import { getHostIdentity } from "../../host/login/index.ts";
-import { finishStep, type SavingStep, saveFiles } from "../../host/shell/restore/restore-store.ts";
+import {
+  finishStep,
+  type SavingStep,
+  saveFiles,
+  saveReturnedEdits,
+} from "../../host/shell/restore/restore-store.ts";
 import { lines } from "../../host/shell/script.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
@@ -29,6 +34,7 @@ import {
   getMarkerName,
   getReleaseMarkerName,
   getStoreName,
+  listOverwrittenStores,
   listRemovalMarkers,
   listStores,
   ownsFiles,
@@ -63,12 +69,15 @@ export async function saveOldVersions(
     recordUnrestorable({ ...step, kind }, instance, "the removal of ");
   else if (action === "remove" && stopsUnitOnRemoval(kind, instance))
     recordUnrestorable({ ...step, kind }, instance, "the stop of ");
-  if (!isSaved || operations[0]!.do === "refuse") return;
+  const overwritten = action === "apply" ? listOverwrittenStores(step, instance) : [];
+  if ((!isSaved && overwritten.length === 0) || operations[0]!.do === "refuse") return;
   const host = getHostIdentity(session);
   const written = listStepPaths(step, object, operations).filter(
     (path) => context.names.resolve(host, path) === path,
   );
   const paths = written.filter(isRestorablePath);
+  for (const store of overwritten) await saveOverwrittenEdits(step, store, paths);
+  if (!isSaved) return;
   if (paths.length < written.length) recordUnrestorable({ ...step, kind }, instance);
   const id = String(resolveId(kind, plainObject(instance)));
   const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths };
@@ -101,6 +110,18 @@ export async function saveOldVersions(
       mode: "remove-edit",
       record: encodeRemovedEdit(kind, request, id),
     });
+}
+
+/** Saves the files to which a restore has returned a removed edit. The state no longer lists that edit among the later ones. */
+async function saveOverwrittenEdits(
+  { context, session }: HostChange,
+  store: string,
+  paths: readonly string[],
+) {
+  const handler = context.restores.getHandler(session, store);
+  const saving = saveReturnedEdits({ stores: [store] }, paths);
+  if (await sendStoreRequest(session, "save the old version for its handler", saving))
+    recordSaving(context, handler);
 }
 
 async function save(

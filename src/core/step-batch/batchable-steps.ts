@@ -21,7 +21,7 @@ import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { savesFiles } from "../restore/index.ts";
+import { listOverwrittenStores, savesFiles } from "../restore/index.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step in a step batch, together with its operations. */
@@ -66,6 +66,7 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (isTransaction && oldId && oldId !== newId) return undefined;
   try {
     const step = decodeStep(context, kind, request);
+    if (listOverwrittenStores(step, request.planned).length > 0) return undefined;
     return hasMoved(step) || isOnlyRecorded(step) || step.plannedData.isHeld ? undefined : step;
   } catch (error) {
     if (error instanceof InstanceFailure) return undefined;

@@ -490,6 +490,39 @@ step "tree" {\ntree {\npath = "/srv/app"\nsource = "tree"\n}\n${notify}\n}\n`;
     await expectServing("good");
   });
 
+  test.each(engines)(
+    "restores a removed edit of a file that a silent step delivers in each attempt under $name",
+    async ({ options }) => {
+      const delivery = config("good").replace("notify = [handler.restart]", "");
+      const line =
+        'step "line" {\nline {\npath = "/etc/lab-web/config"\nline = "k=1"\n}\nnotify = [handler.restart]\n}\n';
+      const other = (content: string) => file("new", "/srv/app/new", content);
+      await applyAndSettle(delivery + line + other("fine"));
+      for (const _ of [1, 2]) {
+        await applyAndFail(delivery + other("typo"), ...options);
+        await expectServing("good\nk=1");
+      }
+      await applyAndSettle(delivery + other("better"), ...options);
+      await expectServing("good");
+    },
+  );
+
+  test.each(engines)(
+    "a failed first start under $name does not load the old files, also in the next attempt",
+    async ({ options }) => {
+      const steps = (content: string) =>
+        `${config(content)}step "service" {\nservice {\nname = "lab-web"\nrunning = true\n}\n}\n`;
+      await sh("systemctl stop lab-web; echo stock >/etc/lab-web/config");
+      rmSync(join(directory, "terraform.tfstate"));
+      for (const _ of [1, 2]) {
+        await applyAndFail(steps("unhealthy"), ...options);
+        await expectServing("unhealthy");
+      }
+      await applyAndSettle(steps("better"), ...options);
+      await expectServing("better");
+    },
+  );
+
   test("notices a delayed crash after a reload, and a revert of the unit restarts nothing", async () => {
     const unit = (reload: string) => `step "unit" {
 systemd_unit {

@@ -271,6 +271,19 @@ c3x_repeat_removals() {
   done
 }
 
+# c3x_save_returned_edits [ENTRY PATH]...
+# Saves those of the files to which a removed edit has returned, and prints "saved" for each such edit.
+c3x_save_returned_edits() {
+  while [ $# -gt 0 ]; do
+    for c3x_returned in "$c3x_store"/restored.*.gone; do
+      { c3x_find_removal "$c3x_returned" && grep -qsx "$1" "$c3x_returned"; } || continue
+      c3x_step=${c3x_removal##*/}
+      c3x_save_files "${c3x_step%.*}" none remove-edit "$1" "$2" && echo saved || return
+    done
+    shift 2
+  done
+}
+
 # c3x_remove_directories [PATH]...
 # Removes the directories that are empty, in the given order.
 c3x_remove_directories() {

@@ -42,12 +42,18 @@ export interface SavingStep {
   readonly paths: readonly string[];
 }
 
+const withEntries = (paths: readonly string[]) => paths.flatMap((path) => [computeShortHash(path), path]);
+
 export const saveFiles = (stores: Stores, { step, from, mode, paths, record = "" }: SavingStep): Script =>
   inStores(
     stores,
-    script`${mode === "remove-edit" ? script`echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal && ` : []}c3x_save_files ${step} ${from} ${mode} ${paths.flatMap((path) => [computeShortHash(path), path])}`,
+    script`${mode === "remove-edit" ? script`echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal && ` : []}c3x_save_files ${step} ${from} ${mode} ${withEntries(paths)}`,
     true,
   );
+
+/** Returns the script whose output `c3x_save_returned_edits` describes. */
+export const saveReturnedEdits = (stores: Stores, paths: readonly string[]): Script =>
+  inStores(stores, script`c3x_save_returned_edits ${withEntries(paths)}`);
 
 /** @param marker the new state and revisions of the step's marker. It is omitted if the step has failed or is removed. */
 export const finishStep = (
