@@ -3,6 +3,7 @@
  * based on the documentation of Ansible's `ssh` and `sudo` plug-ins.
  */
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
+import { secretSettings } from "../../login/index.ts";
 import { splitShellWords } from "./split-shell-words.ts";
 
 /**
@@ -98,6 +99,11 @@ export const connectionVariables = indexByName([
   ["ansible_private_key ansible_ssh_private_key", stringSetting("private_key")],
   ["ansible_private_key_passphrase ansible_ssh_private_key_passphrase", stringSetting("passphrase")],
 ]);
+
+/** The variables that become secret settings, such as `ansible_password`. */
+export const secretVariables: readonly string[] = [...connectionVariables]
+  .filter(([, convert]) => Object.keys(convert("", "")).some((setting) => secretSettings.includes(setting)))
+  .map(([name]) => name);
 
 /** Builds a lookup table from `[names, converter]` pairs, where `names` is a space-separated list of aliases. */
 function indexByName(

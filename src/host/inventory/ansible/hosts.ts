@@ -5,7 +5,7 @@ import { isHostName } from "../../login/index.ts";
 import { matchesPatterns } from "../../ssh/index.ts";
 import { getFactName, isAnsibleFact } from "../ansible-context/variable-names.ts";
 import { InventoryError, inventoryErrorAt } from "../inventory-error.ts";
-import { connectionVariables } from "./connection-variables.ts";
+import { connectionVariables, secretVariables } from "./connection-variables.ts";
 import { toMarkedValue } from "./host-value.ts";
 import { type InventoryFileOptions, InventoryFiles, type InventorySource } from "./inventory-files.ts";
 import { InventoryHost } from "./inventory-host.ts";
@@ -41,8 +41,8 @@ const unknown = new Unknown();
  *
  * @param path an inventory file, or a directory of inventory files
  * @param directory the base directory for relative paths
- * @returns an object that maps each host name to its `address`, `groups`, `vars` and SSH settings. Login secrets and
- *   values that are derived from vaulted data are sensitive.
+ * @returns an object that maps each host name to its `address`, `groups`, `vars` and SSH settings. Login secrets,
+ *   vaulted data and the values that are derived from them are sensitive.
  * @throws InventoryError if the inventory is invalid or empty. Otherwise, a wrong path could result in a plan that
  *   destroys everything.
  */
@@ -84,7 +84,9 @@ export function convertInventory(
     // Facts override inventory variables.
     if (matchesPatterns(defer, name) || isAnsibleFact(getFactName(name) ?? ""))
       return "is set during the play";
-    return matchesPatterns(withhold, name) ? "the data source leaves out" : undefined;
+    if (matchesPatterns(withhold, name)) return "the data source leaves out";
+    const isReadable = options.vaultPassword !== undefined || isPreview || !secretVariables.includes(name);
+    return isReadable ? undefined : "is a secret that is read only if the vault_password option is set";
   };
   const evaluator = new VariableEvaluator(scopes, { playbookDirectory, isPreview, findDeferral });
   const listHints = createJinjaHints(groups);

@@ -35,6 +35,14 @@ const get = (value: Value, path: string): Value =>
 const getError = (value: Value, path: string): string =>
   describeUnevaluated(findUnevaluated(get(value, path))!);
 
+test.each(["ansible_password", "hostvars.a.ansible_password"])("treats a copy of %s as a secret", (name) => {
+  const variables = `ansible_password: hunter2\ncopy: "x{{ ${name} }}"\nother: "{{ copy }}"\n`;
+  const { paths } = unmarkDeep(get(read("a", variables, { vaultPassword: "" }), "a.vars"));
+  expect(paths.map(({ path }) => formatPath(path))).toEqual(["copy", "other"]);
+  const ignored = read("a", variables, { ignore: ["ansible_password"] });
+  expect(getError(ignored, "a.vars.copy")).toContain("only if the vault_password option is set");
+});
+
 describe("with the vault password", () => {
   const hosts = readFixture({ vaultPassword: "fixture" });
   // Ansible can evaluate the first two in a play without facts and roles, but another play may give another value.

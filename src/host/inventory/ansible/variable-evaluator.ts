@@ -16,6 +16,7 @@ import {
 } from "../../../lang/jinja/index.ts";
 import { Unknown } from "../../../values/value.ts";
 import { CachedResults, type Reads } from "./cached-results.ts";
+import { secretVariables } from "./connection-variables.ts";
 import type { InventoryHost } from "./inventory-host.ts";
 import {
   containsSecret,
@@ -189,7 +190,10 @@ export class VariableEvaluator {
     if (name === "hostvars") return this.#createHostvars(outer);
     const value = host.get(name);
     const reason = value === undefined ? "the inventory does not define" : this.#options.findDeferral(name);
-    if (value !== undefined && reason === undefined) return this.#toJinja(value, host, trace, outer);
+    if (value !== undefined && reason === undefined) {
+      outer.isSecret ||= secretVariables.includes(name);
+      return this.#toJinja(value, host, trace, outer);
+    }
     if (host.hasSkippedFile && this.#options.isPreview) throw new Failure();
     const subject = outer.isSecret ? "a variable that" : `"${name}", which`;
     throw new Failure(`needs ${subject} ${reason}`);
