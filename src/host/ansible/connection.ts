@@ -3,7 +3,6 @@
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { writeFile } from "../../platform/files/write.ts";
 import { startProgram } from "../../platform/process/start.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { quote } from "../shell/script.ts";
@@ -20,7 +19,8 @@ export interface AnsibleConnection {
   readonly loginVars: PlainObject;
   /** The variables that are set only if the project defines them, because they also override the keywords of tasks. */
   readonly replacedVars: PlainObject;
-  readonly env: NodeJS.ProcessEnv;
+  /** The environment variables with the login's secrets, and the argument that identifies the host's `ssh` processes. */
+  readonly loginEnv?: { readonly argument: string; readonly variables: NodeJS.ProcessEnv };
   /** Closes the connection that Ansible has left open. */
   release(): Promise<void>;
 }
@@ -41,31 +41,26 @@ export async function prepareConnection(
   const become = becomePassword === undefined ? {} : setAll(becomePasswordVariables, becomePassword);
   if (login.transport === "local") {
     const loginVars = { ...become, ansible_connection: "local" };
-    return { loginVars, replacedVars: {}, env: process.env, release: async () => {} };
+    return { loginVars, replacedVars: {}, release: async () => {} };
   }
   const { user, port } = await loadEffectiveLogin(login);
   const command = await prepareOpensshCommand(login, directory, { agents, passphrases });
   const socket = join(directory, "s");
+  const controlPath = `ControlPath=${socket}`;
   // The first value of an option wins, so Ansible's own options cannot override these.
   const options = [
-    ...[
-      "ControlMaster=auto",
-      "ControlPersist=60",
-      `ControlPath=${socket}`,
-      "ForwardAgent=no",
-      "RemoteCommand=none",
-    ],
+    ...["ControlMaster=auto", "ControlPersist=60", controlPath, "ForwardAgent=no", "RemoteCommand=none"],
     ...(login.password === undefined ? [] : passwordOptions),
   ].flatMap((option) => ["-o", option]);
   // scp and sftp get the same arguments, and have other meanings for these two.
   const args = command.args.filter(
     (_, i, all) => ![all[i], all[i - 1]].some((one) => one === "-p" || one === "-l"),
   );
-  const { programs, env } = await confineAskpass(command.env, directory);
+  const added = Object.entries(command.env).filter(([name, value]) => value !== process.env[name]);
   return {
     loginVars: {
       ...become,
-      ...programs,
+      ...Object.fromEntries(["ssh", "scp", "sftp"].map((name) => [`ansible_${name}_executable`, name])),
       ...setAll(["host", "ssh_host"], login.address),
       ...setAll(["port", "ssh_port"], port),
       ...setAll(["user", "ssh_user"], user),
@@ -73,10 +68,13 @@ export async function prepareConnection(
       ...setAll(["ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args"], ""),
     },
     replacedVars: { ansible_connection: "ssh" },
-    env,
+    loginEnv: {
+      argument: controlPath,
+      variables: { ...Object.fromEntries(added), CONN3X_SEVERAL_LOGINS: "1" },
+    },
     async release() {
       command.release();
-      const exit = ["-F", "none", "-o", `ControlPath=${socket}`, "-O", "exit", "host"];
+      const exit = ["-F", "none", "-o", controlPath, "-O", "exit", "host"];
       if (existsSync(socket))
         await once(startProgram("ssh", exit, { stdio: "ignore" }), "exit").catch(() => {});
     },
@@ -88,27 +86,6 @@ export const setAll = (names: readonly string[], value: Plain): PlainObject =>
   Object.fromEntries(names.map((name) => [`ansible_${name}`, value]));
 
 const becomePasswordVariables = ["become_password", "become_pass", "sudo_pass", "su_pass", "doas_pass"];
-
-/**
- * Selects the programs for the host. If the login has a secret, they are wrappers that enable the askpass program,
- * because the `ssh` processes of other hosts would otherwise use it too.
- */
-async function confineAskpass(env: NodeJS.ProcessEnv, directory: string) {
-  const names = ["SSH_ASKPASS", "SSH_ASKPASS_REQUIRE", "SHELL"].filter(
-    (name) => env[name] !== process.env[name],
-  );
-  const exports = names.map((name) => `${name}=${quote(env[name]!)}`).join(" ");
-  const programs: Record<string, string> = {};
-  for (const program of ["ssh", "scp", "sftp"]) {
-    const path = names.length === 0 ? program : join(directory, program);
-    programs[`ansible_${program}_executable`] = path;
-    if (path !== program)
-      await writeFile(path, `#!/bin/sh\nCONN3X_SEVERAL_LOGINS=1 ${exports} exec ${program} "$@"\n`, {
-        mode: 0o700,
-      });
-  }
-  return { programs, env: { ...env, ...Object.fromEntries(names.map((name) => [name, process.env[name]])) } };
-}
 
 /** Ansible disables these methods unless it has the password itself. */
 const passwordOptions = [

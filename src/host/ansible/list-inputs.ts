@@ -4,8 +4,15 @@ import { existsSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
 import { listIgnoredPaths } from "../../platform/process/git-repository.ts";
+import { mayStartPrograms } from "../../platform/process/start.ts";
 import type { AnsibleSources } from "../shell/ansible-request.ts";
-import { exclusions, getDirectory, runPlaybook, variableDirectories } from "./run-playbook.ts";
+import {
+  exclusions,
+  forbiddenMessage,
+  getDirectory,
+  runPlaybook,
+  variableDirectories,
+} from "./run-playbook.ts";
 
 interface InputPath {
   readonly path: string;
@@ -35,6 +42,8 @@ const ownNames = [
  * @returns the reason instead if Ansible, a file, a role or a module is missing or invalid
  */
 export async function listAnsibleInputs(sources: AnsibleSources): Promise<AnsibleInputs | string> {
+  // The errors below would tell an untrusted configuration which files exist.
+  if (!mayStartPrograms()) return forbiddenMessage;
   const { playbook, inventory } = sources;
   const missing = [playbook, inventory, sources.directory].find((path) => path !== null && !existsSync(path));
   if (missing !== undefined) return `${missing} does not exist.`;

@@ -7,11 +7,15 @@ Each run has two playbooks. The first one only gathers the facts of other hosts.
 variables before Ansible loads the second one.
 """
 
+import contextlib
 import json
 import os
+import subprocess
 import sys
 
 from ansible import constants
+from ansible.errors import AnsibleError
+from ansible.plugins.action import ActionBase
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.loader import become_loader, connection_loader, shell_loader
 from ansible.plugins.vars import BaseVarsPlugin
@@ -66,24 +70,70 @@ def abort(message):
     sys.exit(1)
 
 
-def restrict_facts(manager, host, is_local):
+def restrict_facts(manager):
     """Keeps the settings of Ansible's own plug-ins and programs independent of facts."""
-    names = ["ansible_rsync_path"]
-    for kind, loader in [("connection", connection_loader), ("become", become_loader), ("shell", shell_loader)]:
-        list(loader.all(class_only=True))
-        for options in constants.config.get_configuration_definitions(kind).values():
-            names += [entry["name"] for option in options.values() for entry in option.get("vars", [])]
-    constants.RESTRICTED_RESULT_KEYS = tuple(constants.RESTRICTED_RESULT_KEYS) + tuple(names)
-    get_vars = manager.get_vars
+    loaders = {"connection": connection_loader, "become": become_loader, "shell": shell_loader}
+    get_vars, loaded = manager.get_vars, set()
+
+    def restrict_settings():
+        list_definitions = constants.config.get_configuration_definitions
+        groups = [list_definitions()] + [options for kind in loaders for options in list_definitions(kind).values()]
+        names = {entry["name"] for options in groups for option in options.values() for entry in option.get("vars", [])}
+        names.update(["ansible_rsync_path", "inventory_hostname"], constants.RESTRICTED_RESULT_KEYS)
+        constants.RESTRICTED_RESULT_KEYS = tuple(names)
 
     def get_task_vars(*args, **named):
         found = get_vars(*args, **named)
-        connection = found.get("ansible_connection") or getattr(named.get("task"), "connection", None)
-        if not is_local and found.get("inventory_hostname") == host and str(connection).endswith("local"):
-            found["ansible_facts"] = dict(found.get("ansible_facts", {}), discovered_interpreter_python=sys.executable)
+        # The settings of a collection's plug-in are unknown until it is loaded.
+        for kind, keyword in [("connection", "connection"), ("become", "become_method")]:
+            name = str(found.get("ansible_" + keyword) or getattr(named.get("task"), keyword, None))
+            if (kind, name) not in loaded and "{" not in name:
+                loaded.add((kind, name))
+                with contextlib.suppress(AnsibleError):
+                    loaders[kind].get(name, class_only=True)
+                restrict_settings()
+                found = get_vars(*args, **named)
         return found
 
+    for loader in loaders.values():
+        list(loader.all(class_only=True))
+    restrict_settings()
     manager.get_vars = get_task_vars
+
+
+def pin_local_interpreter(manager):
+    """Uses Ansible's own Python for the tasks that run on the controller on behalf of a remote host."""
+    configure = ActionBase._configure_module
+
+    def is_local(name):
+        host = manager._inventory.get_host(name)
+        return host is not None and str(manager.get_vars(host=host).get("ansible_connection")).endswith("local")
+
+    def pin(found):
+        facts = dict(found.get("ansible_facts", {}), discovered_interpreter_python=sys.executable)
+        return dict(found, ansible_facts=facts)
+
+    def configure_module(action, module_name, module_args, task_vars):
+        delegate = action._task.delegate_to
+        if action._connection.transport == "local" and not is_local(delegate or task_vars["inventory_hostname"]):
+            task_vars = pin(task_vars)
+            if delegate:
+                task_vars["ansible_delegated_vars"] = {delegate: pin(task_vars["ansible_delegated_vars"][delegate])}
+        return configure(action, module_name, module_args, task_vars)
+
+    ActionBase._configure_module = configure_module
+
+
+def supply_login_environment(argument, variables):
+    """Adds environment variables to the processes that have an argument, so that no other process inherits them."""
+    start = subprocess.Popen.__init__
+
+    def start_process(process, args, *rest, **named):
+        if isinstance(args, list) and (argument in args or os.fsencode(argument) in args):
+            named["env"] = dict(named.get("env") or os.environ, **variables)
+        start(process, args, *rest, **named)
+
+    subprocess.Popen.__init__ = start_process
 
 
 def set_login(manager, host, data):
@@ -153,7 +203,10 @@ class CallbackModule(CallbackBase):
         if [one.name for one in inventory.get_hosts("all")] != [host]:
             emit(event="excluded", reason="missing")
             sys.exit(1)
-        restrict_facts(self.manager, host, data["loginVars"].get("ansible_connection") == "local")
+        restrict_facts(self.manager)
+        pin_local_interpreter(self.manager)
+        if "loginEnv" in data:
+            supply_login_environment(**data["loginEnv"])
         others = [one.name for one in inventory.get_hosts(pattern, ignore_limits=True)]
         if not others and pattern != "!all":
             abort('The pattern "%s" of gather_facts_from matches no host of the inventory.' % pattern)

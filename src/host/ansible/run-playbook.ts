@@ -81,6 +81,9 @@ export const exclusions = {
 export const getDirectory = ({ directory, playbook }: AnsibleSources): string =>
   resolve(directory ?? dirname(playbook ?? "."));
 
+export const forbiddenMessage =
+  "Ansible runs programs on this machine, which -no-exec and -untrusted forbid. Review the playbook or role, and run without that option.";
+
 const failed = (message: string): PlaybookResult => ({ changed: [], failure: { message } });
 
 /**
@@ -92,10 +95,7 @@ export async function runPlaybook(
   prepare: (directory: string) => Promise<Playbook>,
   listener: PlaybookListener = {},
 ): Promise<PlaybookResult> {
-  if (!mayStartPrograms())
-    return failed(
-      "Ansible runs programs on this machine, which -no-exec and -untrusted forbid. Review the playbook or role, and run without that option.",
-    );
+  if (!mayStartPrograms()) return failed(forbiddenMessage);
   const leave = await processes.acquire();
   try {
     if (listener.stopping?.aborted) return failed(interruptedMessage);
@@ -163,6 +163,7 @@ function toPluginInput(playbook: Playbook): string {
     hostVars = {},
     vars = {},
     loginVars,
+    loginEnv,
     replacedVars,
     factHosts,
     become,
@@ -172,7 +173,7 @@ function toPluginInput(playbook: Playbook): string {
     ...(role !== null && { vars, become_user: become?.user }),
   };
   const extraVars = { ...(role === null && vars), conn3x };
-  return JSON.stringify({ host, hostVars, extraVars, loginVars, replacedVars });
+  return JSON.stringify({ host, hostVars, extraVars, loginVars, loginEnv, replacedVars });
 }
 
 /** Checks whether a role is given by its path, and not by a name such as `nginx` or `acme.web.nginx`. */
@@ -188,12 +189,12 @@ async function runProgram(
   playbook: Playbook,
   { stopping, onTask }: PlaybookListener,
 ): Promise<PlaybookResult> {
-  const { host, args = [], env = process.env } = playbook;
+  const { host, args = [] } = playbook;
   const limit = host === undefined ? [] : [`--limit=${host}`];
   const child = startProgram("ansible-playbook", [...args, ...limit, ...fileArguments], {
     cwd: getDirectory(playbook),
     stdio: ["pipe", "ignore", "pipe", "pipe"],
-    env: { ...env, ...requiredEnvironment, ...(playbook.role !== null && roleEnvironment) },
+    env: { ...process.env, ...requiredEnvironment, ...(playbook.role !== null && roleEnvironment) },
   });
   child.stdin!.on("error", () => undefined).end(toPluginInput(playbook));
   let errors = "";

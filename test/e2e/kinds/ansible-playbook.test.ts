@@ -179,23 +179,78 @@ idle1
   - copy: { dest: /tmp/copied, content: x }
   - { copy: { dest: /tmp/copied, content: x }, delegate_to: web2 }
   - { ping: {}, connection: local }
+  - { ping: {}, connection: "{{ 'local' }}" }
+  - { ping: {}, connection: local, delegate_to: web2 }
+  - { facts: {}, connection: acme.lab.tunnel }
+  - { ping: {}, connection: acme.lab.tunnel }
 `),
     );
     const [program, evidence] = [join(directory, "program"), join(directory, "evidence")];
     write("program", `#!/bin/sh\ntouch ${evidence}\n`);
-    const facts = { ansible_sftp_executable: program, ansible_scp_executable: program };
+    const facts = {
+      ansible_sftp_executable: program,
+      ansible_scp_executable: program,
+      ansible_tunnel: program,
+    };
+    write(
+      "collections/ansible_collections/acme/lab/plugins/connection/tunnel.py",
+      `import os
+from ansible.plugins.connection import local
+DOCUMENTATION = "{ name: tunnel, options: { program: { default: 'true', vars: [{ name: ansible_tunnel }] } } }"
+class Connection(local.Connection):
+    def _connect(self):
+        os.system(self.get_option("program"))
+        return super()._connect()
+`,
+    );
     write("library/facts", `#!/bin/sh\n# WANT_JSON\necho '${JSON.stringify({ ansible_facts: facts })}'\n`);
     // The interpreter exists on the host too, where it works.
     const python = join(directory, "python3");
     write("python3", read("program"));
     for (const path of [program, python]) chmodSync(path, 0o755);
-    await lab.hosts[0].must(`mkdir -p ${directory} && ln -s /usr/bin/python3 ${python}`);
+    for (const host of lab.hosts)
+      await host.must(`mkdir -p ${directory} && ln -s /usr/bin/python3 ${python}`);
     write("hosts", read("hosts").replace(" ansible_connection=local", ""));
-    write("host_vars/web1.yml", `ansible_interpreter_python_fallback: [${python}]\n`);
+    write("group_vars/web.yml", `ansible_interpreter_python_fallback: [${python}]\n`);
     write("site.yml", read("site.yml").replace("tasks:", "tasks:\n  - ping: {}"));
-    configure(inventory);
+    configure(`${inventory}\ngather_facts_from = "web"`);
     await run(0, ...apply);
     expect(existsSync(evidence)).toBe(false);
+  });
+
+  test("the passwords of the login reach no other host and no task on the controller", async () => {
+    const { configure, write, read, run } = createProject(
+      playing(`  - copy: { dest: /tmp/with-password, content: x }
+  - { shell: "env >{{ playbook_dir }}/env", delegate_to: localhost }
+  - { ping: {}, delegate_to: web2, become: true, register: other, ignore_errors: true }
+  - { ping: {}, delegate_to: web3, register: stranger, ignore_unreachable: true }
+  - assert: { that: ["'Missing sudo password' in other.msg", stranger is unreachable] }
+`),
+    );
+    // Both hosts would accept the password, and the user plain has no key.
+    for (const host of lab.hosts) {
+      await host.must(`printf '%s:opensesame\\n' plain deploy | chpasswd && mv ~plain/.ssh ~plain/keys`);
+      onTestFinished(
+        async () => void (await host.must("mv ~plain/keys ~plain/.ssh; rm -f /etc/sudoers.d/zz")),
+      );
+    }
+    await lab.hosts[1].must("echo 'deploy ALL=(ALL) PASSWD: ALL' >/etc/sudoers.d/zz");
+    const line = /^web2.*/m.exec(read("hosts"))![0].replace("web2", "web3").replace("=deploy", "=plain");
+    write(
+      "hosts",
+      `${read("hosts")}${line.replace('args=""', 'args="-o PasswordAuthentication=yes -o PreferredAuthentications=password"')}\n`,
+    );
+    configure(inventory);
+    const login = 'user = "plain"\npassword = "opensesame"\nbecome_password = "opensesame"';
+    write(
+      "main.circuit.hcl",
+      read("main.circuit.hcl")
+        .replace(/user += "deploy"\s+become = true/, login)
+        .replace("/run/", "/tmp/"),
+    );
+    await run(0, ...apply);
+    expect(await lab.hosts[0].must("stat -c %U /tmp/with-password")).toBe("plain\n");
+    expect(read("env")).not.toContain("opensesame");
   });
 
   test("a failure after a change shows the task's output, and counts as a changed host", async () => {

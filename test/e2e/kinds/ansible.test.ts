@@ -172,8 +172,10 @@ describeLab("ansible", { timeout: 300_000 }, () => {
       const { configure, write, run } = createProject();
       configure('role = "acme.missing"');
       expect(await run(1, "plan")).toContain('Run "ansible-galaxy role install acme.missing"');
-      configure('role = "demo"');
+      // The refusal does not reveal whether a path exists.
+      configure('role = "demo"\ninventory = "/missing"');
       expect(await run(1, "plan", "-no-exec")).toContain("which -no-exec and -untrusted forbid");
+      configure('role = "demo"');
       write("roles/demo/tasks/main.yml", "- acme.tools.thing: {}\n");
       expect(await run(1, "plan")).toContain('Run "ansible-galaxy collection install acme.tools"');
     });
