@@ -413,6 +413,7 @@ function lowerEachCircuit(
   ]);
   const ephemeralInputs = listEphemeralInputs(ephemeralResources);
   const getValues = (own: readonly NamedExpression[]) => ({
+    hostValues,
     variables: new Map(variables.map((variable) => [variable.name, variable])),
     locals: new Map(
       [...hostObjects, ...ephemeralInputs, ...locals, ...own].map(({ name, expression }) => [

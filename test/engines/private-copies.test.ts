@@ -18,6 +18,7 @@ import { providerWorkspaces } from "./provider-workspaces.ts";
 import type { Workspace } from "./workspace.ts";
 
 const open = providerWorkspaces();
+const openOffline = providerWorkspaces("test/engines/uncompared-process.ts");
 
 const file = (name: string, more = "") => `step "${name}" {
   ${more}
@@ -111,6 +112,32 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
     await compile(workspace, "private");
     expect(await workspace.run(["plan", "-detailed-exitcode"])).toMatchObject({ status: 0 });
     expect(await planEdit()).toEqual(expected);
+  });
+
+  test("plans the production example in the same way if its host settings cannot be inferred", async () => {
+    const read = (name: string) =>
+      readFileSync(join(import.meta.dirname, "../../examples/production", name), "utf8");
+    const source = read("main.circuit.hcl").replace(/"192\.0\.2\.(\d+)"/g, '"127.0.0.$1"');
+    const plan = async (text: string) => {
+      const workspace = openOffline(engine, { "main.circuit.hcl": text, "alerts.yml": read("alerts.yml") });
+      await compile(workspace, "private");
+      const { plan, stderr } = await workspace.plan(
+        '-var=passwords={ backup = "backup-password", storage = "storage-password", shop_a = "role-password" }',
+      );
+      expect(stderr).toBe("");
+      // Only hosts that may have secrets need the name of an entry in the provider's `circuit_logins`.
+      const changes = plan!.resource_changes!.map(({ address, change }) => ({ address, ...change }));
+      return JSON.parse(
+        JSON.stringify(changes, (key, value) =>
+          key === "ssh" && value?.login ? { ...value, login: null } : value,
+        ),
+      );
+    };
+    const hidden = source.replace(/^( +hosts += )(.*local\.hosts.*)$/gm, "$1jsondecode(jsonencode($2))");
+    expect(hidden.match(/jsondecode/g)).toHaveLength(5);
+    const expected = await plan(hidden);
+    expect(expected.length).toBeGreaterThan(100);
+    expect(await plan(source)).toEqual(expected);
   });
 
   test("updates the compiled files that a module already has", async () => {

@@ -25,7 +25,7 @@ import {
   readHostObject,
   reportForHost,
 } from "./host-definition.ts";
-import { inferElementShape, inferForValueShape, inferShape, type VariablesAndLocals } from "./infer-shape.ts";
+import { inferElementShape, inferShape, type VariablesAndLocals } from "./infer-shape.ts";
 import { isKnownString, isNeverNull, isNullLiteral, literalKey } from "./literal-expressions.ts";
 import type { ValueShape } from "./type-shapes.ts";
 
@@ -121,7 +121,7 @@ function normaliseForExpression(
   keepsZone: boolean,
 ): NormalisedHosts | undefined {
   if (hosts.kind !== "for" || hosts.key === undefined || hosts.grouped) return undefined;
-  if (!hasPlainShape(hosts.value, inferForValueShape(hosts, values))) return undefined;
+  if (!hasPlainShape(hosts.value, inferElementShape(hosts, values))) return undefined;
   const host = readHost(hosts.value, report);
   const settings = sharedSshSettings.filter((name) => host.settings.has(name));
   const expression: ForExpression = {

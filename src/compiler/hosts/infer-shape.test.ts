@@ -24,13 +24,17 @@ const values = {
     ["maybe", variable("optional(map(string), {})")],
     ["any", variable("any")],
     ["untyped", variable()],
+    ["per_host", variable("map(object({ value = any }))")],
   ]),
   locals: new Map([
     ["texts", parse('{ a = "10.0.0.1" }')],
     ["mixed", parse('{ a = "10.0.0.1", b = { address = "10.0.0.2", user = "x" } }')],
     ["through", parse("local.mixed")],
     ["circle", parse("local.circle")],
+    ["per_host", parse("{ for name in var.any : name => { a = { user = name } } }")],
+    ["conn3x_web_hosts", parse('{ a = "10.0.0.1" }')],
   ]),
+  hostValues: { variables: new Set(["per_host"]), locals: new Set(["per_host"]), calls: new Map() },
 };
 
 /**
@@ -64,6 +68,17 @@ describe("inferring the shape of a value", () => {
     ["terraform_data.x.output", "?"],
     ["conn3x_command.web__a.stdout", "?"],
     ["aws_instance.web.tags.address", "?"],
+    ["local.mixed.a", "text"],
+    ['local.mixed["b"]', "address user"],
+    ["local.mixed[var.any]", "text address user"],
+    ["local.mixed.missing", "?"],
+    ["local.circle.a", "?"],
+    ["var.pair.b", "address user"],
+    ["var.hosts.a", "address port"],
+    ["merge(local.mixed.b, { port = 22 })", "address port user"],
+    ["var.per_host.a", "?"],
+    ["local.per_host.a", "?"],
+    ["local.conn3x_web_hosts.a", "?"],
   ])("infers the shape of %s as %s", (text, expected) => {
     expect(formatShape(inferShape(parse(text), values))).toBe(expected);
   });
@@ -90,6 +105,9 @@ describe("inferring the shape of a map's elements", () => {
     ["{ for i in aws_instance.web : i.name => i }", "?"],
     ["{ for i in var.any : i.name => i.public_ip }", "?"],
     ["{ for k, v in var.any : k => k }", "text"],
+    ["{ for k, v in var.any : v.name => k }", "?"],
+    ["{ db = local.mixed.b }", "address user"],
+    ["{ for name in var.any : name => var.hosts[name] }", "address port"],
     ["{ for k, v in local.texts : k => v... }", "?"],
     ["zipmap(var.any, aws_instance.web[*].public_ip)", "text"],
     ["zipmap(var.any, var.any)", "?"],

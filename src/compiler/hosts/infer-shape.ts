@@ -2,12 +2,21 @@
  * @module Infers at compile time whether `hosts` and `ssh` values are strings or objects, and which attributes the
  * objects may have. The compiler can then omit unused settings and secrets from its output.
  */
-import type { Expression, ForExpression } from "../../lang/hcl/syntax-tree.ts";
+import type { Expression, ForExpression, FunctionCall } from "../../lang/hcl/syntax-tree.ts";
+import { memoize } from "../../values/memoize.ts";
 import type { LocalValues } from "../check/provider-dependency.ts";
 import type { VariableBlock } from "../model.ts";
-import { isKnownString, literalKey } from "./literal-expressions.ts";
+import type { ModuleHostValues } from "../per-host/host-values.ts";
+import { isKnownString, literalString } from "./literal-expressions.ts";
 import { memoiseLocalAnalysis } from "./local-value-analysis.ts";
-import { elementShapeFromType, shapeFromType, unionShapes, type ValueShape } from "./type-shapes.ts";
+import {
+  describeObject,
+  describeType,
+  type Structure,
+  stringStructure,
+  unionStructures,
+  type ValueShape,
+} from "./type-shapes.ts";
 
 /**
  * The input variables and local values of a module, which static analysis uses to resolve `var.*` and `local.*`
@@ -19,38 +28,43 @@ export interface VariablesAndLocals {
     Pick<VariableBlock, "sensitive" | "type"> & Partial<Pick<VariableBlock, "default">>
   >;
   readonly locals: LocalValues;
+  /** The values that are declared as maps by host name, although a reference to them selects one entry. */
+  readonly hostValues?: ModuleHostValues | undefined;
 }
 
-interface ShapeInferenceContext extends Pick<VariablesAndLocals, "variables"> {
-  readonly shapeOfLocal: (name: string) => ValueShape | undefined;
-  /** Infers whether the elements of a map in `locals` are strings or objects, and which attributes they have. */
-  readonly elementsOfLocal: (name: string) => ValueShape | undefined;
-  /** The inferred structure (string or object) of each `for` variable that is in scope, keyed by name. */
-  readonly bound: ReadonlyMap<string, InferredLoopVariableType>;
+interface ShapeInferenceContext extends VariablesAndLocals {
+  readonly inferLocal: (name: string) => Structure;
+  /**
+   * The structure of each `for` variable that is in scope, keyed by name. It is `"instance"` if the loop iterates over
+   * another provider's resource, such as `aws_instance.web`.
+   */
+  readonly bound: ReadonlyMap<string, Structure | "instance">;
 }
 
-/**
- * The inferred type of a `for` loop variable. It is `"instance"` if the loop iterates over another provider's resource,
- * such as `aws_instance.web`, and undefined if the type cannot be inferred.
- */
-type InferredLoopVariableType = ValueShape | "instance" | undefined;
-
-function createContext({ variables, locals }: VariablesAndLocals): ShapeInferenceContext {
+const getContext = memoize((values: VariablesAndLocals): ShapeInferenceContext => {
   const context: ShapeInferenceContext = {
-    variables,
-    shapeOfLocal: memoiseLocalAnalysis(locals, (local) => inferValueShape(local, context), undefined),
-    elementsOfLocal: memoiseLocalAnalysis(locals, (local) => inferMapShape(local, context), undefined),
+    ...values,
+    inferLocal: memoiseLocalAnalysis(values.locals, (local) => inferStructure(local, context), {}),
     bound: new Map(),
   };
   return context;
-}
+});
 
 /**
  * Infers whether an expression is a string or an object, and which attributes it may have. Returns undefined if this
  * cannot be determined at compile time.
  */
 export const inferShape = (expression: Expression, values: VariablesAndLocals): ValueShape | undefined =>
-  inferValueShape(expression, createContext(values));
+  inferStructure(expression, getContext(values)).shape;
+
+/** Infers the attributes that an expression may have. Returns undefined unless it certainly has no others. */
+export function inferAttributes(
+  expression: Expression,
+  values: VariablesAndLocals,
+): ReadonlySet<string> | undefined {
+  const shape = inferShape(expression, values);
+  return shape?.isPresumed ? undefined : shape?.attributes;
+}
 
 /**
  * Infers whether the elements of a map are strings or objects, and which attributes they may have. Returns undefined if
@@ -59,16 +73,9 @@ export const inferShape = (expression: Expression, values: VariablesAndLocals): 
 export const inferElementShape = (
   expression: Expression,
   values: VariablesAndLocals,
-): ValueShape | undefined => inferMapShape(expression, createContext(values));
+): ValueShape | undefined => inferStructure(expression, getContext(values)).select?.().shape;
 
-/** Infers whether a `for` expression produces strings or objects, and which attributes they may have. */
-export const inferForValueShape = (
-  expression: ForExpression,
-  values: VariablesAndLocals,
-): ValueShape | undefined =>
-  inferValueShape(expression.value, bindForVariables(expression, createContext(values)));
-
-const stringShape: ValueShape = { mayBeString: true, attributes: new Set() };
+const presumedString: Structure = { shape: { mayBeString: true, attributes: new Set(), isPresumed: true } };
 
 /** Functions whose result is always a string. */
 const stringFunctions: readonly string[] = [
@@ -87,127 +94,116 @@ const stringFunctions: readonly string[] = [
   "upper",
 ];
 
-function inferValueShape(expression: Expression, context: ShapeInferenceContext): ValueShape | undefined {
-  if (isKnownString(expression) || isOtherProviderAttribute(expression, context)) return stringShape;
+function inferStructure(expression: Expression, context: ShapeInferenceContext): Structure {
+  if (isKnownString(expression)) return stringStructure;
+  if (isOtherProviderAttribute(expression, context)) return presumedString;
+  const infer = (part: Expression) => inferStructure(part, context);
   switch (expression.kind) {
     case "parentheses":
-      return inferValueShape(expression.inner, context);
+      return infer(expression.inner);
     case "template": {
       const [only] = expression.parts;
-      return only?.kind === "interpolation" ? inferValueShape(only.expression, context) : undefined;
+      return only?.kind === "interpolation" ? infer(only.expression) : {};
     }
     case "variable": {
-      const bound = context.bound.get(expression.name);
-      return bound === "instance" ? undefined : bound;
+      const bound = context.bound.get(expression.name) ?? {};
+      return bound === "instance" ? {} : bound;
     }
-    case "object": {
-      const names = expression.items.map((item) => literalKey(item.key));
-      return names.every((name) => name !== undefined)
-        ? { mayBeString: false, attributes: new Set(names) }
-        : undefined;
-    }
-    case "attributeAccess":
-      return inferNamedValueShape(expression, context, shapeFromType, context.shapeOfLocal);
-    case "conditional":
-      return unionShapes([
-        inferValueShape(expression.then, context),
-        inferValueShape(expression.otherwise, context),
-      ]);
-    case "call":
-      return stringFunctions.includes(expression.name) ? stringShape : undefined;
-    default:
-      return undefined;
-  }
-}
-
-function inferMapShape(expression: Expression, context: ShapeInferenceContext): ValueShape | undefined {
-  switch (expression.kind) {
-    case "parentheses":
-      return inferMapShape(expression.inner, context);
     case "object":
-      return unionShapes(expression.items.map((item) => inferValueShape(item.value, context)));
-    case "for":
-      return expression.grouped
-        ? undefined
-        : inferValueShape(expression.value, bindForVariables(expression, context));
+      return describeObject(expression, infer);
+    case "for": {
+      const value = expression.grouped
+        ? {}
+        : inferStructure(expression.value, bindForVariables(expression, context));
+      return { select: () => value };
+    }
     case "attributeAccess":
-      return inferNamedValueShape(expression, context, elementShapeFromType, context.elementsOfLocal);
+      return inferNamedValue(expression, context) ?? selectMember(infer(expression.object), expression.name);
+    case "index":
+      return selectMember(infer(expression.collection), literalString(expression.key));
     case "conditional":
-      return unionShapes([
-        inferMapShape(expression.then, context),
-        inferMapShape(expression.otherwise, context),
-      ]);
+      return unionStructures([infer(expression.then), infer(expression.otherwise)]);
     case "call":
-      return inferCallShape(expression, context);
+      return inferCall(expression, context);
     default:
-      return undefined;
+      return {};
   }
 }
 
-function inferCallShape(
-  call: Expression & { readonly kind: "call" },
-  context: ShapeInferenceContext,
-): ValueShape | undefined {
-  const [first, second] = call.args;
-  if (call.name === "merge" && !call.expandFinal)
-    return unionShapes(call.args.map((arg) => inferMapShape(arg, context)));
-  if (call.name === "tomap" && first !== undefined) return inferMapShape(first, context);
-  const splat = call.name === "zipmap" && second?.kind === "splat" ? second : undefined;
-  return splat !== undefined && isOtherProviderResource(splat.source) && splat.steps.length === 1
-    ? stringShape
-    : undefined;
+/** @param key undefined if the key is computed */
+function selectMember(collection: Structure, key: string | undefined): Structure {
+  const member = collection.select?.(key) ?? {};
+  const { shape } = member;
+  // A presumed string may be a whole host here. A missing member must still be evaluated, so that it causes an error.
+  return shape?.isPresumed || (shape?.mayBeString === false && shape.attributes.size === 0) ? {} : member;
+}
+
+function inferCall({ name, args, expandFinal }: FunctionCall, context: ShapeInferenceContext): Structure {
+  if (stringFunctions.includes(name)) return stringStructure;
+  if (expandFinal) return {};
+  if (name === "merge" || name === "tomap")
+    return unionStructures(args.map((arg) => inferStructure(arg, context)));
+  const splat = name === "zipmap" && args[1]?.kind === "splat" ? args[1] : undefined;
+  return splat !== undefined && isOtherProviderResource(splat.source, context) && splat.steps.length === 1
+    ? { select: () => presumedString }
+    : {};
 }
 
 /**
- * Infers the structure (string or object) of `var.NAME` from its type constraint, or of `local.NAME` from its
- * expression.
+ * Infers the structure of `var.NAME` from its type constraint, or of `local.NAME` from its expression. Returns undefined
+ * for any other attribute.
  */
-function inferNamedValueShape(
+function inferNamedValue(
   { object, name }: Expression & { readonly kind: "attributeAccess" },
-  context: ShapeInferenceContext,
-  ofType: (type: Expression) => ValueShape | undefined,
-  ofLocal: (name: string) => ValueShape | undefined,
-): ValueShape | undefined {
-  if (object.kind !== "variable" || context.bound.has(object.name)) return undefined;
-  if (object.name === "var") {
-    const type = context.variables.get(name)?.type;
-    return type && ofType(type);
-  }
-  return object.name === "local" ? ofLocal(name) : undefined;
+  { bound, hostValues, variables, inferLocal }: ShapeInferenceContext,
+): Structure | undefined {
+  if (object.kind !== "variable" || bound.has(object.name)) return undefined;
+  // A default says nothing about the value that a caller sets.
+  if (object.name === "var" && !hostValues?.variables.has(name))
+    return describeType(variables.get(name)?.type);
+  // The expressions of generated local values only stand for their dependencies.
+  const isWritten = !name.startsWith("conn3x_") && !hostValues?.locals.has(name);
+  return object.name === "local" && isWritten ? inferLocal(name) : undefined;
 }
 
 function bindForVariables(
-  { collection, keyName, valueName }: ForExpression,
+  { collection, keyName, valueName, key }: ForExpression,
   context: ShapeInferenceContext,
 ): ShapeInferenceContext {
-  const element: InferredLoopVariableType = isOtherProviderResource(collection)
+  const element = isOtherProviderResource(collection, context)
     ? "instance"
-    : inferMapShape(collection, context);
-  const bound = new Map(context.bound).set(valueName, element);
-  return { ...context, bound: keyName === undefined ? bound : bound.set(keyName, stringShape) };
+    : inferStructure(collection, context).select?.();
+  const bound = new Map(context.bound).set(valueName, element ?? {});
+  // An unknown collection may be a set of objects, whose keys are its elements. Those cannot be keys of the result.
+  const isString = element !== undefined || (key?.kind === "variable" && key.name === keyName);
+  return {
+    ...context,
+    bound: keyName === undefined ? bound : bound.set(keyName, isString ? stringStructure : {}),
+  };
 }
 
 /**
  * Checks whether an expression reads an attribute of another provider's resource, as in `aws_instance.web.public_ip`,
- * `aws_instance.web[0].public_ip` or `i.public_ip`. Such a value is assumed to be an address, because host objects are
+ * `aws_instance.web[0].public_ip` or `i.public_ip`. Such a value is presumed to be an address, because host objects are
  * normally written as `{ address = … }`.
  */
-function isOtherProviderAttribute(expression: Expression, { bound }: ShapeInferenceContext): boolean {
+function isOtherProviderAttribute(expression: Expression, context: ShapeInferenceContext): boolean {
   if (expression.kind !== "attributeAccess") return false;
   const { object } = expression;
-  if (object.kind === "variable") return bound.get(object.name) === "instance";
-  return isOtherProviderResource(object.kind === "index" ? object.collection : object);
+  if (object.kind === "variable") return context.bound.get(object.name) === "instance";
+  return isOtherProviderResource(object.kind === "index" ? object.collection : object, context);
 }
 
 /**
  * Checks whether an expression refers to a data source or to another provider's resource, such as `aws_instance.web`.
  * Resources such as `terraform_data` are excluded because they can hold any value.
  */
-function isOtherProviderResource(expression: Expression): boolean {
+function isOtherProviderResource(expression: Expression, { bound }: ShapeInferenceContext): boolean {
   if (expression.kind !== "attributeAccess") return false;
   const { object } = expression;
-  if (object.kind === "attributeAccess") {
-    return object.object.kind === "variable" && object.object.name === "data";
-  }
-  return object.kind === "variable" && object.name.includes("_") && !/^(conn3x|terraform)_/.test(object.name);
+  const root = object.kind === "attributeAccess" ? object.object : object;
+  if (root.kind !== "variable" || bound.has(root.name)) return false;
+  return root === object
+    ? root.name.includes("_") && !/^(conn3x|terraform)_/.test(root.name)
+    : root.name === "data";
 }

@@ -28,7 +28,7 @@ import { hostsLocalName } from "../generated-names.ts";
 import { type CurrentHostSettings, describeCurrentHosts } from "../hosts/current-hosts.ts";
 import { findDelegationHosts } from "../hosts/delegation-hosts.ts";
 import { checkHostsScope, type NormalisedHosts, normaliseHosts } from "../hosts/hosts.ts";
-import { inferShape, type VariablesAndLocals } from "../hosts/infer-shape.ts";
+import { inferAttributes, type VariablesAndLocals } from "../hosts/infer-shape.ts";
 import { planSecrets } from "../hosts/secrets.ts";
 import { checkCircuitLogin } from "../hosts/ssh-block.ts";
 import type { Circuit, CompiledStepOrHandler, ModuleCall, NamedExpression, Resource } from "../model.ts";
@@ -236,11 +236,11 @@ function withCircuitDependencyRanges(
 function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals): CircuitDeclaration {
   const shaped = <D extends { readonly ssh: SshDeclaration | undefined }>(one: D): D => {
     if (one.ssh?.form !== "object") return one;
-    return { ...one, ssh: { ...one.ssh, attributes: inferShape(one.ssh.object, values)?.attributes } };
+    return { ...one, ssh: { ...one.ssh, attributes: inferAttributes(one.ssh.object, values) } };
   };
   const shapedStep = (step: StepDeclaration): StepDeclaration => ({
     ...shaped(step),
-    runOnAttributes: step.runOn && inferShape(step.runOn, values)?.attributes,
+    runOnAttributes: step.runOn && inferAttributes(step.runOn, values),
   });
   return {
     ...shaped(circuit),
@@ -252,7 +252,7 @@ function withLoginShapes(circuit: CircuitDeclaration, values: VariablesAndLocals
     })),
     handlers: circuit.handlers.map((handler) => ({
       ...shaped(handler),
-      runOnAttributes: handler.runOn && inferShape(handler.runOn, values)?.attributes,
+      runOnAttributes: handler.runOn && inferAttributes(handler.runOn, values),
     })),
   };
 }
