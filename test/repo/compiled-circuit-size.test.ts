@@ -19,8 +19,19 @@ it("compiles the WordPress example without the code that its calls do not use", 
   const compiled = emitTree(configuration, emitHcl)
     .flatMap(({ outputs }) => [...outputs.values()])
     .join("");
-  expect(countLines(compiled)).toBeLessThan(2500);
-  expect(compiled.match(/\btry\(/g)!.length).toBeLessThan(30);
+  expect(countLines(compiled)).toBeLessThanOrEqual(2300);
+  expect(compiled.match(/\btry\(/g)!.length).toBeLessThanOrEqual(17);
+});
+
+it("compiles the production example without the settings that its hosts do not have", async () => {
+  const tree = emitTree(await loadConfiguration("examples/production", { kinds }), emitHcl);
+  const join = (directories: typeof tree) =>
+    directories.flatMap(({ outputs }) => [...outputs.values()]).join("");
+  const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
+  expect(countLines(root)).toBeLessThanOrEqual(607);
+  expect(all.match(/\btry\(/g)!.length).toBeLessThanOrEqual(54);
+  expect(root).not.toMatch(/bastion|circuit_logins|conn3x_when/);
+  expect(all).not.toMatch(/\.revision,\s+\[\]/);
 });
 
 describe.each(names)("the compiled circuit %s", (name) => {

@@ -10,6 +10,7 @@ import type { CircuitDeclaration, HandlerDeclaration } from "../declare/declarat
 import { getEffectiveBlockType } from "../declare/dynamic-block.ts";
 import { hostsLocalName, resourceName } from "../generated-names.ts";
 import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
+import { buildCanEvaluate } from "../per-host/host-map.ts";
 import { combineWithCallerCondition, hostNameVariable, notifyVariable } from "./module-interface-names.ts";
 
 /** Returns the handlers that the circuits of a module expose. */
@@ -23,16 +24,26 @@ export const listExposedHandlers = (circuits: readonly CircuitDeclaration[]) =>
 /** Returns the key of an exposed handler in the generated variable and output. */
 export const formatExposedHandlerKey = resourceName;
 
-/** Builds the revisions and the `applied` flag that the caller's earlier steps have on the host of a handler. */
+/**
+ * Builds the `applied` flag that the caller's earlier steps have on the host of a handler, and a list of the entries that
+ * they add to its `triggers`. The list is empty if the caller does not notify the handler.
+ */
 export function buildCallerChanges(
   circuit: CircuitDeclaration,
   handler: HandlerDeclaration,
   build: SyntaxNodeBuilder,
-): Readonly<Record<"revisions" | "applied", Expression>> {
+): Readonly<Record<"entries" | "applied", Expression>> {
   const key = formatExposedHandlerKey(circuit.name, handler.name);
   const changes = build.index(build.path("var", notifyVariable, key), build.path("each", "key"));
+  const revisions = build.attributeOf(changes, "revisions");
   return {
-    revisions: build.call("try", build.attributeOf(changes, "revisions"), build.tuple([])),
+    // With `try`, an unknown revision would make the length of the list unknown, and thus all other triggers.
+    entries: build.forTuple({
+      valueName: "_",
+      collection: build.tuple([build.number(1)]),
+      value: revisions,
+      condition: buildCanEvaluate([revisions], build),
+    }),
     applied: build.call("try", build.attributeOf(changes, "applied"), build.keyword(false)),
   };
 }

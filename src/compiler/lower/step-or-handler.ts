@@ -274,11 +274,12 @@ export function lowerHandler(
   const action = checkSettings(settings.body, kind.schema, setting, report);
   const written = { ...action, items: [...action.items, ...validateCheckBlocks(handler, kind, report)] };
   const build = buildAt(handler.nameRange);
-  const { entries, condition, isModuleDisabled } = isShared
+  const { entries, callerEntries, condition, isModuleDisabled } = isShared
     ? buildSharedTriggers(handler, notifying, context)
     : buildHandlerTriggers(circuit, notifying, handler);
+  const own = build.tuple(entries);
   const resolved = [
-    build.attribute("triggers", build.tuple(entries)),
+    build.attribute("triggers", callerEntries ? build.call("concat", own, callerEntries) : own),
     ...buildRestoreSettings(handler, circuit),
   ].reduce(withAttribute, resolveBody(written, scope, report));
   const inPlace =

@@ -18,6 +18,8 @@ import { buildAt } from "./syntax-builder.ts";
 export interface HandlerTriggers {
   /** The elements of `triggers`. */
   readonly entries: readonly Expression[];
+  /** A list of further elements, if the caller of the module can notify the handler. */
+  readonly callerEntries?: Expression | undefined;
   /** The condition that a notifying step applies to the host. Undefined if it is always true. */
   readonly condition: Expression | undefined;
   /** The condition that the module which contains the handler is disabled. Undefined outside a module. */
@@ -35,7 +37,8 @@ export function buildHandlerTriggers(
   const caller = isExposed ? buildCallerChanges(circuit, handler, build) : undefined;
   const entries = steps.flatMap((step) => buildTriggerEntry(circuit, step, handler) ?? []);
   return {
-    entries: caller === undefined ? entries : [...entries, caller.revisions],
+    entries,
+    callerEntries: caller?.entries,
     condition: buildHandlerCondition(circuit, steps, handler, caller?.applied),
     isModuleDisabled: circuit.isCalled
       ? build.equal(

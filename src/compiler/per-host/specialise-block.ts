@@ -69,7 +69,8 @@ export function rejectHostValues(
   );
 }
 
-const conditionBlocks: readonly string[] = ["validation", "precondition", "assert"];
+/** The types of the blocks that have a `condition` and an `error_message`. */
+export const conditionBlocks: readonly string[] = ["validation", "precondition", "assert"];
 
 function specialiseValue(item: Attribute, circuit: CalledCircuit): Attribute {
   if (!usesHostValues(item.expression, circuit.hostValues)) return item;

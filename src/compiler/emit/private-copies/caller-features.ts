@@ -12,6 +12,8 @@ import type { ModuleCall } from "../../model.ts";
 export interface CallerFeatures {
   /** The call or an enclosing call has a `when`. */
   readonly hasCondition: boolean;
+  /** The per-host arguments need facts or steps, so the call omits the hosts that `-target` excludes. */
+  readonly omitsHosts: boolean;
   /** The call or an enclosing call has a `drift` block. */
   readonly hasDriftMode: boolean;
   /** The module's changes trigger a handler or a maintenance action outside the module. */
@@ -29,6 +31,7 @@ export interface CallerFeatures {
  */
 export const readCallerFeatures = (calls: readonly ModuleCall[]): CallerFeatures => ({
   hasCondition: calls.some(({ inputs }) => !isUnset(inputs.get(whenVariable))),
+  omitsHosts: calls.some(({ inputs }) => isFiltered(inputs.get(whenVariable))),
   hasDriftMode: calls.some(({ inputs }) => inputs.has(driftVariable) && !isUnset(inputs.get(driftVariable))),
   notifiesCaller: calls.some((call) => !isKeyword(findCallAttribute(call, "notifies"), false)),
   isRestoredByCaller: calls.some((call) => !isKeyword(findCallAttribute(call, "restored_by"), null)),
@@ -44,6 +47,9 @@ const isUnset = (map: Expression | undefined): boolean =>
   map?.kind === "meant"
     ? isUnset(map.written)
     : map?.kind === "for" && (isKeyword(map.value, null) || isEmptyList(map.value));
+
+const isFiltered = (map: Expression | undefined): boolean =>
+  map?.kind === "meant" ? isFiltered(map.written) : map?.kind !== "for" || map.condition !== undefined;
 
 /** Checks whether an expression is the literal `[]`. */
 export const isEmptyList = (node: Expression | undefined): boolean =>

@@ -24,6 +24,8 @@ import { inheritedHostsLocalName } from "../../generated-names.ts";
 import { rewriteBody, rewriteExpression } from "../../lower/rewrite-expression.ts";
 import { buildAt } from "../../lower/syntax-builder.ts";
 import type { Configuration, NamedExpression } from "../../model.ts";
+import { buildCanEvaluate } from "../../per-host/host-map.ts";
+import { conditionBlocks } from "../../per-host/specialise-block.ts";
 import { type CallerFeatures, isEmptyList, isKeyword } from "./caller-features.ts";
 
 /** Returns a module whose generated expressions are valid only for calls in circuits that have the given features. */
@@ -40,8 +42,22 @@ export function foldUnusedFeatures(module: Configuration, features: CallerFeatur
     }),
   });
   const foldBody = (body: HclBody): HclBody => withoutOmitted(rewriteBody(body, fold));
+  const foldConditions = (body: HclBody): HclBody => ({
+    ...body,
+    items: body.items.map((item) =>
+      item.kind === "attribute" || item.type === "circuit"
+        ? item
+        : { ...item, body: (conditionBlocks.includes(item.type) ? foldBody : foldConditions)(item.body) },
+    ),
+  });
   return {
     ...module,
+    // The validations of a copy for per-host arguments are generated too. Any other copy keeps the text of its files.
+    sources: module.sources.map((source) =>
+      module.original?.sources.includes(source) === false
+        ? { ...source, body: foldConditions(source.body) }
+        : source,
+    ),
     resources: module.resources.map((resource) => ({
       ...resource,
       forEach: resource.forEach && fold(resource.forEach),
@@ -81,6 +97,10 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     switch (node.kind) {
       case "attributeAccess":
         return foldCallerAttribute(node) ?? node;
+      case "index":
+        return !features.hasCondition && !features.omitsHosts && refersToVariable(node, whenVariable)
+          ? toConstant(build.nullValue())
+          : node;
       case "binary": {
         const { left, operator, right } = node;
         if (!constants.has(left) || right.kind !== "keyword" || !["==", "!="].includes(operator)) return node;
@@ -92,7 +112,7 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
       case "for":
         if (node.condition === undefined || !constants.has(node.condition)) return node;
         if (isKeyword(node.condition, true)) return { ...node, condition: undefined };
-        return node.key === undefined ? build.tuple([]) : build.object({});
+        return node.key === undefined ? toConstant(build.tuple([])) : build.object({});
       case "call":
         return foldCall(node) ?? node;
       default:
@@ -113,16 +133,36 @@ function createFolder(features: CallerFeatures, constants: Set<Expression>) {
     if (first === undefined) return undefined;
     if (call.name === "tobool" && constants.has(first)) return first;
     if (call.name === "one" && constants.has(first)) return toConstant(buildAt(call).nullValue());
-    if (call.name === "flatten" && first.kind === "tuple" && first.items.some((one) => constants.has(one))) {
-      const list = { ...first, items: first.items.filter((one) => !constants.has(one)) };
-      return list.items.every(({ kind }) => kind === "template") ? list : { ...call, args: [list] };
-    }
+    if (first.kind === "tuple" && call.name !== "try") return foldListCall(call, first);
+    if (call.name === "can") return foldCanEvaluate(first);
     if (second === undefined) return undefined;
     if (call.name === "coalesce") {
       if (refersToVariable(first, callVariable, "path")) return first;
       return constants.has(first) && isKeyword(first, null) ? toConstant(second) : undefined;
     }
     return call.name === "try" ? foldTry(first, second) : undefined;
+  }
+
+  function foldListCall(
+    call: FunctionCall,
+    first: Expression & { readonly kind: "tuple" },
+  ): Expression | undefined {
+    if (call.name === "concat")
+      return call.args.length === 2 && constants.has(call.args[1]!) ? first : undefined;
+    if (call.name !== "flatten" || !first.items.some((one) => constants.has(one))) return undefined;
+    const list = { ...first, items: first.items.filter((one) => !constants.has(one)) };
+    return list.items.every(({ kind }) => kind === "template") ? list : { ...call, args: [list] };
+  }
+
+  /** Folds the test from `buildCanEvaluate`, whose argument is `[ENTRY, …] == null`. */
+  function foldCanEvaluate(test: Expression): Expression | undefined {
+    if (test.kind !== "binary" || test.left.kind !== "tuple") return undefined;
+    const [{ items }, build] = [test.left, buildAt(test)];
+    if (!features.isNotified && items.some((one) => refersToVariable(one, notifyVariable)))
+      return toConstant(build.keyword(false));
+    const rest = items.filter((one) => !constants.has(one));
+    if (rest.length === items.length) return undefined;
+    return rest.length === 0 ? toConstant(build.keyword(true)) : buildCanEvaluate(rest, build);
   }
 
   function foldTry(first: Expression, second: Expression): Expression | undefined {
