@@ -95,6 +95,10 @@ export const testsByFolder = {
   "src/resources": ["contract", "integration/shell", "e2e/contract"],
   "src/resources/access": ["e2e/kinds/users", "e2e/logins/guards", "e2e/logins/key-revocation"],
   "src/resources/containers": ["e2e/kinds/container-updates", "e2e/diagnostics/containers"],
+  "src/resources/containers/container_network": [
+    "e2e/kinds/container-networks",
+    "e2e/diagnostics/containers",
+  ],
   "src/resources/containers/compose": ["e2e/kinds/compose", "e2e/kinds/compose-contract"],
   "src/resources/control": ["contract/lifecycle", "e2e/contract", "e2e/kinds/wait-for-http"],
   "src/resources/data": ["contract/lifecycle", "e2e/kinds/reads", "e2e/engines/data-sources"],

@@ -31,7 +31,7 @@ describeLab("container updates", () => {
         subnets: [`10.6${n}.0.0/24`],
         gateways: [`10.6${n}.0.9`],
       });
-      await settled("container_network", { engine, name: "back", labels: { a: 'b,"c"' } });
+      const back = await settled("container_network", { engine, name: "back", labels: { a: 'b,"c"' } });
       await settled("container_volume", { engine, name: "pages" });
       const settings = {
         ...base,
@@ -52,11 +52,10 @@ describeLab("container updates", () => {
       // Podman records its command line, so a single match proves that the secret appears only in the environment.
       expect(await must(`${engine} container inspect site | grep -c HUSH-1`)).toBe("1");
       await must(`${engine} exec site /bin/busybox sh -c 'echo kept >/data/file; : >/pages/file'`);
-      await refused(
-        "container_network",
-        { engine, name: "back", internal: true },
-        "the container site uses it",
-      );
+      const original = await idOf("site");
+      await settled("container_network", { engine, name: "back", internal: true }, back);
+      expect(await idOf("site")).toBe(original);
+      expect(await served("/name")).toBe(host().name);
 
       const edited = { ...settings, environment: null, secret_environment: { TOKEN: "HUSH-2" } };
       const second = await settled("container", edited, first);

@@ -19,7 +19,14 @@ import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
 import { listNamedVolumes } from "./image-port-volume-syntax.ts";
-import { applyContainer, checkPrerequisites, isOutdated, pullImage, removeContainer } from "./operations.ts";
+import {
+  applyContainer,
+  checkPrerequisites,
+  isOutdated,
+  planNetworkChanges,
+  pullImage,
+  removeContainer,
+} from "./operations.ts";
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
 import { findImagesByName, readContainer, readSecretEnvironment } from "./settings-from-inspect.ts";
@@ -28,7 +35,7 @@ export const containerKind = defineStep({
   name: "container",
   inImage: "refuse",
   description:
-    "Manages a Podman or Docker container. Changing any setting other than `running` recreates the container with the same volumes. If the new container fails to start, the previous one is restored, unless `quadlet` is set. The import ID is `[ENGINE/]NAME`.",
+    "Manages a Podman or Docker container. Changing any setting other than `running` and `networks` recreates the container with the same volumes. If the new container fails to start, the previous one is restored, unless `quadlet` is set. The import ID is `[ENGINE/]NAME`.",
   example: `step "web" {
   container {
     name        = "web"
@@ -95,10 +102,16 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
     (name) => facts.prerequisites?.includes(`volume ${name}`) === false,
   );
   const kept = facts.quadlet && listAnonymousPaths(facts).length > 0 ? "named volumes" : "volumes";
+  const { connect, disconnect } = planNetworkChanges(planned, facts);
   const text = [
     ...(pulls ? ["pulls the image"] : []),
     ...newVolumes.map((name) => `creates the volume ${name} unless an earlier step does`),
-    ...(outdated ? [`recreates the container, which discards any data outside its ${kept}`] : []),
+    ...(outdated
+      ? [`recreates the container, which discards any data outside its ${kept}`]
+      : [
+          ...connect.map((name) => `connects the container to the network ${name}`),
+          ...disconnect.map((name) => `disconnects the container from the network ${name}`),
+        ]),
   ];
   return { text, keepsVersions: !pulls };
 }

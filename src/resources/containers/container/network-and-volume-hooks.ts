@@ -1,9 +1,9 @@
 /**
  * @module Implements the lifecycle that container networks and volumes share. Podman and Docker cannot update either in
- * place, so any change deletes and recreates it. This is refused if the network or volume is in use or contains data.
+ * place, so any change deletes and recreates it. This is refused if the kind reports a blocker, such as data in a volume.
  */
 
-import type { OperationNeeds, ScriptOperation } from "../../framework/index.ts";
+import type { OperationNeeds } from "../../framework/index.ts";
 import {
   type CommandResponse,
   type Desired,
@@ -12,7 +12,6 @@ import {
   findUnmetSettings,
   type IsSetAccessor,
   knownEntries,
-  lines,
   type Operation,
   observedValues,
   type PartialValues,
@@ -37,7 +36,6 @@ import {
   type engineSettings,
   formatAssignments,
   hasSameEntries,
-  parseListOutput,
   reportEngineFailure,
   toEngineSubject,
 } from "./engine.ts";
@@ -77,8 +75,8 @@ export interface NetworkOrVolumeFacts<S> {
   /** The settings as read from the host, or undefined if the network or volume does not exist. */
   readonly settings: NetworkOrVolumeValues<S> | undefined;
   /**
-   * The reasons why the network or volume cannot be deleted, such as a container that uses it. They are queried only if
-   * a change may require deletion.
+   * The reasons why the network or volume cannot be recreated, such as a container that uses it. They are queried only
+   * before a change.
    */
   readonly removalBlockers?: readonly string[];
   /** The names of the containers that use the network or volume. They are queried with {@link removalBlockers}. */
@@ -99,24 +97,16 @@ interface NetworkOrVolumeDefinition<S, I> {
   readonly flags: (
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
   ) => readonly string[];
-  /**
-   * Returns a script that prints one line for each reason why deletion is unsafe, such as a volume that contains data.
-   * The caller already checks for attached containers.
-   */
-  readonly listRemovalBlockers?: (engine: string, name: string) => Script;
+  /** Returns the script that finds the users, or undefined if none is needed. `mayDelete` is false for a missing object. */
+  readonly queryUsers: (engine: string, name: string, mayDelete: boolean) => Script | undefined;
+  /** Parses the output of that script into additional facts. */
+  readonly parseUsers: (
+    response: CommandResponse,
+  ) => Pick<NetworkOrVolumeFacts<S>, "users" | "removalBlockers">;
 }
 
-/** Precedes the name of a container in the output of the query for removal blockers. */
-const userPrefix = "container:";
-
-const describeUser = (name: string): string => `the container ${name} uses it`;
-
-function parseRemovalBlockers(response: CommandResponse) {
-  const found = parseListOutput(response);
-  const users = found.flatMap((line) => (line.startsWith(userPrefix) ? [line.slice(userPrefix.length)] : []));
-  const others = found.filter((line) => !line.startsWith(userPrefix));
-  return { users, removalBlockers: [...users.map(describeUser), ...others] };
-}
+/** Returns the clause that names a container as the reason for a refusal. */
+export const describeUser = (name: string): string => `the container ${name} uses it`;
 
 /** Returns the lifecycle hooks that the network and volume resources share. */
 export function defineRecreatableHooks<S extends SettingDeclarations, I>(
@@ -124,13 +114,13 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
 ) {
   type Facts = NetworkOrVolumeFacts<S>;
   type AnyPhase = (Planned<S> | Desired<S>) & Planned<NetworkOrVolumeSettings>;
-  const { noun, settings: declarations, listRemovalBlockers } = kind;
+  const { noun, settings: declarations } = kind;
   const findUnmet = (settings: AnyPhase, facts: Facts) =>
     findUnmetSettings<S>(declarations, settings, selectComparedValues(settings, facts));
   const remove = (name: string, { engine, settings }: Facts): readonly Operation[] =>
     settings ? [engineOperation(`remove the ${noun}`, script`${engine} ${noun} rm ${name} >/dev/null`)] : [];
 
-  function queryRemovalBlockers({
+  function queryUsers({
     settings,
     facts,
     purpose,
@@ -141,14 +131,10 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
   }): Probe | undefined {
     const mayDelete =
       purpose === "plan_removal" || purpose === "act" || findUnmet(settings, facts).length > 0;
-    if (purpose === "refresh" || facts.settings === undefined || !mayDelete) return undefined;
-    const { engine } = facts;
+    if (purpose === "refresh" || purpose === "verify") return undefined;
     const { name }: Planned<NetworkOrVolumeSettings> = settings;
-    const users = script`${engine} ps -a --filter ${`${noun}=${name}`} --format ${`${userPrefix}{{.Names}}`} || exit`;
-    return {
-      type: "script",
-      script: lines([users, ...(listRemovalBlockers ? [listRemovalBlockers(engine, name)] : [])]),
-    };
+    const query = kind.queryUsers(facts.engine, name, mayDelete && facts.settings !== undefined);
+    return query && { type: "script", script: query };
   }
 
   function checkRemovable({ planned, facts }: { planned: AnyPhase; facts: Facts }): Problems {
@@ -163,7 +149,7 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
   /** A container creates a missing volume with the default settings, and then prevents its recreation. */
   function needUnused(planned: AnyPhase, facts: Facts): OperationNeeds | undefined {
     const [setting] = findUnmet(planned, facts.settings ? facts : { ...facts, settings: kind.implicit });
-    if (setting === undefined) return undefined;
+    if (setting === undefined || kind.implicit === undefined) return undefined;
     const detail = `An earlier step creates a container that uses the ${noun}, so ${setting} can no longer be changed.`;
     return {
       listClaims: () => [{ key: [`${noun}:${planned.name}`], role: "needs", scope: "exclusive", setting }],
@@ -194,7 +180,10 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     return [
       ...remove(desired.name, facts),
       {
-        ...create(noun, facts.engine, desired, kind.flags(request)),
+        ...engineOperation(
+          `create the ${noun}`,
+          createScript(noun, facts.engine, desired, kind.flags(request)),
+        ),
         needs: needUnused(request.desired, facts),
       },
     ];
@@ -212,10 +201,10 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     read: {
       query: buildQuery(kind),
       followUp: {
-        buildProbe: queryRemovalBlockers,
+        buildProbe: queryUsers,
         parse: ({ response, facts }: { response: CommandResponse; facts: Facts }): Facts => ({
           ...facts,
-          ...parseRemovalBlockers(response),
+          ...kind.parseUsers(response),
         }),
       },
       exists: ({ facts }: { facts: Facts }) => facts.settings !== undefined,
@@ -274,20 +263,18 @@ function buildQuery<S, I>(
   };
 }
 
-function create(
+/** Returns a script that creates a network or volume. It overwrites `"$@"`. */
+export function createScript(
   noun: string,
   engine: string,
-  { name, options, labels }: Desired<NetworkOrVolumeSettings>,
+  { name, options, labels }: { readonly name: string } & NetworkOrVolumeValues<unknown>,
   flags: readonly string[],
-): ScriptOperation {
+): Script {
   const command = script`${engine} ${noun} create`;
-  return engineOperation(
-    `create the ${noun}`,
-    script`set --
+  return script`set --
 ${appendOptions(command, "--opt", formatAssignments(options))}
 ${appendOptions(command, "--label", formatAssignments(labels))}
-${command} "$@" ${flags} ${name}`,
-  );
+${command} "$@" ${flags} ${name}`;
 }
 
 /**

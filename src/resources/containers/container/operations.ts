@@ -1,4 +1,4 @@
-/** @module Decides whether to recreate, start or stop a container, and builds the operations that do so. */
+/** @module Decides whether to recreate, reconnect, start or stop a container, and builds the operations that do so. */
 
 import { isDeepStrictEqual } from "node:util";
 import {
@@ -21,6 +21,7 @@ import {
 import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import { checkMountPatterns } from "./host-paths.ts";
+import { connectScript, findNetworkChanges, type NetworkChanges } from "./networks.ts";
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
 import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
@@ -77,7 +78,7 @@ export function checkPrerequisites(
   ];
 }
 
-/** Checks whether the container exists and was created with settings that differ from the planned ones. */
+/** Checks whether the container exists and must be recreated to have the planned settings. */
 export function isOutdated(planned: Planned<ContainerSettings>, facts: ContainerFacts): boolean {
   const { container, quadlet } = facts;
   if (container === undefined) return false;
@@ -86,11 +87,23 @@ export function isOutdated(planned: Planned<ContainerSettings>, facts: Container
     ? knownEntries(planned.secret_environment).every(([name, value]) => variables.get(name) === value)
     : hasSameEntries(readSecretEnvironment(container), planned.secret_environment);
   return (
-    !hasSecrets || findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).length > 0
+    !hasSecrets ||
+    findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).some(
+      (name) => name !== "networks" || findNetworkChanges(planned, facts) === undefined,
+    )
   );
 }
 
-/** Returns the operations that create, replace, start or stop the container. */
+/** Returns the networks that a container joins and leaves in place. Both lists are empty if `networks` is unknown. */
+export const planNetworkChanges = (
+  planned: Planned<ContainerSettings>,
+  facts: ContainerFacts,
+): NetworkChanges =>
+  (findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).includes("networks")
+    ? findNetworkChanges(planned, facts)
+    : undefined) ?? { connect: [], disconnect: [] };
+
+/** Returns the operations that create, replace, reconnect, start or stop the container. */
 export function applyContainer({
   desired,
   facts,
@@ -99,7 +112,7 @@ export function applyContainer({
   isSet,
 }: ApplyRequest<ContainerSettings, ContainerFacts>): readonly Operation[] {
   const spec = { ...desired, isUserSet: isSet("user") };
-  const { name, running } = spec;
+  const { name } = spec;
   const mustRecreate =
     isOutdated(spec, facts) || (prior !== undefined && !isDeepStrictEqual(prior.triggers, spec.triggers));
   if (facts.quadlet) return applyQuadlet(spec, facts, mustRecreate, changing);
@@ -111,6 +124,31 @@ export function applyContainer({
     ];
   if (facts.container === undefined || mustRecreate)
     return [...prepareHost(spec, facts), createContainer(spec, facts)];
+  return [...changeNetworks(spec, facts), ...startOrStop(spec, facts)];
+}
+
+/** Connects first, so that the container keeps its old networks if a new one fails. */
+function changeNetworks(spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] {
+  const { connect, disconnect } = planNetworkChanges(spec, facts);
+  const { engine } = facts;
+  return [
+    ...connect.map((network) =>
+      engineOperation(
+        `connect the container to ${network}`,
+        connectScript(engine, spec.name, network, spec.options),
+      ),
+    ),
+    ...disconnect.map((network) =>
+      engineOperation(
+        `disconnect the container from ${network}`,
+        script`${engine} network disconnect ${network} ${spec.name}`,
+      ),
+    ),
+  ];
+}
+
+function startOrStop(spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] {
+  const { name, running } = spec;
   if (isRunning(facts, spec) === running) return [];
   return running
     ? [

@@ -4,6 +4,7 @@ import { formatAssignments } from "./engine.ts";
 import { withVariables } from "./environment-variables.ts";
 import { type ContainerFacts, type InspectedContainer, previousName } from "./facts.ts";
 import { listMountedPaths } from "./image-port-volume-syntax.ts";
+import { connectScript } from "./networks.ts";
 import { isAnonymousVolume } from "./settings-from-inspect.ts";
 import { type ContainerSpec, formatRecordLabel } from "./settings-label.ts";
 
@@ -101,7 +102,7 @@ function createScript(spec: ContainerSpec, { engine, container }: ContainerFacts
     script`${engine} create ${flags} ${variables} ${spec.image} ${spec.command} >/dev/null`;
   return script`(
 ${withVariables(spec, command)} || exit
-${lines(otherNetworks.map((other) => script`${engine} network connect ${other} ${name} || exit`))}
+${lines(otherNetworks.map((other) => connectScript(engine, name, other, spec.options)))}
 )`;
 }
 

@@ -3,15 +3,15 @@
  *
  * The output of `inspect` mixes these settings with defaults from Docker or Podman, the image and `containers.conf`,
  * and it varies between versions. Other tools guess which values are defaults, and recreate containers on every run
- * when they guess wrong. The label stays accurate because these settings cannot change after creation. It never
- * contains the values of environment variables.
+ * when they guess wrong. The label stays accurate because these settings, except for `networks`, cannot change after
+ * creation. It never contains the values of environment variables.
  */
 
 import { type Desired, knownEntries, knownStrings } from "../../framework/index.ts";
 import type { InspectedContainer } from "./facts.ts";
 import type { ContainerSettings } from "./schema.ts";
 
-const recordLabelKey = "conn3x.created-from";
+export const recordLabelKey = "conn3x.created-from";
 
 const recordedSettings = [
   "command",
@@ -61,11 +61,13 @@ export function formatRecordLabel(
  * Reads the settings that a container was created with from its label. Returns undefined if the container was not
  * created by Conn3x.
  */
-export function parseCreationRecord({ Config }: InspectedContainer): ContainerSettingsLabel | undefined {
+export const parseCreationRecord = ({ Config }: InspectedContainer): ContainerSettingsLabel | undefined =>
+  decodeCreationRecord(Config.Labels?.[recordLabelKey] ?? "");
+
+/** Decodes the value of the label. Returns undefined if it is empty or invalid. */
+export function decodeCreationRecord(label: string): ContainerSettingsLabel | undefined {
   try {
-    const record = JSON.parse(
-      Buffer.from(Config.Labels?.[recordLabelKey] ?? "", "base64url").toString("utf8"),
-    );
+    const record = JSON.parse(Buffer.from(label, "base64url").toString("utf8"));
     return Object.fromEntries(
       recordedSettings.map((name) => [name, knownStrings(record[name])]),
     ) as ContainerSettingsLabel;

@@ -8,23 +8,37 @@
 
 import { isIP, isIPv4, isIPv6 } from "node:net";
 import {
+  type ApplyRequest,
   bool,
   canonicalIPv6,
   defineStep,
   errorAt,
   isSameSet,
+  knownEntries,
+  knownStrings,
+  type Operation,
   onRemove,
   type Problems,
   string,
   stringList,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { engineSettings } from "../container/engine.ts";
+import { engineOperation, engineSettings } from "../container/engine.ts";
 import {
+  createScript,
   defineRecreatableHooks,
   driverSettings,
+  type NetworkOrVolumeFacts,
   type NetworkOrVolumeValues,
 } from "../container/network-and-volume-hooks.ts";
+import {
+  type AttachmentFacts,
+  listAttachments,
+  parseAttachments,
+  queryAttachments,
+  reconnectOperation,
+  removeRecord,
+} from "./attachments.ts";
 
 const normalizeAddress = (text: string): string =>
   text.replace(/^[^/]+/, (address) => (isIPv6(address) ? canonicalIPv6(address) : address));
@@ -102,11 +116,24 @@ interface PodmanNetwork {
   readonly labels?: Readonly<Record<string, string>>;
 }
 
+type NetworkValues = NetworkOrVolumeValues<NetworkSettings>;
+type NetworkFacts = NetworkOrVolumeFacts<NetworkSettings> & AttachmentFacts<NetworkValues>;
+
+const hooks = defineRecreatableHooks({
+  noun: "network",
+  settings: networkSettings,
+  parse: (network: DockerNetwork | PodmanNetwork) =>
+    "IPAM" in network ? parseDockerNetwork(network) : parsePodmanNetwork(network),
+  flags: listDesiredFlags,
+  queryUsers: queryAttachments,
+  parseUsers: parseAttachments,
+});
+
 export const containerNetworkKind = defineStep({
   name: "container_network",
   inImage: "refuse",
   description:
-    "Manages a Podman or Docker network. Changing a setting recreates the network. The change fails if a container is using the network.",
+    "Manages a Podman or Docker network. Changing a setting recreates the network. Its containers keep running, and are disconnected and then reconnected with their aliases. If that fails, the previous network is restored. The change is refused if one of the containers has a fixed address or was not created by a `container` step. A network that any container uses cannot be removed.",
   example: `step "backend" {
   container_network {
     name    = "backend"
@@ -114,20 +141,71 @@ export const containerNetworkKind = defineStep({
   }
 }`,
   validate: checkGateways,
-  ...defineRecreatableHooks({
-    noun: "network",
-    settings: networkSettings,
-    parse: (network: DockerNetwork | PodmanNetwork) =>
-      "IPAM" in network ? parseDockerNetwork(network) : parsePodmanNetwork(network),
-    flags: ({ desired: { driver, subnets, gateways, internal }, isSet }) => [
-      ...(isSet("driver") ? [`--driver=${driver}`] : []),
-      ...(subnets ?? []).map((subnet) => `--subnet=${subnet}`),
-      ...(gateways ?? []).map((gateway) => `--gateway=${gateway}`),
-      ...(subnets?.some((subnet) => subnet.includes(":")) ? ["--ipv6"] : []),
-      ...(internal ? ["--internal"] : []),
-    ],
-  }),
+  ...hooks,
+  plan: {
+    sideEffects({ planned, facts }) {
+      const recreation = hooks.plan.sideEffects({ planned, facts })?.text ?? [];
+      const network: NetworkFacts = facts;
+      if (recreation.length === 0 && !network.unfinished) return undefined;
+      const verb = recreation.length > 0 ? "disconnects and reconnects" : "reconnects";
+      return {
+        text: [...recreation, ...listAttachments(network).map(({ name }) => `${verb} the container ${name}`)],
+      };
+    },
+  },
+  apply: applyNetwork,
+  delete({ prior, facts }) {
+    const { engine, unfinished }: NetworkFacts = facts;
+    const record = engineOperation("remove the record of the containers", removeRecord(engine, prior.name));
+    return [...hooks.delete({ prior, facts }), ...(unfinished ? [record] : [])];
+  },
 });
+
+function applyNetwork(request: ApplyRequest<NetworkSettings, NetworkFacts>): readonly Operation[] {
+  const { desired, facts } = request;
+  const { engine, unfinished } = facts;
+  const operations = hooks.apply(request);
+  const previous = unfinished?.settings ?? facts.settings;
+  if (previous === undefined || listAttachments(facts).length === 0) return operations;
+  if (operations.length === 0) return unfinished ? [reconnectOperation(desired.name, facts)] : [];
+  const options = engine === "podman" ? selectPodmanOptions(previous) : previous.options;
+  return [
+    reconnectOperation(desired.name, facts, {
+      desired: createScript("network", engine, desired, listDesiredFlags(request)),
+      previous: createScript(
+        "network",
+        engine,
+        { ...previous, options, name: desired.name },
+        listFlags(previous),
+      ),
+    }),
+  ];
+}
+
+function listDesiredFlags({
+  desired,
+  isSet,
+}: Pick<ApplyRequest<NetworkSettings, never>, "desired" | "isSet">) {
+  return listFlags({ ...desired, driver: isSet("driver") ? desired.driver : null });
+}
+
+const listFlags = ({ driver, subnets, gateways, internal }: NetworkValues): readonly string[] => [
+  ...(driver ? [`--driver=${driver}`] : []),
+  ...knownStrings(subnets).map((subnet) => `--subnet=${subnet}`),
+  ...knownStrings(gateways).map((gateway) => `--gateway=${gateway}`),
+  ...(knownStrings(subnets).some((subnet) => subnet.includes(":")) ? ["--ipv6"] : []),
+  ...(internal ? ["--internal"] : []),
+];
+
+/** Omits the names that {@link parsePodmanNetwork} adds and that `podman network create` may reject. */
+const selectPodmanOptions = ({ driver, options }: NetworkValues) =>
+  Object.fromEntries(
+    knownEntries(options).filter(([key, value]) => {
+      if (key === "parent") return driver !== "bridge" && value !== "";
+      if (key === "com.docker.network.bridge.name") return driver === "bridge" && !/^podman\d+$/.test(value);
+      return key !== "com.docker.network.driver.mtu";
+    }),
+  );
 
 function checkGateways({ config: { subnets, gateways } }: ValidateRequest<NetworkSettings>): Problems {
   const isMismatch =

@@ -7,9 +7,13 @@
  */
 
 import { defineStep, onRemoveKeepByDefault, script, string } from "../../framework/index.ts";
-import { engineSettings } from "../container/engine.ts";
+import { engineSettings, parseListOutput } from "../container/engine.ts";
 import { driverOptionsRole } from "../container/host-paths.ts";
-import { defineRecreatableHooks, driverSettings } from "../container/network-and-volume-hooks.ts";
+import {
+  defineRecreatableHooks,
+  describeUser,
+  driverSettings,
+} from "../container/network-and-volume-hooks.ts";
 
 const { options: driverOptions, labels: volumeLabels } = driverSettings(
   '{ type = "tmpfs", device = "tmpfs" }',
@@ -28,6 +32,9 @@ interface InspectedVolume {
   readonly Options?: Readonly<Record<string, string>> | null;
   readonly Labels?: Readonly<Record<string, string>> | null;
 }
+
+/** Precedes the name of a container in the output of `queryUsers`. */
+const userPrefix = "container:";
 
 export const containerVolumeKind = defineStep({
   name: "container_volume",
@@ -52,11 +59,20 @@ export const containerVolumeKind = defineStep({
     flags: ({ desired: { driver } }) => (driver === null ? [] : [`--driver=${driver}`]),
     // Only an empty volume may be recreated. If its files cannot be listed, for example with a non-local driver, assume
     // that it contains data.
-    listRemovalBlockers: (
-      engine,
-      name,
-    ) => script`c3x_where=$(${engine} volume inspect --format '{{.Driver}} {{.Mountpoint}}' ${name}) || exit
-c3x_names=$(ls -A -- "\${c3x_where#local }" 2>/dev/null) && [ -z "$c3x_names" ] || echo 'it may contain data'`,
+    queryUsers: (engine, name, mayDelete) =>
+      mayDelete
+        ? script`${engine} ps -a --filter ${`volume=${name}`} --format ${`${userPrefix}{{.Names}}`} || exit
+c3x_where=$(${engine} volume inspect --format '{{.Driver}} {{.Mountpoint}}' ${name}) || exit
+c3x_names=$(ls -A -- "\${c3x_where#local }" 2>/dev/null) && [ -z "$c3x_names" ] || echo 'it may contain data'`
+        : undefined,
+    parseUsers(response) {
+      const found = parseListOutput(response);
+      const users = found.flatMap((line) =>
+        line.startsWith(userPrefix) ? [line.slice(userPrefix.length)] : [],
+      );
+      const others = found.filter((line) => !line.startsWith(userPrefix));
+      return { users, removalBlockers: [...users.map(describeUser), ...others] };
+    },
   }),
   removal: { forecast: true, dataLoss: { location: "the volume" } },
 });
