@@ -91,7 +91,7 @@ chmod +x /usr/local/bin/$engine; done`);
         expect(await listAddresses("web")).toMatch(/^other=10\.50\.0\.\d+$/);
         await expectReachable();
         expect(await identify("web peer idle")).toBe(before);
-        await must(`${engine} network rm app; ${engine} start idle`);
+        await must(`${engine} start idle`);
         expect(await listAddresses("idle")).toMatch(/^other=10\.50\.0\.\d+$/);
       },
     );
@@ -164,6 +164,17 @@ chmod +x /usr/local/bin/$engine; done`);
       expect(detail).toContain("the container guest uses it and was not created by Conn3x");
       expect(detail).toContain("the container fixed uses it with a fixed address");
       expect(detail).not.toContain("movable");
+    });
+
+    test("removes a network that a container has left only if the container can still start", async () => {
+      cleanUp();
+      const app = await made("container_network", network("10.42.0.0/24"));
+      await must(`${engine} network create other`);
+      const stored = await made("container", container("web", { running: false }));
+      await made("container", container("web", { running: false, networks: ["other"] }), stored);
+      const { diagnostics } = await driver("container_network").apply(app, undefined);
+      expect(diagnostics.map(({ code }) => code)).toEqual(engine === "docker" ? ["object-in-use"] : []);
+      await must(`${engine} start web`);
     });
 
     test("reverts manual connections in place, and recreates a container for a network mode", async () => {

@@ -50,7 +50,11 @@ export interface InspectedContainer {
       Record<string, readonly { readonly HostIp: string; readonly HostPort: string }[] | null>
     > | null;
   };
-  readonly NetworkSettings: { readonly Networks?: object | null };
+  readonly NetworkSettings: {
+    readonly Networks?: Readonly<
+      Record<string, { readonly EndpointID?: string; readonly MacAddress?: string }>
+    > | null;
+  };
   readonly Mounts: readonly InspectedMount[];
 }
 
@@ -94,6 +98,12 @@ export type ContainerQueryKey = EngineInspectTarget & {
   readonly images: readonly string[];
   readonly isQuadlet: boolean;
 };
+
+/** Returns the networks of a container. Docker also lists one that it has failed to connect, but without an endpoint. */
+export const listConnectedNetworks = ({ NetworkSettings, State }: InspectedContainer): readonly string[] =>
+  Object.entries(NetworkSettings.Networks ?? {}).flatMap(([name, { EndpointID, MacAddress }]) =>
+    State.Status === "running" && EndpointID === "" && !MacAddress ? [] : name,
+  );
 
 /** Returns the temporary name that an existing container is given while it is being replaced. */
 export const previousName = (name: string): string => `${name}.conn3x-old`;

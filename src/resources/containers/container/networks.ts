@@ -1,7 +1,7 @@
 /** @module Connects an existing container to networks and disconnects it, so that it need not be recreated. */
 
 import { knownStrings, type Planned, type Script, script } from "../../framework/index.ts";
-import type { ContainerFacts } from "./facts.ts";
+import { type ContainerFacts, listConnectedNetworks } from "./facts.ts";
 import { type ContainerSettings, isNetworkMode } from "./schema.ts";
 import { type ContainerSettingsLabel, parseCreationRecord } from "./settings-label.ts";
 
@@ -35,7 +35,7 @@ export function findNetworkChanges(
     return undefined;
   const resolve = (name: string) => (name === "bridge" ? getDefaultNetwork(engine) : name);
   const wanted = new Set((names.length === 0 ? ["bridge"] : names).map(resolve));
-  const connected = new Set(Object.keys(container.NetworkSettings.Networks ?? {}));
+  const connected = new Set(listConnectedNetworks(container));
   const connect = [...wanted].filter((name) => !connected.has(name));
   const disconnect = [...connected].filter((name) => !wanted.has(name));
   const fixed = findFixedNetwork(parseCreationRecord(container));

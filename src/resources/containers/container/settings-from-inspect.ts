@@ -13,7 +13,13 @@ import {
   type Planned,
   type ReadRequest,
 } from "../../framework/index.ts";
-import type { ContainerFacts, InspectedContainer, InspectedImage, InspectedMount } from "./facts.ts";
+import {
+  type ContainerFacts,
+  type InspectedContainer,
+  type InspectedImage,
+  type InspectedMount,
+  listConnectedNetworks,
+} from "./facts.ts";
 import { expandPorts, normalizeImage } from "./image-port-volume-syntax.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
 import { type ContainerSettingsLabel, parseCreationRecord } from "./settings-label.ts";
@@ -145,12 +151,12 @@ function readImage(
  * is fixed when the container is created.
  */
 function readNetworks(
-  { NetworkSettings, HostConfig }: InspectedContainer,
+  container: InspectedContainer,
   record: ContainerSettingsLabel,
   wanted: readonly string[],
 ): readonly string[] {
-  if (isNetworkMode(HostConfig.NetworkMode)) return record.networks;
-  const connected = Object.keys(NetworkSettings.Networks ?? {});
+  if (isNetworkMode(container.HostConfig.NetworkMode)) return record.networks;
+  const connected = listConnectedNetworks(container);
   const normalize = (names: readonly string[]) => names.map((name) => (name === "podman" ? "bridge" : name));
   if (isSameSet(normalize(connected), wanted.length === 0 ? ["bridge"] : normalize(wanted))) return wanted;
   return connected.length === 0 ? ["none"] : connected;

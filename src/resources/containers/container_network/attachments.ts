@@ -36,6 +36,8 @@ export interface NetworkRecord<V> {
 export interface AttachmentFacts<V> {
   /** The containers that are connected now. */
   readonly attachments?: readonly Attachment[];
+  /** The names of the Docker containers that were created on the network. They cannot start without it, even after leaving it. */
+  readonly dependents?: readonly string[];
   /** The record that an unfinished recreation has left. */
   readonly unfinished?: NetworkRecord<V> | undefined;
 }
@@ -57,7 +59,7 @@ interface InspectedAttachment {
 const recordKey = "conn3x.reconnect";
 const recordVolume = (network: string): string => `${network}.conn3x-old`;
 
-/** Returns a script that prints the record of an unfinished recreation, and then one line for each container. */
+/** Returns a script that prints a line for the record, one for the dependents, and one for each connected container. */
 export function queryAttachments(engine: string, name: string, exists: boolean): Script {
   const network = JSON.stringify(name);
   const label = `{{json (index .Config.Labels "${recordLabelKey}")}}`;
@@ -66,7 +68,10 @@ export function queryAttachments(engine: string, name: string, exists: boolean):
   const containers = script`c3x_ids=$(${engine} ps -aq --filter ${`network=${name}`}) || exit
 # shellcheck disable=SC2086 # Each ID is an argument.
 [ -z "$c3x_ids" ] || ${engine} container inspect --format ${format} $c3x_ids`;
+  const dependent = `{{if eq .HostConfig.NetworkMode ${network}}}{{.Name}}{{end}}`;
+  const dependents = script`docker ps -aq | xargs docker container inspect --format ${dependent} 2>/dev/null | tr -d '\n'`;
   return script`echo "record $(${engine} volume inspect --format ${`{{index .Labels "${recordKey}"}}`} ${recordVolume(name)} 2>/dev/null)"
+echo "dependents$(${exists && engine === "docker" ? dependents : raw(":")})"
 ${exists ? containers : raw("")}`;
 }
 
@@ -76,7 +81,7 @@ ${exists ? containers : raw("")}`;
  * @throws ResponseError if the query failed or its output is malformed
  */
 export function parseAttachments<V>(response: CommandResponse) {
-  const [first = "", ...others] = parseListOutput(response);
+  const [first = "", dependents = "", ...others] = parseListOutput(response);
   const record = Buffer.from(first.slice("record ".length), "base64url").toString("utf8");
   const containers = others
     .map(parseJson<InspectedAttachment>)
@@ -84,6 +89,7 @@ export function parseAttachments<V>(response: CommandResponse) {
       endpoint ? { ...one, endpoint, name: name.replace("/", "") } : [],
     );
   return {
+    dependents: dependents.split("/").slice(1),
     users: containers.map(({ name }) => name),
     removalBlockers: containers.flatMap(({ name, network, label, endpoint }) => {
       const created = decodeCreationRecord(label);
@@ -137,8 +143,10 @@ export function reconnectOperation<V>(
   const { engine, settings, attachments, unfinished } = facts;
   const all = listAttachments(facts);
   const record = Buffer.from(JSON.stringify({ settings, attachments })).toString("base64url");
+  // The template has the same condition as `listConnectedNetworks`.
+  const connected = `{{$up := .State.Running}}{{with index .NetworkSettings.Networks ${JSON.stringify(name)}}}{{if or .EndpointID .MacAddress (not $up)}}y{{end}}{{end}}`;
   const functions = script`# Prints "y" if a container is connected, and fails if it no longer exists.
-c3x_connected() { ${engine} container inspect --format ${`{{if index .NetworkSettings.Networks ${JSON.stringify(name)}}}y{{end}}`} "$1" 2>/dev/null; }
+c3x_connected() { ${engine} container inspect --format ${connected} "$1" 2>/dev/null; }
 c3x_connect() {
   c3x_id=$1; shift
   c3x_is=$(c3x_connected "$c3x_id") && [ -z "$c3x_is" ] || return 0

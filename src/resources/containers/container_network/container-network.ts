@@ -133,7 +133,7 @@ export const containerNetworkKind = defineStep({
   name: "container_network",
   inImage: "refuse",
   description:
-    "Manages a Podman or Docker network. Changing a setting recreates the network. Its containers keep running, and are disconnected and then reconnected with their aliases. If that fails, the previous network is restored. The change is refused if one of the containers has a fixed address or was not created by a `container` step. A network that any container uses cannot be removed.",
+    "Manages a Podman or Docker network. Changing a setting recreates the network. Its containers keep running, and are disconnected and then reconnected with their aliases. If that fails, the previous network is restored. The change is refused if one of the containers has a fixed address or was not created by a `container` step. A network that any container uses cannot be removed. Neither can the network on which a Docker container was created, because Docker needs it to start that container.",
   example: `step "backend" {
   container_network {
     name    = "backend"
@@ -155,7 +155,11 @@ export const containerNetworkKind = defineStep({
   },
   apply: applyNetwork,
   delete({ prior, facts }) {
-    const { engine, unfinished }: NetworkFacts = facts;
+    const { engine, unfinished, users, dependents = [] }: NetworkFacts = facts;
+    if (!users?.length && dependents.length > 0) {
+      const detail = `The network ${prior.name} cannot be removed, because Docker could then no longer start the containers that were created on it: ${dependents.join(", ")}. First recreate them with -replace, or set on_remove = "keep".`;
+      return [{ do: "refuse", code: "object-in-use", summary: "Object is in use", detail }];
+    }
     const record = engineOperation("remove the record of the containers", removeRecord(engine, prior.name));
     return [...hooks.delete({ prior, facts }), ...(unfinished ? [record] : [])];
   },
