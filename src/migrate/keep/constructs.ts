@@ -10,7 +10,7 @@ export const constructs = {
     "The play does not wait for the earlier plays on other hosts. If the order matters, split the playbook into circuits with depends_on.",
   "play hosts": "The list of the play's hosts contains only the current host. Use groups instead.",
   "other hosts' facts":
-    "Other hosts have facts only if gather_facts_from selects them. Check the pattern that the step has received.",
+    "Other hosts have facts only if gather_facts_from selects them. Check that setting in main.circuit.hcl.",
   "other hosts' results":
     "Other hosts run no tasks, so they lack the variables of set_fact and register. Run the task with delegate_to.",
   remote_user: "All plays use the login of the step. Set the user in the inventory, or in an ssh block.",

@@ -1,4 +1,4 @@
-/** @module Writes a circuit that runs an unchanged playbook, and reports what behaves differently with `--limit`. */
+/** @module Writes a circuit that runs an unchanged playbook, and reports the constructs that behave differently with `--limit`. */
 import { basename, relative, resolve } from "node:path";
 import { sanitizeLine, wrap } from "../../diagnostics/terminal-text.ts";
 import { formatPrinted } from "../../lang/hcl/print/print.ts";

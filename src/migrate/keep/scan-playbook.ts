@@ -69,6 +69,8 @@ export function scanPlaybook(
       if (node.kind !== "map") continue;
       const [once, register] = [node.entries.get("run_once"), node.entries.get("register")];
       if (isEnabled(once)) report("run_once", locate(once));
+      const fatal = node.entries.get("any_errors_fatal");
+      if (isEnabled(fatal)) report("serial", locate(fatal));
       if (register) assigned.add(String(getScalar(register)));
       const task = attempt(() => parseTask(node));
       if (task instanceof MigrationError) continue;
@@ -107,8 +109,9 @@ export function scanPlaybook(
 
   for (const play of project.plays) {
     const { node, keywords } = play;
-    for (const name of ["serial", "max_fail_percentage", "any_errors_fatal"])
-      if (isEnabled(keywords.get(name))) report("serial", locate(keywords.get(name)!));
+    const [serial, percentage] = [keywords.get("serial"), keywords.get("max_fail_percentage")];
+    if (isEnabled(serial)) report("serial", locate(serial));
+    if (percentage && Number(getScalar(percentage)) !== 100) report("serial", locate(percentage));
     scanNodes(play, node);
     for (const entry of listItems(keywords.get("roles"))) scanRole(play, entry);
     scanText(play, play.path, node.source.lines.slice(node.line - 1, node.endLine).join("\n"), node.line);
