@@ -89,7 +89,7 @@ export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access 
 export const leavesHostUnchanged = (type: string): boolean =>
   findSafety(type)?.effect === "waits" || isCheck(type);
 
-/** Checks whether a resource type runs an Ansible role. It can do anything, like a command, although it can also drift. */
+/** Checks whether a resource type runs Ansible. It can do anything, like a command, although it can also drift. */
 export const runsAnsible = isTypeOf("ansible");
 
 /** Checks whether a resource type reboots its host. */

@@ -17,7 +17,7 @@ import {
 export interface AnsibleConnection {
   /** The connection variables, which may contain the become password. */
   readonly loginVars: PlainObject;
-  /** The variables that are set only if the project defines them, because they also override the keywords of tasks. */
+  /** The variables that are set only if the project defines them, because tasks and templates can see them. */
   readonly replacedVars: PlainObject;
   /** The environment variables with the login's secrets, and the argument that identifies the host's `ssh` processes. */
   readonly loginEnv?: { readonly argument: string; readonly variables: NodeJS.ProcessEnv };
@@ -64,10 +64,12 @@ export async function prepareConnection(
       ...setAll(["host", "ssh_host"], login.address),
       ...setAll(["port", "ssh_port"], port),
       ...setAll(["user", "ssh_user"], user),
+      // Ansible otherwise adds an option that turns the check off.
+      ...setAll(["host_key_checking", "ssh_host_key_checking"], true),
       ansible_ssh_args: [...options, ...args].map((word) => quote(word)).join(" "),
       ...setAll(["ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args"], ""),
     },
-    replacedVars: { ansible_connection: "ssh" },
+    replacedVars: { ansible_connection: "ssh", ...setAll(["private_key", "ssh_private_key"], null) },
     loginEnv: {
       argument: controlPath,
       variables: { ...Object.fromEntries(added), CONN3X_SEVERAL_LOGINS: "1" },

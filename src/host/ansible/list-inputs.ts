@@ -1,6 +1,6 @@
 /** @module Finds the files whose changes run an Ansible playbook or role again. */
 
-import { existsSync, statSync } from "node:fs";
+import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
 import { listIgnoredPaths } from "../../platform/process/git-repository.ts";
@@ -30,10 +30,10 @@ export interface AnsibleInputs {
 /** The files that differ between two installations of the same content. */
 const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible", "*.retry"];
 
-/** The files of Conn3x and of the engines. */
+/** The files of Conn3x and of the engines. Below the top level, a role may deploy files with the last three patterns. */
 const ownNames = [
-  ...[".conn3x*", ".terraform*", "*.tfstate", "*.tfstate.*", "{,*.}tfplan", "*.plan"],
-  "*.{circuit.hcl,circuittest.hcl,tf,tofu,tfvars}{,.json}",
+  ...[".conn3x{,ignore}", ".terraform", "*.tfstate{,.*}", "*.circuit{,test}.hcl{,.json}"],
+  ...["/.terraform*", "/{tfplan,*.tfplan,*.plan}", "/*.{tf,tofu,tfvars}{,.json}"],
 ];
 
 /**
@@ -51,8 +51,9 @@ export async function listAnsibleInputs(sources: AnsibleSources): Promise<Ansibl
   if (!isDirectory(directory)) return `${sources.directory} is not a directory.`;
   const { project, failure } = await runPlaybook(async () => sources);
   // The path of an import may contain a variable of the step, which is not available here.
-  if (failure && !(playbook !== null && / is undefined/.test(failure.message))) return failure.message;
-  const roles = [...new Set(project?.roles)];
+  const needsVariables = playbook !== null && / is undefined/.test(failure?.message ?? "");
+  if (project === undefined || (failure && !needsVariables)) return failure!.message;
+  const roles = [...new Set(project.roles)];
   const withVolatile = (path: string) => ({ path, exclude: volatileNames });
   if (playbook === null) {
     const own = [...roles, ...listVariableDirectories(directory)];
@@ -60,25 +61,32 @@ export async function listAnsibleInputs(sources: AnsibleSources): Promise<Ansibl
     return { groups: groups.map((paths) => paths.map(withVolatile)), explainExclusion: () => undefined };
   }
   const root = resolvePath(directory).target;
-  const others = [dirname(playbook), ...roles, ...(project?.inventories ?? []).flatMap(listInventoryPaths)];
+  const others = [dirname(playbook), ...roles, ...project.inventories.flatMap(listInventoryPaths)];
   const outside = others.map((path) => resolvePath(path).target).filter((path) => !isInside(path, root));
   const skipped = [
-    ...(project?.privateFiles ?? []).map((path) => resolve(root, path)),
+    ...project.privateFiles.map((path) => resolve(root, path)),
     // A configuration in a directory of its own may have further files, such as templates and saved plans.
-    ...(isInside(resolve(playbook), resolve()) ? [] : [resolve()]),
+    ...[resolve(), ...listConfigurations(root)].filter((path) => !isInside(resolve(playbook), path)),
   ];
   const describe = async (path: string) => {
     const inside = skipped.filter((one) => isInside(one, path)).map((one) => relative(path, one));
     const literal = [...inside, ...(isDirectory(path) ? await listIgnoredPaths(path) : [])];
     return { path, exclude: [...volatileNames, ...ownNames, ...literal.map(toLiteralPattern)] };
   };
-  const [hosts, matched] = [new Set(project?.hosts), new Set(project?.matchedHosts)];
+  const [hosts, matched] = [new Set(project.hosts), new Set(project.matchedHosts)];
   return {
     groups: [await Promise.all([...new Set([root, ...outside])].map(describe))],
     explainExclusion: (host) =>
-      !project || matched.has(host) ? undefined : exclusions[hosts.has(host) ? "unmatched" : "missing"](host),
+      matched.has(host) ? undefined : exclusions[hosts.has(host) ? "unmatched" : "missing"](host),
   };
 }
+
+/** Returns the subdirectories that have a `main.circuit.hcl`, such as the output of a migration. */
+const listConfigurations = (directory: string): readonly string[] =>
+  readdirSync(directory, { withFileTypes: true })
+    .filter((entry) => entry.isDirectory())
+    .map(({ name }) => join(directory, name))
+    .filter((path) => existsSync(join(path, "main.circuit.hcl")));
 
 const isDirectory = (path: string): boolean => statSync(path).isDirectory();
 

@@ -1,4 +1,4 @@
-"""The plug-ins through which Conn3x talks to ansible-playbook.
+"""The plug-ins through which Conn3x exchanges data with ansible-playbook.
 
 Ansible loads this file twice, as a vars plug-in and as the callback for standard output. The input arrives as JSON on
 standard input, so that it is in no file, argument or environment. The events leave as JSON lines on descriptor 3.
@@ -145,9 +145,9 @@ def set_login(manager, host, data):
 
 
 def describe_project(plays, inventory):
-    """Returns the `AnsibleProject` of run-playbook.ts."""
-    roles = [one for play in plays for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
-    patterns = [["all"] if "{" in str(play.hosts) else play.hosts for play in plays]
+    """Returns the `AnsibleProject` of run-playbook.ts. If the plays are None, they may match any host."""
+    roles = [one for play in plays or [] for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
+    patterns = ["all"] if plays is None else ["all" if "{" in str(play.hosts) else play.hosts for play in plays]
     outputs = ["DEFAULT_LOG_PATH", "CACHE_PLUGIN_CONNECTION", "DEFAULT_VAULT_PASSWORD_FILE"]
     return {
         "roles": [one.get_role_path() for one in roles],
@@ -198,6 +198,8 @@ class CallbackModule(CallbackBase):
         inventory, host, pattern = self.manager._inventory, data["host"], data["extraVars"]["conn3x"]["fact_hosts"]
         self.manager.extra_vars.update(data["extraVars"])
         if host is None:
+            # The second playbook may fail to load without the step's variables.
+            emit(event="project", project=describe_project(None, inventory))
             return
         # A limit also matches a group, and it may be a pattern.
         if [one.name for one in inventory.get_hosts("all")] != [host]:

@@ -234,7 +234,7 @@ async function runProgram(
     const message = stopping?.aborted
       ? `${interruptedMessage} Its last task may still be running on the host.`
       : explainErrors(errors, status);
-    return { changed, failure: isTask ? failure! : { message } };
+    return { project, changed, failure: isTask ? failure! : { message } };
   } catch (error) {
     return failed(
       isProgramMissing("ansible-playbook", error as Error)

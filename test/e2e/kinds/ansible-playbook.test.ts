@@ -129,6 +129,8 @@ idle1
     expect(await compare("first")).toContain("127.0.0.1:8443 NORTH first 42");
     write("notes.tmp", "An ignored file.");
     write("outputs.tf", "");
+    write("moved/main.circuit.hcl", "");
+    write("moved/MIGRATION.md", "Another configuration.");
     await run(0, "plan", "-detailed-exitcode");
     expect(await compare("second")).toContain("second");
     expect(await lab.hosts[0].must("cat /run/site.log")).toBe("circuit\ncircuit\n");
@@ -143,6 +145,18 @@ idle1
     expect(await run(1, "plan")).toContain('The inventory of the playbook has no host "web"');
     configure(inventory, "idle1");
     expect(await run(1, "plan")).toContain('No play of the playbook matches the host "idle1"');
+  });
+
+  test("follows an inventory outside the project, also if an import needs a variable of the step", async () => {
+    const { configure, write, read, run } = createProject({
+      "project/site.yml": '- import_playbook: "{{ name_of_play }}.yml"\n',
+      "project/web.yml": "- hosts: web\n",
+    });
+    configure(`${inventory}\nvars = { name_of_play = "web" }`);
+    write("main.circuit.hcl", read("main.circuit.hcl").replace("site.yml", "project/site.yml"));
+    await run(0, ...apply);
+    write("group_vars/web.yml", "zone: east\n");
+    expect(await run(2, "plan", "-detailed-exitcode")).toContain("its files changed");
   });
 
   test("the apply fails for a templated pattern without the host, and for a prompt", async () => {
