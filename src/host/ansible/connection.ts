@@ -1,7 +1,7 @@
 /** @module Passes the login of a session on to Ansible, with the options of the OpenSSH transport. */
 
 import { once } from "node:events";
-import { existsSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { startProgram } from "../../platform/process/start.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
@@ -17,11 +17,11 @@ import {
 export interface AnsibleConnection {
   /** The connection variables, which may contain the become password. */
   readonly loginVars: PlainObject;
-  /** The variables that are set only if the project defines them, because tasks and templates can see them. */
+  /** The variables that are set only if the inventory defines them, because they would override the choices of tasks. */
   readonly replacedVars: PlainObject;
   /** The environment variables with the login's secrets, and the argument that identifies the host's `ssh` processes. */
   readonly loginEnv?: { readonly argument: string; readonly variables: NodeJS.ProcessEnv };
-  /** Closes the connection that Ansible has left open. */
+  /** Closes the connections that Ansible has left open. */
   release(): Promise<void>;
 }
 
@@ -38,15 +38,17 @@ export async function prepareConnection(
   // An earlier step may have moved sshd or replaced its key.
   const { login, passphrases } = session.access.describeLogin?.() ?? { login: session.login };
   const { becomePassword } = login;
-  const become = becomePassword === undefined ? {} : setAll(becomePasswordVariables, becomePassword);
+  const [become, becomeAliases] = [["become_password"], becomePasswordAliases].map((names) =>
+    becomePassword === undefined ? {} : setAll(names, becomePassword),
+  );
   if (login.transport === "local") {
     const loginVars = { ...become, ansible_connection: "local" };
-    return { loginVars, replacedVars: {}, release: async () => {} };
+    return { loginVars, replacedVars: { ...becomeAliases }, release: async () => {} };
   }
   const { user, port } = await loadEffectiveLogin(login);
   const command = await prepareOpensshCommand(login, directory, { agents, passphrases });
-  const socket = join(directory, "s");
-  const controlPath = `ControlPath=${socket}`;
+  // A playbook may switch the user or the port, and each login needs its own connection.
+  const controlPath = `ControlPath=${join(directory, "s-%C")}`;
   // The first value of an option wins, so Ansible's own options cannot override these.
   const options = [
     ...["ControlMaster=auto", "ControlPersist=60", controlPath, "ForwardAgent=no", "RemoteCommand=none"],
@@ -61,24 +63,32 @@ export async function prepareConnection(
     loginVars: {
       ...become,
       ...Object.fromEntries(["ssh", "scp", "sftp"].map((name) => [`ansible_${name}_executable`, name])),
-      ...setAll(["host", "ssh_host"], login.address),
-      ...setAll(["port", "ssh_port"], port),
-      ...setAll(["user", "ssh_user"], user),
+      ...{ ansible_host: login.address, ansible_port: port, ansible_user: user },
       // Ansible otherwise adds an option that turns the check off.
       ...setAll(["host_key_checking", "ssh_host_key_checking"], true),
       ansible_ssh_args: [...options, ...args].map((word) => quote(word)).join(" "),
       ...setAll(["ssh_common_args", "ssh_extra_args", "scp_extra_args", "sftp_extra_args"], ""),
     },
-    replacedVars: { ansible_connection: "ssh", ...setAll(["private_key", "ssh_private_key"], null) },
+    replacedVars: {
+      ...becomeAliases,
+      ...{
+        ansible_connection: "ssh",
+        ansible_ssh_host: login.address,
+        ansible_ssh_port: port,
+        ansible_ssh_user: user,
+      },
+      ...setAll(["private_key", "ssh_private_key"], null),
+    },
     loginEnv: {
       argument: controlPath,
       variables: { ...Object.fromEntries(added), CONN3X_SEVERAL_LOGINS: "1" },
     },
     async release() {
       command.release();
-      const exit = ["-F", "none", "-o", controlPath, "-O", "exit", "host"];
-      if (existsSync(socket))
+      for (const name of readdirSync(directory).filter((one) => one.startsWith("s-"))) {
+        const exit = ["-F", "none", "-o", `ControlPath=${join(directory, name)}`, "-O", "exit", "host"];
         await once(startProgram("ssh", exit, { stdio: "ignore" }), "exit").catch(() => {});
+      }
     },
   };
 }
@@ -87,7 +97,7 @@ export async function prepareConnection(
 export const setAll = (names: readonly string[], value: Plain): PlainObject =>
   Object.fromEntries(names.map((name) => [`ansible_${name}`, value]));
 
-const becomePasswordVariables = ["become_password", "become_pass", "sudo_pass", "su_pass", "doas_pass"];
+const becomePasswordAliases = ["become_pass", "sudo_pass", "su_pass", "doas_pass"];
 
 /** Ansible disables these methods unless it has the password itself. */
 const passwordOptions = [

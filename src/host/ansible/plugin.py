@@ -8,6 +8,7 @@ variables before Ansible loads the second one.
 """
 
 import contextlib
+import gc
 import json
 import os
 import subprocess
@@ -93,6 +94,9 @@ def restrict_facts(manager):
                     loaders[kind].get(name, class_only=True)
                 restrict_settings()
                 found = get_vars(*args, **named)
+        # Ansible exempts the names that start like those of the host keys.
+        if "ssh_host_key_checking" in found.get("ansible_facts", {}):
+            found.pop("ansible_ssh_host_key_checking", None)
         return found
 
     for loader in loaders.values():
@@ -137,20 +141,35 @@ def supply_login_environment(argument, variables):
 
 
 def set_login(manager, host, data):
-    """Sets the login for one host, above the inventory, the facts and the play's variables."""
-    defined = manager.get_vars(host=host)
-    replaced = {name: value for name, value in data["replacedVars"].items() if name in defined}
-    for name, value in dict(replaced, **data["loginVars"]).items():
-        manager.set_host_variable(host.name, name, value)
+    """Replaces the inventory's login for one host. As in Ansible, the variables of a play or task take precedence."""
+    get_vars, defined = manager.get_vars, manager.get_vars(host=host)
+    login = {name: value for name, value in data["replacedVars"].items() if name in defined}
+    login.update(data["loginVars"])
+
+    def get_vars_with_login(*args, **named):
+        found, task = get_vars(*args, **named), named.get("task")
+        if found.get("inventory_hostname") == host.name:
+            found.update({name: value for name, value in login.items() if found.get(name) == defined.get(name)})
+            # rsync would otherwise start ssh without the key and the jump hosts of the login.
+            if task and task.action.endswith("synchronize") and task.delegate_to in (None, "localhost"):
+                task.args.setdefault("use_ssh_args", True)
+        return found
+
+    manager.get_vars = get_vars_with_login
+
+
+def list_other_callbacks(own):
+    """Returns the enabled callbacks of the project. Ansible gives a callback no reference to them."""
+    return [one for one in gc.get_objects() if issubclass(type(one), CallbackBase) and one is not own and not one.disabled]
 
 
 def describe_project(plays, inventory):
-    """Returns the `AnsibleProject` of run-playbook.ts. If the plays are None, they may match any host."""
+    """Returns the `AnsibleProject` of run-playbook.ts. If the plays are None, they may match any host and use any role."""
     roles = [one for play in plays or [] for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
     patterns = ["all"] if plays is None else ["all" if "{" in str(play.hosts) else play.hosts for play in plays]
     outputs = ["DEFAULT_LOG_PATH", "CACHE_PLUGIN_CONNECTION", "DEFAULT_VAULT_PASSWORD_FILE"]
     return {
-        "roles": [one.get_role_path() for one in roles],
+        "roles": [one.get_role_path() for one in roles] if plays else list(filter(os.path.isdir, constants.DEFAULT_ROLES_PATH)),
         "inventories": inventory._sources,
         "privateFiles": [path for path in [getattr(constants, name, None) for name in outputs] if path],
         "hosts": list(inventory.hosts),
@@ -196,6 +215,10 @@ class CallbackModule(CallbackBase):
 
     def start_gathering(self, data):
         inventory, host, pattern = self.manager._inventory, data["host"], data["extraVars"]["conn3x"]["fact_hosts"]
+        # The project's notifications and reports are about its own playbook.
+        self.others = list_other_callbacks(self)
+        for other in self.others:
+            other.disabled = True
         self.manager.extra_vars.update(data["extraVars"])
         if host is None:
             # The second playbook may fail to load without the step's variables.
@@ -219,6 +242,8 @@ class CallbackModule(CallbackBase):
         if host is None:
             emit(event="project", project=describe_project(plays, inventory))
             sys.exit(0)
+        for other in self.others:
+            other.disabled = False
         inventory._subset = [host]
         set_login(self.manager, inventory.get_host(host), data)
         self.matching_plays = 0
@@ -254,9 +279,13 @@ class CallbackModule(CallbackBase):
     def v2_runner_on_failed(self, result, ignore_errors=False):
         self.v2_runner_on_ok(result)
         if not ignore_errors:
-            self.v2_runner_on_unreachable(result)
+            self.report_failure(result)
 
     def v2_runner_on_unreachable(self, result):
+        if not unpack(result)[0].ignore_unreachable:
+            self.report_failure(result)
+
+    def report_failure(self, result):
         task, values = unpack(result)
         if self.matching_plays is None:
             host = result.host if hasattr(result, "host") else result._host

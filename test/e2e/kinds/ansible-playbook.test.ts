@@ -171,7 +171,7 @@ idle1
     const { configure, run, read, write } = createProject(
       playing(`  - { shell: "hostname >/tmp/delegated", delegate_to: web2 }
   - { shell: "echo {{ hostvars.web2.ansible_facts.hostname }} >/tmp/gathered" }
-  - { shell: "echo here >{{ playbook_dir }}/local", connection: local }
+  - { shell: "echo keyword >{{ playbook_dir }}/local", connection: local }
 `),
     );
     // The keyword of the last task counts only if the inventory does not set the connection.
@@ -181,9 +181,35 @@ idle1
     const name = await lab.hosts[1].must("hostname");
     expect(await lab.hosts[1].must("cat /tmp/delegated")).toBe(name);
     expect(await lab.hosts[0].must("test ! -e /tmp/delegated && cat /tmp/gathered")).toBe(name);
-    expect(read("local")).toBe("here\n");
+    expect(read("local")).toBe("keyword\n");
     configure(`${inventory}\ngather_facts_from = "db"`);
     expect(await run(1, ...apply)).toContain('"Gather the facts of db1" failed');
+  });
+
+  test("a task can switch the login, and the project's callbacks see only its playbook", async () => {
+    const { configure, run, read, write } = createProject({
+      ...playing(`  - { shell: "echo variable >{{ playbook_dir }}/local", vars: { ansible_connection: local } }
+  - { raw: id -un >/tmp/first-user }
+  - { raw: id -un >/tmp/second-user, vars: { ansible_user: plain } }
+  - ansible.posix.synchronize: { src: site.yml, dest: /tmp/synchronized }
+  - block: [{ fail: { msg: the real failure } }]
+    always: [{ raw: "true", delegate_to: db1, ignore_unreachable: true }]
+`),
+      "callback_plugins/notify.py": `from ansible.plugins.callback import CallbackBase
+class CallbackModule(CallbackBase):
+    def v2_playbook_on_stats(self, stats):
+        with open("notified", "a") as file:
+            file.write("once")
+`,
+      "group_vars/web.yml": "ansible_connection: ssh\n",
+    });
+    await lab.hosts[0].must("apt-get install -y rsync >/dev/null");
+    write("hosts", read("hosts").replace(" ansible_connection=local", ""));
+    configure(inventory);
+    expect(await run(1, ...apply)).toContain("the real failure");
+    expect(await lab.hosts[0].must("cat /tmp/first-user /tmp/second-user")).toBe("deploy\nplain\n");
+    expect(await lab.hosts[0].must("cat /tmp/synchronized")).toBe(read("site.yml"));
+    expect([read("local"), read("notified")]).toEqual(["variable\n", "once"]);
   });
 
   test("facts select no program on the controller", async () => {
