@@ -54,7 +54,7 @@ export async function runMigrateAnsible({
   const isComplete = result.manualTasks + result.placeholders === 0 && result.isValid;
   const next =
     isComplete || keepsPlaybook
-      ? 'Review the differences, and then run "conn3x plan" in that directory.'
+      ? `Review the ${isComplete && keepsPlaybook ? "circuit" : "differences"}, and then run "conn3x plan" in that directory.`
       : 'Run "conn3x validate" in that directory to find the remaining work.';
   terminal.out(
     `${result.report}\nWrote the configuration to ${sanitizeLine(out)}. ${sanitizeLine(join(out, "MIGRATION.md"))} ${keepsPlaybook ? "has this report" : "lists every task"}.\n${next}\n`,

@@ -62,7 +62,7 @@ export function keepPlaybook(
   const circuit = [
     source?.needsPassword && printInput(vaultPasswordInput, false),
     source
-      ? `locals {\ninventory = ${printExpr(source.toCall(toOutputPath).source, false)}\n}\n`
+      ? `locals {\ninventory = ${withKeyDirectory(printExpr(source.toCall(toOutputPath).source, false), inventory, toOutputPath(settingsDirectory))}\n}\n`
       : hostsVariable,
     found.get("unknown hosts")!.size > 0 &&
       `locals {\nmanual_hosts = manual("List the names of the hosts that ${reportFile} reports as unknown.")\n}\n`,
@@ -94,6 +94,13 @@ export function keepPlaybook(
     report: `${fill(title)}\n${format(fill, (text) => `  ${sanitizeLine(text)}\n`)}`,
     findings,
   };
+}
+
+/** Makes the relative key paths of an inventory start in Ansible's directory, instead of the configuration's. */
+function withKeyDirectory(call: string, inventory: InventorySummary | undefined, directory: string): string {
+  if (![...(inventory?.hosts.values() ?? [])].some((host) => host.hasRelativeKey)) return call;
+  const key = `format("%s/%s", ${quote(directory)}, path) if key == "private_key_file" && can(regex("^[^~/]", path))`;
+  return `{\nfor name, host in ${call} :\nname => merge(host, { for key, path in host : key => ${key} })\n}`;
 }
 
 /** Prints the settings that have a value. */

@@ -29,6 +29,8 @@ interface InventoryHost {
   readonly vars: PlainObject;
   /** The connection settings that determine the effective user, such as `user` and `become`. */
   readonly login: PlainObject;
+  /** Whether the path of the host's private key is relative. */
+  readonly hasRelativeKey: boolean;
   /** The variables that contain vaulted data. */
   readonly secrets: readonly string[];
 }
@@ -116,6 +118,7 @@ export function summarizeInventory(
             ([key, value]) => value !== null && /^(user|port|transport|become(_user|_method)?)$/.test(key),
           ),
         ),
+        hasRelativeKey: /^[^~/]/.test(String((host as PlainObject).private_key_file ?? "")),
         secrets: Object.keys(vars).filter((key) => needsPassword && result.isSensitive([name, "vars", key])),
       },
     ];

@@ -1033,14 +1033,14 @@ test("a step on the controller does not log in as remote_user", async () => {
 
 /** Runs the migration with `-keep-playbook`, and returns the locations of each construct in the report. */
 async function keepPlaybook(files: Readonly<Record<string, string>>, ...args: string[]) {
-  const { run, read } = createProject(files);
+  const { cwd, run, read } = createProject(files);
   const { status, stdout, stderr } = await run("migrate", "ansible", ...args, "-keep-playbook");
   expect(stderr).toBe("");
   const sections = [...read("MIGRATION.md").matchAll(/^(.+?): .*\n\n((?:- .*\n)+)/gm)];
   const found = sections.map(([, name, list]) => [name, list!.match(/(?<=^- ).*/gm)!.sort()] as const);
   for (const location of found.flatMap(([, locations]) => locations)) expect(stdout).toContain(location);
   const circuit = read("main.circuit.hcl").replace(/\s+/g, " ");
-  return { run, status, circuit, found: Object.fromEntries(found) };
+  return { cwd, run, status, circuit, found: Object.fromEntries(found) };
 }
 
 test("suggests -keep-playbook, which needs no translation, role or vault password", async () => {
@@ -1120,6 +1120,19 @@ test("reports the constructs of a kept playbook that behave differently with --l
   expect(circuit).toContain('inventory = "../hosts" gather_facts_from = "db:web"');
   const validation = await run("-chdir=conn3x", "validate");
   expect(validation.status, validation.stderr).toBe(0);
+});
+
+test("a kept playbook finds a key that its inventory names by a relative path", async () => {
+  const hosts = "web1 ansible_private_key_file=keys/web\nweb2 ansible_private_key_file=/keys/web\nweb3\n";
+  const { cwd } = await keepPlaybook(
+    { hosts, "site.yml": "- hosts: all\n" },
+    "site.yml",
+    "-inventory",
+    "hosts",
+  );
+  const input = '[for host in local.inventory : try(host.private_key_file, "none")]\n';
+  const { stdout, stderr } = await program.run(["-chdir=conn3x", "console"], { cwd, input });
+  expect(stdout.match(/(?<=")[./\w]+(?=")/g), stderr).toEqual(["../keys/web", "/keys/web", "none"]);
 });
 
 test("leaves a placeholder for the hosts of a kept playbook that it cannot determine", async () => {
