@@ -45,6 +45,7 @@ import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { findHiddenText } from "./read/find-hidden-text.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
+import { forgetScans } from "./read/local-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
 import { createRecentRefreshes } from "./read/recent-refreshes.ts";
@@ -205,7 +206,7 @@ export function createProvider({
       secrets.register(providerBlock, config);
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
-      context.localTrees.clear();
+      forgetScans(context.localTrees);
       return checkProviderEnvironment(process.env);
     },
     validateResourceConfig(type, config) {

@@ -7,6 +7,7 @@ import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
+import { assertInputsUnchanged } from "../operations/perform-ansible.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { saveOldVersions } from "../restore/index.ts";
 
@@ -23,6 +24,7 @@ export async function changeObject(
   onLastQueued?: Parameters<typeof performOperations>[3],
 ): Promise<readonly CommandResponse[]> {
   if (operations.length === 0) return [];
+  await assertInputsUnchanged(step, operations[0]!);
   const { context, session, progress } = step;
   const modify = async (writer: HostWriter) => {
     await saveOldVersions(step, object, operations);

@@ -45,7 +45,7 @@ export async function inspectLocalFiles(
 }
 
 /** Returns one hash for the files of a playbook or role, once their paths are known. */
-function inspectAnsibleInputs(
+export function inspectAnsibleInputs(
   kind: Kind,
   fields: ReadonlyMap<string, Value>,
   scans: LocalTreeScans,
@@ -68,8 +68,14 @@ function inspectAnsibleInputs(
 
 type InputScan = (host: string | undefined) => LocalFile;
 
-/** The scans of each plan, which all of its hosts share. */
+/** The scans that all hosts of a plan or an apply share. They outlast a step, because a playbook may write into its project. */
 const inputScans = new WeakMap<LocalTreeScans, Map<string, Promise<InputScan>>>();
+
+/** Discards all scans at the start of a plan or an apply. */
+export function forgetScans(scans: LocalTreeScans): void {
+  scans.clear();
+  inputScans.delete(scans);
+}
 
 /** Hashes the inputs together. Their positions replace their paths, so that the hash is the same in every checkout. */
 async function scanInputs(sources: AnsibleSources): Promise<InputScan> {

@@ -33,7 +33,11 @@ const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible"
 /** The files of Conn3x and of the engines. Below the top level, a role may deploy files with the last three patterns. */
 const ownNames = [
   ...[".conn3x{,ignore}", ".terraform", "*.tfstate{,.*}", "*.circuit{,test}.hcl{,.json}"],
-  ...["/.terraform*", "/{tfplan,*.tfplan,*.plan}", "/*.{tf,tofu,tfvars}{,.json}"],
+  ...[
+    "/.terraform*",
+    "/{{,tf}plan{,.bin,.json,.txt},*.{tfplan,plan,log,out}}",
+    "/*.{tf,tofu,tfvars}{,.json}",
+  ],
 ];
 
 /**

@@ -185,6 +185,8 @@ export interface CommandOperation {
 /** Runs an Ansible playbook or role from the controller, with the login of the step. Read the response with `parseAnsibleResult`. */
 export interface AnsibleOperation {
   readonly do: "ansible";
+  /** The planned hash of the files. The operation fails if they have changed. */
+  readonly sha256: string;
   readonly request: AnsibleRequest;
 }
 

@@ -156,7 +156,12 @@ idle1
     write("main.circuit.hcl", read("main.circuit.hcl").replace("site.yml", "project/site.yml"));
     await run(0, ...apply);
     write("group_vars/web.yml", "zone: east\n");
-    expect(await run(2, "plan", "-detailed-exitcode")).toContain("its files changed");
+    expect(await run(2, "plan", "-detailed-exitcode", "-out=saved")).toContain("its files changed");
+    await run(0, "apply", "saved");
+    write("group_vars/web.yml", "zone: west\n");
+    await run(0, "plan", "-out=saved");
+    write("project/web.yml", "- hosts: all\n");
+    expect(await run(1, "apply", "saved")).toContain("Local file has changed since the plan");
   });
 
   test("the apply fails for a templated pattern without the host, and for a prompt", async () => {

@@ -101,7 +101,15 @@ export const ansibleKind = defineStep({
     }),
   },
   apply: (request): readonly Operation[] =>
-    hasToRun(request) ? [{ do: "ansible", request: toRequest(request.desired, false) }] : [],
+    hasToRun(request)
+      ? [
+          {
+            do: "ansible",
+            sha256: String(request.desired.sha256),
+            request: toRequest(request.desired, false),
+          },
+        ]
+      : [],
   display: { title: ({ settings }) => String(settings.playbook ?? settings.role) },
   execution: {
     result: ({ responses: [response], changing }) => ({
