@@ -26,8 +26,8 @@ const claimsQuery: FactQuery<string | null> = {
 cd /var/lib/dpkg || exit
 grep -H '' diversions
 c3x_paths() { printf '%s\n' ${paths.flatMap(listSpellings)}; }
-c3x_paths | grep -HFx -f - info/*.list
-c3x_paths | grep -HF -f - info/*.postinst info/*.postrm ../ucf/registry
+c3x_paths | grep -Fx -f - /dev/null info/*.list
+c3x_paths | grep -F -f - /dev/null info/*.postinst info/*.postrm ../ucf/registry
 ) 2>/dev/null || :`,
   parse(stdout, paths) {
     const rows = [...stdout.toString("utf8").matchAll(rowPattern)].map(

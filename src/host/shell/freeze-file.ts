@@ -23,7 +23,7 @@ export const maxReasonLength = 200;
  * could expose a secret. The content is printed in hexadecimal, so that it cannot imitate other lines of a response.
  */
 export const printFreeze: Script = script`if [ -e ${freezePath} ] || [ -h ${freezePath} ]; then
-echo freeze "$(date +%s)" $([ -h ${freezePath} ] || [ ! -f ${freezePath} ] || od -An -v -tx1 -N1024 ${freezePath})
+echo "freeze $(date +%s)$([ -h ${freezePath} ] || [ ! -f ${freezePath} ] || od -An -v -tx1 -N1024 ${freezePath} | tr -d '\n')"
 fi 2>/dev/null`;
 
 /** Formats a time in milliseconds as the value of `until`. */
@@ -61,6 +61,6 @@ export const deleteFreeze: Script = script`rmdir ${freezePath} 2>/dev/null || rm
 export function writeFreeze({ by, until, reason }: Freeze): Script {
   const lines = [...(by ? [`by: ${by}`] : []), ...(until ? [`until: ${until}`] : []), reason];
   return script`t=$(mktemp /var/lib/.conn3x-XXXXXX) || exit
-printf '%s\n' ${lines} >"$t" && chmod 644 "$t" && { [ ! -d ${freezePath} ] || ${deleteFreeze}; } &&
-  mv -f "$t" ${freezePath} || { rm -f "$t"; exit 1; }`;
+{ printf '%s\n' ${lines} >"$t" && chmod 644 "$t" && { [ ! -d ${freezePath} ] || ${deleteFreeze}; } &&
+  mv -f "$t" ${freezePath}; } || { rm -f "$t"; exit 1; }`;
 }
