@@ -76,6 +76,8 @@ describe("inferring the shape of a value", () => {
     ["var.pair.b", "address user"],
     ["var.hosts.a", "address port"],
     ["merge(local.mixed.b, { port = 22 })", "address port user"],
+    ["merge(data.external.a.result, data.external.b.result)", "?"],
+    ["tomap(data.external.a.result)", "?"],
     ["var.per_host.a", "?"],
     ["local.per_host.a", "?"],
     ["local.conn3x_web_hosts.a", "?"],

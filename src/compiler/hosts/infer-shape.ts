@@ -130,7 +130,7 @@ function inferStructure(expression: Expression, context: ShapeInferenceContext):
   }
 }
 
-/** @param key undefined if the key is computed */
+/** Returns the structure of an attribute or element. `key` is undefined if it is computed. */
 function selectMember(collection: Structure, key: string | undefined): Structure {
   const member = collection.select?.(key) ?? {};
   const { shape } = member;
@@ -141,8 +141,11 @@ function selectMember(collection: Structure, key: string | undefined): Structure
 function inferCall({ name, args, expandFinal }: FunctionCall, context: ShapeInferenceContext): Structure {
   if (stringFunctions.includes(name)) return stringStructure;
   if (expandFinal) return {};
-  if (name === "merge" || name === "tomap")
-    return unionStructures(args.map((arg) => inferStructure(arg, context)));
+  if (name === "merge" || name === "tomap") {
+    const merged = unionStructures(args.map((arg) => inferStructure(arg, context)));
+    // These functions take no strings, so an argument that is presumed to be one is an unknown object.
+    return merged.shape?.isPresumed ? {} : merged;
+  }
   const splat = name === "zipmap" && args[1]?.kind === "splat" ? args[1] : undefined;
   return splat !== undefined && isOtherProviderResource(splat.source, context) && splat.steps.length === 1
     ? { select: () => presumedString }
@@ -158,7 +161,7 @@ function inferNamedValue(
   { bound, hostValues, variables, inferLocal }: ShapeInferenceContext,
 ): Structure | undefined {
   if (object.kind !== "variable" || bound.has(object.name)) return undefined;
-  // A default says nothing about the value that a caller sets.
+  // Only the type is used, because a caller can override the default.
   if (object.name === "var" && !hostValues?.variables.has(name))
     return describeType(variables.get(name)?.type);
   // The expressions of generated local values only stand for their dependencies.
