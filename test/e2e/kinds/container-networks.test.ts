@@ -161,7 +161,7 @@ chmod +x /usr/local/bin/$engine; done`);
       await made("container", container("fixed", { running: false, options: ["--ip=10.42.0.9"] }));
       await must(`${engine} create --name guest ${image}; ${engine} network connect app guest`);
       const [{ detail = "" } = {}] = await planProblems("container_network", network("10.44.0.0/23"));
-      expect(detail).toContain("the container guest uses it and was not created by Conn3x");
+      expect(detail).toContain("the container guest uses it and was not created by a container step");
       expect(detail).toContain("the container fixed uses it with a fixed address");
       expect(detail).not.toContain("movable");
     });

@@ -97,7 +97,10 @@ interface NetworkOrVolumeDefinition<S, I> {
   readonly flags: (
     request: { readonly desired: Desired<NoInfer<S>> } & IsSetAccessor<NoInfer<S>>,
   ) => readonly string[];
-  /** Returns the script that finds the users, or undefined if none is needed. `mayDelete` is false for a missing object. */
+  /**
+   * Returns the script that lists the containers that use the object, or undefined if none is needed. `mayDelete` is true
+   * if the object exists and may be removed or recreated.
+   */
   readonly queryUsers: (engine: string, name: string, mayDelete: boolean) => Script | undefined;
   /** Parses the output of that script into additional facts. */
   readonly parseUsers: (
@@ -129,9 +132,9 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
     facts: Facts;
     purpose: ReadPurpose;
   }): Probe | undefined {
+    if (purpose === "refresh" || purpose === "verify") return undefined;
     const mayDelete =
       purpose === "plan_removal" || purpose === "act" || findUnmet(settings, facts).length > 0;
-    if (purpose === "refresh" || purpose === "verify") return undefined;
     const { name }: Planned<NetworkOrVolumeSettings> = settings;
     const query = kind.queryUsers(facts.engine, name, mayDelete && facts.settings !== undefined);
     return query && { type: "script", script: query };

@@ -2,8 +2,9 @@
  * @module Recreates a network under its containers. They are disconnected and then reconnected with their aliases, all
  * in one script.
  *
- * The engine forgets a disconnected container, so the script first stores a record in a label of an empty volume. That
- * works for every user and with a remote daemon. The next apply finds the record if the script did not finish.
+ * The engine discards the aliases of a disconnected container, so the script first stores a record in a label of an empty
+ * volume. That works for every user and with a remote daemon. The next apply finds the record if the script did not
+ * finish.
  */
 
 import {
@@ -33,6 +34,7 @@ export interface NetworkRecord<V> {
   readonly attachments: readonly Attachment[];
 }
 
+/** The facts about the containers of a network. `V` is the type of its settings. */
 export interface AttachmentFacts<V> {
   /** The containers that are connected now. */
   readonly attachments?: readonly Attachment[];
@@ -93,7 +95,8 @@ export function parseAttachments<V>(response: CommandResponse) {
     users: containers.map(({ name }) => name),
     removalBlockers: containers.flatMap(({ name, network, label, endpoint }) => {
       const created = decodeCreationRecord(label);
-      if (created === undefined) return `the container ${name} uses it and was not created by Conn3x`;
+      if (created === undefined)
+        return `the container ${name} uses it and was not created by a container step`;
       const isFixed =
         findFixedNetwork(created) === network || Object.values(endpoint.IPAMConfig ?? {}).some(Boolean);
       return isFixed ? `the container ${name} uses it with a fixed address` : [];
