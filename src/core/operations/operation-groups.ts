@@ -4,6 +4,7 @@ import type { NewFileUploadRequest } from "../../host/ssh/index.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { adjacentGroups } from "../../values/group-by.ts";
 import { fitsPipeline, isInlinePut } from "./pipeline-operations.ts";
+import { isOrderedWait } from "./wait-for.ts";
 
 /** The maximum number of files that are uploaded at the same time. */
 const maxConcurrentUploads = 16;
@@ -23,7 +24,9 @@ export const concurrentGroups = (operations: readonly Operation[]) =>
   adjacentGroups(operations, (group, next) =>
     isConcurrent(next)
       ? isConcurrent(group[0]) && group.length < maxConcurrentUploads
-      : isPipelined(next) && isPipelined(group[0]) && group.length < maxPipelineLength,
+      : isOrderedWait(next)
+        ? isOrderedWait(group[0])
+        : isPipelined(next) && isPipelined(group[0]) && group.length < maxPipelineLength,
   );
 
 /** Groups operations into requests. Each request holds either one operation or several small new files. */

@@ -36,7 +36,7 @@ import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.
 import { withOutputSampling } from "./sample-output.ts";
 import { createUploadTracker } from "./upload-progress.ts";
 import { findTreeUpload, uploadTree } from "./upload-tree.ts";
-import { waitFor } from "./wait-for.ts";
+import { isOrderedWait, waitFor, waitForAll } from "./wait-for.ts";
 
 /** The options and progress counters for running the operations of one step. */
 export interface OperationRunState extends OperationProgress {
@@ -92,6 +92,12 @@ async function performInGroups(
 ): Promise<readonly CommandResponse[]> {
   const responses: CommandResponse[] = [];
   for (const group of concurrentGroups(operations)) {
+    if (group.length > 1 && group.every(isOrderedWait)) {
+      progress.beganWait = true;
+      responses.push(...(await waitForAll(session.reader, group, progress)));
+      progress.done += group.length;
+      continue;
+    }
     const onGroupQueued = responses.length + group.length === operations.length ? onLastQueued : undefined;
     const pipeline = isPipelined(group[0]) ? await openPipeline(session, group) : undefined;
     const ready = isConcurrent(group[0]) ? await inlineSmallFiles(group) : group;

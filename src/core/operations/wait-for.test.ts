@@ -4,7 +4,7 @@ import { HostError } from "../../host/ssh/host-error.ts";
 import type { WaitOperation } from "../../resources/framework/operation.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { scriptedSession } from "../testing/session.ts";
-import { waitFor } from "./wait-for.ts";
+import { waitFor, waitForAll } from "./wait-for.ts";
 
 const operation = (more: Partial<WaitOperation> = {}): WaitOperation => ({
   do: "wait",
@@ -184,5 +184,24 @@ describe("waitFor", () => {
       fakeWaitOptions(),
     );
     await expect(work).rejects.toBeInstanceOf(InstanceFailure);
+  });
+});
+
+describe("waitForAll", () => {
+  const waits = ["a", "b"].map((name) => operation({ probe: { type: "script", script: script`${name}` } }));
+
+  test("sends all first polls before a response arrives", async () => {
+    const session = scriptedSession();
+    const waiting = waitForAll(session, waits, fakeWaitOptions());
+    expect(session.log).toEqual(["ask a", "ask b"]);
+    await waiting;
+    expect(session.log).toHaveLength(2);
+  });
+
+  test("repeats a poll that has succeeded before an earlier condition was met", async () => {
+    const session = scriptedSession([failing, { stdout: "early" }, {}, { stdout: "in turn" }]);
+    const [, last] = await waitForAll(session, waits, fakeWaitOptions());
+    expect(session.log).toEqual(["ask a", "ask b", "ask a", "ask b"]);
+    expect(last!.stdout.toString()).toBe("in turn");
   });
 });

@@ -1,7 +1,12 @@
 /** @module Waits for a condition on a host by polling, so that a wait can survive a lost connection or a reboot. */
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
-import type { CommandResponse, Probe, WaitOperation } from "../../resources/framework/operation.ts";
+import type {
+  CommandResponse,
+  Operation,
+  Probe,
+  WaitOperation,
+} from "../../resources/framework/operation.ts";
 import { pause as defaultPause } from "../concurrency.ts";
 import { logOptions, queryHost } from "../hosts/query-host.ts";
 import { InstanceFailure } from "../provider-context.ts";
@@ -23,6 +28,7 @@ export interface HostWaitOptions {
 
 /**
  * Polls a host until the operation's query succeeds.
+ * @param firstPoll the response to a poll that has been sent in advance
  * @returns the successful response
  * @throws InstanceFailure on a timeout, or on an interrupt unless the operation has `reconnect` set
  * @throws HostError if the host cannot be queried, except for transient errors with `reconnect`
@@ -31,12 +37,13 @@ export async function waitFor(
   session: ReadOnlySession,
   operation: WaitOperation,
   { hidesOutput = false, pause = defaultPause, ...waiting }: HostWaitOptions,
+  firstPoll?: ReturnType<typeof pollOnce>,
 ): Promise<CommandResponse> {
   // Ignore interrupts during a reboot. If its completion were not recorded, the next run would reboot the host again.
   const stopping = operation.reconnect ? undefined : waiting.stopping;
   const deadline = performance.now() + operation.timeout * 1000;
-  for (let isLast = false; ; ) {
-    const response = await pollOnce(session, operation, deadline, hidesOutput, stopping);
+  for (let isLast = false, poll = firstPoll; ; poll = undefined) {
+    const response = await (poll ?? pollOnce(session, operation, deadline, hidesOutput, stopping));
     if (!(response instanceof HostError)) {
       if (response.status === 0) return response;
       if (response.status === operation.fatalStatus)
@@ -51,6 +58,30 @@ export async function waitFor(
     await pause(isLast ? left : operation.interval * 1000, stopping);
     if (stopping?.aborted) throw new InstanceFailure(interruptedError(session, operation));
   }
+}
+
+/** Checks whether an operation is a wait that polls in the persistent shell, which runs its queries in order. */
+export const isOrderedWait = (one: Operation): one is WaitOperation =>
+  one.do === "wait" && one.probe.type === "script" && !one.reconnect;
+
+/** Calls {@link waitFor} for each of some ordered waits in turn, but sends their first polls in one round trip. */
+export async function waitForAll(
+  session: ReadOnlySession,
+  operations: readonly WaitOperation[],
+  options: HostWaitOptions,
+): Promise<readonly CommandResponse[]> {
+  const { hidesOutput = false, stopping } = options;
+  let polls = operations.map((one) =>
+    pollOnce(session, one, performance.now() + one.timeout * 1000, hidesOutput, stopping),
+  );
+  for (const poll of polls) poll.catch(() => undefined);
+  const responses: CommandResponse[] = [];
+  for (const [i, operation] of operations.entries()) {
+    responses.push(await waitFor(session, operation, options, polls[i]));
+    // A condition only counts after the earlier ones have been met.
+    if (responses[i] !== (await polls[i])) polls = [];
+  }
+  return responses;
 }
 
 /**
