@@ -165,6 +165,8 @@ export interface PlanRequest {
   readonly isMissing?: boolean;
   /** The `Decision.cover` of the first plan, or null if it had none. Only set it when planning again during the apply. */
   readonly cover?: string | null;
+  /** Whether the embedded engine plans again during the apply, and applies the result at once. Defaults to false. */
+  readonly isFinal?: boolean;
   /** Whether the instance depends on a pending wait on its host. Without it, every wait planned so far counts (rule L2). */
   readonly followsWait?: boolean;
   /** Whether the plan evaluates the run conditions of a new command, as `-adopt` requires. Defaults to false. */

@@ -79,6 +79,8 @@ export interface PlanCheckInput extends PlannedValuesAndAction {
   readonly priorPrivate: Uint8Array;
   /** See `PlanRequest.followsOtherHosts`. */
   readonly followsOtherHosts?: boolean;
+  /** See `PlanRequest.isFinal`. */
+  readonly isFinal?: boolean;
   /** See `PlanRequest.checksRunConditions`. */
   readonly checksRunConditions?: boolean;
   /** See `Decision.cover`. */

@@ -84,7 +84,8 @@ export async function checkPlan(
   if (kind.role === "action") {
     // A replacement is planned a second time as a create, so it is checked then.
     if (decision.action !== "create") return checkPrivilegeEscalation(context, session);
-    const look = kind.plan.check?.(toConfigRequest(kind, object));
+    // The check only predicts a failure of the action, which is about to report it.
+    const look = input.isFinal ? undefined : kind.plan.check?.(toConfigRequest(kind, object));
     const checking = look
       ? changes.whenDecided().then(() => checkAction(context, session, look, changes.hasOthers(instance)))
       : checkPrivilegeEscalation(context, session);

@@ -174,7 +174,8 @@ export function createMachineRegistry(): MachineRegistry {
     recordFailure: (session) => void failed.add(session),
     hasFailed: (session) => failed.has(session),
     async checkBecome(session) {
-      if (!session.login.become || escalated.has(session)) return;
+      // The identity query has already run as the become user.
+      if (!session.login.become || escalated.has(session) || latest.has(session)) return;
       escalated.add(session);
       await session.query(raw(":"), { purpose: "check privilege escalation" });
     },

@@ -142,6 +142,7 @@ function planAgain(
     unsettled: updates && (unsettled || isLiveReadType(type.name)),
     dependencies: decision.dependencies ?? [],
     cover: decision.cover ?? null,
+    isFinal: true,
     followsWait: decision.reasons.some(({ aspect }) => aspect === "facts"),
     sensitivePaths: marks.map(({ path }) => path),
   });
