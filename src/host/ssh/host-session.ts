@@ -5,6 +5,7 @@
 
 import { createKnownHashExchange } from "../shell/large-file-hashes.ts";
 import { collectCreatedDirectories } from "../shell/walk/created-directory-reports.ts";
+import { needsDialogue } from "./auth/become-prompt.ts";
 import { deferred, toTimerDelay } from "./concurrency.ts";
 import { type Fence, HostFence } from "./fence/host-fence.ts";
 import { createPutJob, createPutNewJob, parsePutResult, putError } from "./files/put-file.ts";
@@ -29,6 +30,7 @@ import { createRequestQueue } from "./shell/request-queue.ts";
 import { runCommand, runInReservedShell } from "./shell/run-command.ts";
 import { type ShellEnvironmentSetup, toEvalCommand } from "./shell/shell-command-lines.ts";
 import { createShellReservations, type ShellReservation } from "./shell/shell-reservations.ts";
+import { SpareShell } from "./shell/spare-shell.ts";
 import { createPendingLogLines } from "./system-log.ts";
 import type { Transport } from "./transport/transport.ts";
 
@@ -165,7 +167,8 @@ export function createHostSession(
   ): Promise<CommandResult> => {
     assertOpen();
     assertNoNul(request.script);
-    const { openTemporary } = await link.channels();
+    const channels = await link.channels();
+    const { spare } = request;
     let end: RequestAborter | undefined;
     const began = (close: RequestAborter): void => {
       end = close;
@@ -175,13 +178,15 @@ export function createHostSession(
     const terminal = link.terminal();
     const mark = request.work === undefined ? undefined : leftovers.mark(request);
     try {
-      return await runCommand(openTemporary, login, request, {
+      return await runCommand(channels.openTemporary, login, request, {
         environment,
         terminal,
         mark,
         prelude,
         fence,
         onClose: began,
+        claimShell: (events) =>
+          spare instanceof SpareShell ? spare.claim(channels, environment, events) : undefined,
       });
     } catch (error) {
       if (mark !== undefined && error instanceof HostError && error.started) leftovers.lost(mark);
@@ -252,6 +257,10 @@ export function createHostSession(
     runBeforeNextChange: ({ text }) => void preludes.push(`${toEvalCommand(text)}; `),
     hasOrphanList: leftovers.hasList,
     reserveShell: reservations.reserve,
+    prepareChannel: (isBuiltIn) =>
+      link.isEstablished() && !link.terminal() && !needsDialogue(login, false) && !fence?.findLoss()
+        ? new SpareShell(link.channels(), login, isBuiltIn ? "facts" : "host")
+        : undefined,
     async query(script, _written, maxBytes, after) {
       assertOpen();
       assertReadTimeLeft();
@@ -296,7 +305,7 @@ export function createHostSession(
         job.stdin !== undefined || (request.validate !== undefined && !request.isValidationBuiltIn);
       const result = await collectReports(job.script, (script) =>
         ownChannel
-          ? runOnOwnChannel({ ...job, script, onUpload: request.onUpload }, "facts")
+          ? runOnOwnChannel({ ...job, script, onUpload: request.onUpload, spare: request.spare }, "facts")
           : sendChange(script, request.link),
       );
       if (result.status !== 0) throw putError(login, request, result);

@@ -25,6 +25,7 @@ export type {
   ReadOnlySession,
   Session,
   SessionPool,
+  SpareChannel,
   StreamedContent,
   RequestLogOptions,
   UploadListener,

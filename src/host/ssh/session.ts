@@ -51,6 +51,12 @@ export interface UploadProgress {
 /** Receives the progress of an upload when it starts and after each chunk. */
 export type UploadListener = (progress: UploadProgress) => void;
 
+/** A channel that is opened ahead of its request (see {@link Session.prepareChannel}). */
+export interface SpareChannel {
+  /** Closes the channel, unless a request has used it. */
+  close(): void;
+}
+
 /** A request to run a user's command, or a long-running built-in script, on a separate channel. */
 export interface RunCommandRequest {
   /** The script for `/bin/sh`. It is sent over standard input and never appears in a process argument. */
@@ -102,6 +108,8 @@ export interface RunCommandRequest {
    * all earlier scripts in the pipeline have succeeded. It must be built in, and cannot have {@link stdin}.
    */
   readonly link?: RequestPipelinePosition | undefined;
+  /** The channel to use instead of a new one, if it is still usable. */
+  readonly spare?: SpareChannel | undefined;
   readonly written?: RequestLogOptions;
   /**
    * Called whenever the running command prints something. `readTail` returns the last bytes of the stream that it
@@ -124,7 +132,7 @@ export interface StreamedContent {
 }
 
 /** A request to write a whole file atomically. */
-export interface FileUploadRequest extends PutFileRequest {
+export interface FileUploadRequest extends PutFileRequest, Pick<RunCommandRequest, "spare"> {
   readonly content: Buffer | StreamedContent;
   /**
    * Set to send this write without waiting for earlier changes to finish. The host skips it if an earlier change in the
@@ -196,6 +204,13 @@ export interface Session {
    */
   readonly reserveShell?: () => Promise<RequestPipeline | undefined>;
   /**
+   * Starts to open a channel for a later {@link run} or {@link put}. The shell gets its environment now, so the caller
+   * must close the channel if a step changes the host in between.
+   * @param isBuiltIn see {@link RunCommandRequest.isBuiltIn}. It is true for a write.
+   * @returns undefined if the login needs a password or a terminal, because an unused channel would add a prompt
+   */
+  readonly prepareChannel?: (isBuiltIn: boolean) => SpareChannel | undefined;
+  /**
    * Checks whether one of these commands is still running on the host, left over from an earlier run or a lost
    * connection. Returns whether this project or another one started it, or undefined if nothing is running. Commands
    * are matched by their `work` and `sharedWork` keys, and can only be found on hosts with `/proc`.
@@ -244,7 +259,13 @@ export interface Session {
 /** A session without the methods that change a host. Its `run` is for the queries that need a separate channel. */
 export type ReadOnlySession = Omit<
   Session,
-  "mutate" | "put" | "putNew" | "reserveShell" | "logWithNextChange" | "runBeforeNextChange"
+  | "mutate"
+  | "put"
+  | "putNew"
+  | "reserveShell"
+  | "prepareChannel"
+  | "logWithNextChange"
+  | "runBeforeNextChange"
 >;
 
 /**

@@ -6,7 +6,7 @@ import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
-import type { RunCommandRequest, Session, SessionPool } from "../../../src/host/ssh/session.ts";
+import type { RunCommandRequest, Session, SessionPool, SpareChannel } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";
 import { startBareHost } from "../../../src/host/ssh/testing/bare-host.ts";
 
@@ -215,6 +215,68 @@ describe("channels", () => {
     });
     await own.close();
     await none.close();
+  });
+});
+
+describe("a spare channel", () => {
+  async function connect(maxSessions = 10) {
+    const demo = await startDemoHost({ maxSessions });
+    const own = createSessionPool();
+    onTestFinished(() => own.close().then(() => demo.close()));
+    const connected = own.session(resolveLogin(demo.login));
+    await connected.query(script`true`);
+    const print = async (text: string, spare?: SpareChannel) =>
+      (await connected.run({ script: `echo ${text}`, spare })).stdout.toString().trim();
+    /** Prepares a channel, and waits until it is open. */
+    async function prepare(isBuiltIn = false) {
+      const { channels } = connected.counters;
+      const spare = connected.prepareChannel!(isBuiltIn)!;
+      await expect.poll(() => connected.counters.channels, { timeout: 10_000 }).toBe(channels + 1);
+      return spare;
+    }
+    return { demo, connected, print, prepare };
+  }
+
+  it("serves one command", async () => {
+    const { connected, print, prepare } = await connect();
+    const spare = await prepare();
+    expect([await print("a", spare), connected.counters.channels]).toEqual(["a", 2]);
+    expect([await print("b", spare), connected.counters.channels]).toEqual(["b", 3]);
+  });
+
+  it("does not give a user's command the environment of built-in scripts", async () => {
+    const { print, prepare } = await connect();
+    expect(await print("$PWD", await prepare(true))).not.toBe("/");
+  });
+
+  it.each(["close", "login", "loss"])("is replaced after a %s", async (event) => {
+    const { demo, connected, print, prepare } = await connect();
+    const spare = await prepare();
+    if (event === "close") spare.close();
+    else if (event === "login") await connected.access.logInAgain();
+    else {
+      demo.drop();
+      await expect
+        .poll(() => connected.query(script`true`), { timeout: 10_000 })
+        .toMatchObject({ status: 0 });
+    }
+    const { channels } = connected.counters;
+    expect([await print("a", spare), connected.counters.channels]).toEqual(["a", channels + 1]);
+  });
+
+  it.each([1, 2])("blocks no command with MaxSessions %i", async (limit) => {
+    const { connected, print } = await connect(limit);
+    const [first, second] = [connected.prepareChannel!(false), connected.prepareChannel!(false)];
+    expect([await print("a"), await print("b", second), await print("c", first)]).toEqual(["a", "b", "c"]);
+  });
+
+  it("opens no connection", async () => {
+    const { demo, connected } = await connect(1);
+    connected.prepareChannel!(false);
+    await connected.query(script`sleep 0.5`);
+    expect(demo.connections()).toBe(1);
+    await connected.reset();
+    expect(connected.prepareChannel!(false)).toBeUndefined();
   });
 });
 

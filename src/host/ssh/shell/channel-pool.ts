@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { HostError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
+import type { SpareChannel } from "../session.ts";
 import type { ChannelEvents, Connection } from "../transport/transport.ts";
 import { ChannelRefusedError } from "../transport/transport.ts";
 import type { ChannelOpener, LoginChannel } from "./shell.ts";
@@ -12,6 +13,10 @@ export interface ChannelPool {
   readonly openPermanent: ChannelOpener;
   /** Opens a channel for one command, and waits first if the host's limit has been reached. */
   readonly openTemporary: ChannelOpener;
+  /** Opens a channel for a later command. It fails instead of waiting, retrying or opening another connection. */
+  readonly openSpare: ChannelOpener;
+  /** The spare channels that no command has claimed. They are closed if a command would otherwise wait for them. */
+  readonly spares: Set<SpareChannel>;
   /** Returns all open connections. */
   connections(): readonly Connection[];
 }
@@ -55,6 +60,8 @@ export function createChannelPool(
   ];
   let waiting: (() => void)[] = [];
   let connecting: Promise<void> | undefined;
+  const spares = new Set<SpareChannel>();
+  const findFreeLink = () => links.find((one) => one.permanent + one.temporary < one.limit);
 
   const release = (link: PooledConnection, kind: SshChannelLifetime): void => {
     link[kind]--;
@@ -62,6 +69,12 @@ export function createChannelPool(
     waiting = [];
     for (const wake of waiters) wake();
   };
+
+  const waitForRelease = (): Promise<void> =>
+    new Promise((wake) => {
+      waiting.push(wake);
+      for (const spare of spares) spare.close();
+    });
 
   const openOn = async (
     link: PooledConnection,
@@ -131,12 +144,12 @@ export function createChannelPool(
     ...request: Parameters<ChannelOpener>
   ): Promise<LoginChannel> => {
     for (let retriesLeft = maxRetries; ; ) {
-      const link = links.find((one) => one.permanent + one.temporary < one.limit);
+      const link = findFreeLink();
       if (!link) {
         // All channels are in use. A command can wait for another running command to free one. If there is nothing to
         // wait for, or the channel is for the persistent shell, open another connection.
         const soon = kind === "temporary" && links.some((one) => one.temporary > 0);
-        await (soon ? new Promise<void>((wake) => waiting.push(wake)) : addConnection());
+        await (soon ? waitForRelease() : addConnection());
         continue;
       }
       try {
@@ -155,6 +168,13 @@ export function createChannelPool(
   return {
     openPermanent: (...request) => open("permanent", ...request),
     openTemporary: (...request) => open("temporary", ...request),
+    openSpare(...request) {
+      const link = findFreeLink();
+      return link
+        ? openOn(link, "temporary", ...request)
+        : Promise.reject(new ChannelRefusedError("no room"));
+    },
+    spares,
     connections: () => links.map((link) => link.connection),
   };
 }

@@ -12,6 +12,7 @@ import { excessOutputError, HostError, UnresponsiveHostError } from "../host-err
 import type { SshLoginSettings } from "../login/login.ts";
 import { type CommandResult, maxResponseBytes, type RunCommandRequest } from "../session.ts";
 import { feedStdin, getInputSize } from "./feed-stdin.ts";
+import type { ShellEvents } from "./output-marker-reader.ts";
 import { createResultCollector } from "./result-collector.ts";
 import type { ChannelOpener, Shell } from "./shell.ts";
 import { openShell } from "./shell.ts";
@@ -49,6 +50,8 @@ export interface RunCommandOptions {
   /** Shell code that runs before the command and ends with `; `. It must not read input or print output. */
   readonly prelude?: string;
   readonly fence?: HostFence | undefined;
+  /** Returns the shell that was started ahead of the command, if there is a usable one. */
+  claimShell?(events: ShellEvents): Promise<Shell | undefined> | undefined;
   /** Called once with a function that stops waiting for the command and fails it with the given error. */
   onClose?(close: (error: HostError) => void): void;
 }
@@ -114,7 +117,7 @@ export async function runCommand(
       }),
     );
 
-  const shell: Shell = await openShell(open, login, options, {
+  const events: ShellEvents = {
     mark: results.mark,
     ...stream?.events,
     maxBytes: () => maxBufferedBytes - results.bufferedBytes(),
@@ -141,7 +144,9 @@ export async function runCommand(
       if (!lost && status !== undefined) withoutMarks(status);
       else outcome.reject(orphanedCommandError(login, lost, request.work !== undefined));
     },
-  });
+  };
+  const shell: Shell =
+    (await options.claimShell?.(events)) ?? (await openShell(open, login, options, events));
   options.onClose?.((error) => outcome.reject(error));
   shell.up.catch((error: unknown) => outcome.reject(error));
 
