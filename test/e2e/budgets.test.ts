@@ -5,12 +5,15 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
+import { fetchSite, maxEditRoundTrips, renderSite } from "../bench/edit-workload.ts";
+import { createFleet } from "../bench/peers/comparison.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
+import { delayingRelay } from "../support/lab/relay.ts";
 import { commonKinds, renderSteps } from "./common-kinds.ts";
 import { conn3x } from "./conn3x.ts";
 import { renderHostBlocks } from "./faults/interrupted-circuit.ts";
-import { countRoundTrips } from "./round-trips.ts";
+import { countRoundTrips, countWholeRun } from "./round-trips.ts";
 
 vi.setConfig({ testTimeout: 600_000 });
 /** A retry would find the objects of the first attempt, so it would measure an apply that changes nothing. */
@@ -146,4 +149,27 @@ systemctl restart ssh`),
     rmSync(join(directory, "log"), { recursive: true });
     await expectAtMost({ roundTrips: 6, processes: 170, kilobytes: 730 }, "apply", "-auto-approve");
   });
+
+  test(
+    "an edit of the nginx circuit stays within its budget, and opens no unused channel",
+    once,
+    async () => {
+      // With this latency, the plan is always too old to serve as the preflight check (rule P5).
+      const relay = await delayingRelay(lab.hosts[0], 400);
+      onTestFinished(() => relay.close());
+      const fleet = createFleet(lab.lab, [{ ...lab.hosts[0], ...relay }]);
+      const apply = async (text: string, log: string) => {
+        writeFileSync(join(directory, "main.circuit.hcl"), renderSite(fleet, text));
+        await run("apply", "-auto-approve", `-log=${log}`);
+        expect(await must(fetchSite)).toBe(text);
+        return countWholeRun(join(directory, log));
+      };
+      await apply("one", "first");
+      expect(await apply("one", "no-op")).toEqual({ roundTrips: 9, channels: 1 });
+      const { roundTrips, channels } = await apply("two", "edit");
+      expect(roundTrips).toBeLessThanOrEqual(maxEditRoundTrips);
+      // The persistent shell, the validated write, the check and the reload.
+      expect(channels).toBe(4);
+    },
+  );
 });

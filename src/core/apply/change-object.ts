@@ -1,3 +1,4 @@
+import type { SpareChannel } from "../../host/ssh/index.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { changeHost } from "../change/change-host.ts";
@@ -9,7 +10,8 @@ import { protectChange } from "../guards/protect-change.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { assertInputsUnchanged } from "../operations/perform-ansible.ts";
 import { performOperations } from "../operations/perform-operations.ts";
-import { saveOldVersions } from "../restore/index.ts";
+import { prepareChannel, withSpareChannel } from "../operations/spare-channels.ts";
+import { prepareNextHandler, saveOldVersions, savesFiles } from "../restore/index.ts";
 
 /**
  * Changes a step's object by performing its operations. The old files are saved first if a handler may restore them, and
@@ -26,7 +28,10 @@ export async function changeObject(
   if (operations.length === 0) return [];
   await assertInputsUnchanged(step, operations[0]!);
   const { context, session, progress } = step;
-  const modify = async (writer: HostWriter) => {
+  let spare: SpareChannel | undefined;
+  const modify = async (plain: HostWriter) => {
+    if (savesFiles(step.kind, step.request.planned)) spare = prepareChannel(plain, operations);
+    const writer = withSpareChannel(plain, spare);
     await saveOldVersions(step, object, operations);
     const change = step.isProtected ? undefined : await findChangeToProtect(step, object, operations);
     if (change === undefined)
@@ -41,5 +46,7 @@ export async function changeObject(
   };
   // A wait that polls a user's command may have side effects.
   const onlyWaits = operations.every((one) => one.do === "wait" && one.probe.type !== "command");
-  return changeHost([step], modify, !onlyWaits);
+  const responses = await changeHost([step], modify, !onlyWaits).finally(() => spare?.close());
+  prepareNextHandler(step, object);
+  return responses;
 }

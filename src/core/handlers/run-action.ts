@@ -18,6 +18,7 @@ import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
+import { prepareHandlerChannels, withSpareChannel } from "../operations/spare-channels.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { assertSafePaths } from "../path-rule/check-paths.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -91,13 +92,25 @@ export async function runAction(
   const operations = await decideAction(handler, mustStart);
   if (!("run" in operations)) return operations;
   const changeCount = context.writes.changeCount(host);
+  let channels = restore.takeChannels();
   const checkActVerify = async (writer: HostWriter) => {
-    await check(handler, writer);
-    const skipReason = await act(handler, writer, operations, changeCount);
+    const checks = kind.listChecks?.(settings, "check") ?? [];
+    if (checks.length > 0) channels ??= prepareHandlerChannels(writer, checks, operations.run);
+    await check(handler, withSpareChannel(writer, channels?.check), checks);
+    const skipReason = await act(
+      handler,
+      withSpareChannel(writer, channels?.action),
+      operations,
+      changeCount,
+    );
     await verify(handler, writer, operations);
     return skipReason;
   };
-  const skipReason = await changeHost([change], restore.onFailure(checkActVerify), service === undefined);
+  const skipReason = await changeHost(
+    [change],
+    restore.onFailure(checkActVerify),
+    service === undefined,
+  ).finally(() => channels?.close());
   if (skipReason !== undefined) return skipped(skipReason);
   restore.recordSuccess(
     request.instance ? stepPath(request.instance) : `${kind.name} ${formatId(kind, settings)}`,
@@ -141,8 +154,11 @@ async function decideAction(
   return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason };
 }
 
-async function check({ kind, settings, progress, restore }: ActionRun, writer: HostWriter): Promise<void> {
-  const checks = kind.listChecks?.(settings, "check") ?? [];
+async function check(
+  { progress, restore }: ActionRun,
+  writer: HostWriter,
+  checks: readonly Operation[],
+): Promise<void> {
   await performOperations(writer, checks, progress).catch((error: unknown) => {
     const note = `\nThe handler's check failed, so its action did not run.${describeNextStep(restore)}`;
     throw new InstanceFailure(appendDetail(toDiagnostic(error), note));
@@ -160,8 +176,8 @@ async function act(
   { run, watch, isRestart, mustStart, skipReason }: ActionOperations,
   changeCount: number,
 ): Promise<string | undefined> {
-  await restore.recordStart(isRestart);
-  const responses = await performOperations(writer, restore.limitTime(run), progress);
+  const recorded = await restore.recordStart(run, isRestart);
+  const responses = await performOperations(writer, restore.limitTime(recorded), progress);
   if (service !== undefined) {
     if (mustStart) restarts.getDeferred(host).delete(service.serviceKey);
     restarts.recordRestart(host, service, changeCount);

@@ -16,8 +16,12 @@ export interface CompletedChange extends PlacedChange, Pick<PlanRequest, "record
   readonly currentFiles?: EditedFiles | undefined;
 }
 
+/** Returns the key under which an instance is announced. */
+export const getChangeKey = (type: string, id: unknown): string => `${type} ${JSON.stringify(id)}`;
+
 export class EarlierChanges {
   readonly #instances = new Set<string>();
+  readonly #applied = new Set<string>();
   /** The claims by the type of their outermost object. Most runs never query them, so they are built on demand. */
   readonly #claims = new Map<string, Claim[]>();
   readonly #unindexed: (() => readonly Claim[])[] = [];
@@ -58,6 +62,12 @@ export class EarlierChanges {
   /** Checks whether any other instance has been announced. */
   hasOthers(instance: string): boolean {
     return this.#instances.size > (this.#instances.has(instance) ? 1 : 0);
+  }
+
+  /** Records that an instance has changed the host, and returns the number of announced instances that have not. */
+  recordApplied(instance: string): number {
+    if (this.#instances.has(instance)) this.#applied.add(instance);
+    return this.#instances.size - this.#applied.size;
   }
 
   /** Records the claims that a change establishes on the host. */

@@ -43,6 +43,7 @@ import {
 import { withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { checkAgainstHost, type PlanCheckInput } from "./check-against-host.ts";
+import { getChangeKey } from "./earlier-changes.ts";
 import { describeExistingObject } from "./existing-object.ts";
 import { checkRelatedObject, emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 
@@ -61,7 +62,7 @@ export async function checkPlan(
   const written = withWriteOnly(kind.schema, plainObject(planned), config);
   const object = kind.role === "action" ? written : withAdvisorySettings(kind, written, config);
   const { changes } = context.plannedChanges.on(getHostIdentity(session));
-  const instance = `${kind.type} ${JSON.stringify(object.id)}`;
+  const instance = getChangeKey(kind.type, object.id);
   changes.announce(instance);
   if (wasSkipped(getFields(planned)) || isSkippedInImage(kind, object)) return emptyCheckResult;
   const unsupported = object.when instanceof Unknown ? undefined : checkImageSupport(kind, object);

@@ -39,9 +39,14 @@ const listChanges = (handler: Value): readonly string[] =>
  * @throws InstanceFailure if a restored change has been neither applied again nor reverted
  */
 export async function isReverted(
-  { session, store }: RestoringHandler,
+  context: ProviderContext,
+  handler: RestoringHandler,
   { planned, lastRun }: ApplyRequest,
 ): Promise<boolean> {
+  const { session, store } = handler;
+  // Only a restore creates markers in other states, and the host is identified again after it.
+  const isKnown = !handler.progress.outcome && (await context.machines.getId(session)) !== undefined;
+  if (isKnown && listInitialMarkers(context, handler).every(({ state }) => state === "saved")) return false;
   const output = await queryMarkers(session);
   const markers = parseRestoreMarkers(output).filter((marker) => marker.store === store);
   const now = new Set(listChanges(planned));

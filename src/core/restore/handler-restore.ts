@@ -2,18 +2,50 @@
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { markStarted } from "../../host/shell/restore/restore-store.ts";
+import { script } from "../../host/shell/script.ts";
+import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { ServiceRestart } from "../../resources/framework/service-restart.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
 import { computeShortHash } from "../../values/sha256.ts";
+import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
+import { type HandlerChannels, prepareHandlerChannels } from "../operations/spare-channels.ts";
+import { getChangeKey } from "../plan/earlier-changes.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
 import { isReverted } from "./finish-handler.ts";
 import { withTimeLimit } from "./recover-service.ts";
+import { listStores } from "./restorable-step.ts";
 import { isFirstStart, keepFirstFiles, restoreAfterFailure } from "./restore-on-failure.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { listGroup, listServiceHandlers, sendStoreRequest } from "./restoring-handlers.ts";
+import { findAction, listGroup, listServiceHandlers, sendStoreRequest } from "./restoring-handlers.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";
+
+/**
+ * Prepares the handler that restores a step's files, if the plan has no other change left on the host. The handler's
+ * channels and its search for running commands then share the round trips that verify and record the step.
+ */
+export function prepareNextHandler(
+  { context, session, request, action }: HostChange,
+  object: PlainObject,
+): void {
+  const host = getHostIdentity(session);
+  const remaining = context.plannedChanges
+    .on(host)
+    .changes.recordApplied(getChangeKey(request.type, object.id));
+  const [store] = action === "apply" && remaining === 1 ? listStores(request.planned) : [];
+  const handler = store === undefined ? undefined : context.restores.getHandler(session, store);
+  const found = handler && findAction(handler);
+  if (!handler?.progress.saving || handler.prepared || !found || found.object !== handler.declared?.planned)
+    return;
+  const { kind, settings } = found;
+  const run = kind.run({ ...toObjectRequest(kind, settings), started: undefined, restoresFiles: true });
+  const checks = kind.listChecks?.(settings, "check") ?? [];
+  const channels = prepareHandlerChannels(getHousekeepingWriter(handler.session), checks, run);
+  handler.prepared = { channels, changeCount: context.writes.changeCount(host) };
+  handler.session.findOrphanedCommand([]).catch(() => undefined);
+}
 
 export type HandlerRestore = ReturnType<typeof createHandlerRestore>;
 
@@ -43,20 +75,35 @@ export function createHandlerRestore(
       if (handler) await deleteReturnedFiles(context, await listAffected(), progress.note);
     },
     /** See {@link isReverted}. */
-    isReverted: async () => handler !== undefined && isReverted(handler, request),
+    isReverted: async () => handler !== undefined && isReverted(context, handler, request),
+    /** Returns the channels from {@link prepareNextHandler}, unless the host has changed since they were opened. */
+    takeChannels(): HandlerChannels | undefined {
+      const { channels, changeCount } = handler?.prepared ?? {};
+      if (handler) handler.prepared = undefined;
+      if (changeCount === context.writes.changeCount(getHostIdentity(session))) return channels;
+      return void channels?.close();
+    },
     limitTime: (operations: readonly Operation[]) => (handler ? withTimeLimit(operations) : operations),
-    /** Records that the service may load the new files from now on, so that a restore repeats the action. */
-    async recordStart(isRestart: boolean): Promise<void> {
+    /**
+     * Records that the service may load the new files from now on, so that a restore repeats the action.
+     * @returns the operations of the action. If the first is a built-in script, it writes the record or fails.
+     */
+    async recordStart(run: readonly Operation[], isRestart: boolean): Promise<readonly Operation[]> {
       const stores = (await listAffected()).flatMap((one) =>
         one === handler || one.progress.saving ? one.store : [],
       );
-      if (stores.length > 0)
-        await sendStoreRequest(
-          session,
-          "record the start of the handler",
-          markStarted({ stores }, isRestart),
-        );
+      const record = stores.length > 0 ? markStarted({ stores }, isRestart) : undefined;
+      const [first, ...rest] = run;
+      // Without `work`, the text of a script identifies it in later runs.
+      const isJoined = record !== undefined && first?.do === "script" && first.work !== undefined;
+      if (record && !isJoined) await sendStoreRequest(session, "record the start of the handler", record);
       if (handler) handler.progress.outcome = "started";
+      if (!isJoined) return run;
+      const joined = script`(
+${record}
+) || { echo 'Failed to record the start of the handler, so its action did not run.' >&2; exit 1; }
+${first.script}`;
+      return [{ ...first, script: joined }, ...rest];
     },
     /** Wraps `run`, so that its failure restores the files and adds the outcome to the error. */
     onFailure:

@@ -4,7 +4,7 @@
  */
 
 export { abandonHandler, finishHandler } from "./finish-handler.ts";
-export { createHandlerRestore, type HandlerRestore } from "./handler-restore.ts";
+export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export {
   attributeToRestore,
   findRestoredMarker,

@@ -3,6 +3,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import type { Value } from "../../values/value.ts";
+import type { HandlerChannels } from "../operations/spare-channels.ts";
 import type { ApplyRequest } from "../provider.ts";
 import type { RestoreProgress } from "./restore-progress.ts";
 
@@ -20,6 +21,8 @@ export interface RestoringHandler {
   lastRun?: Value;
   /** Resolves when the notifying steps have ended that an external engine runs next to another handler of the service. */
   runningSteps?: Promise<unknown>;
+  /** The channels that the last step has opened for the handler, and the host's change counter at that time. */
+  prepared?: { readonly channels: HandlerChannels; readonly changeCount: number } | undefined;
 }
 
 export class RestoreRecords {

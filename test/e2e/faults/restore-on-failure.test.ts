@@ -1,8 +1,8 @@
 /** Tests rules C24 and C25. The oracle is the service `lab-web`, which logs each start and serves the file that it has loaded. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeEach, expect, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3x } from "../conn3x.ts";
@@ -124,6 +124,35 @@ chown plain:mail /etc/lab-web/config; chmod 640 /etc/lab-web/config; systemctl r
       expect(await applyAndFail(config(bad), "-refresh=false")).toContain("has not been applied again");
       await applyAndSettle(config("better"));
       await expectServing("better");
+    },
+  );
+
+  test("does not restart the service if the start of the handler cannot be recorded", async () => {
+    const block = "for store in /var/lib/conn3x-restore/*; do mkdir $store/started; done";
+    const output = await applyAndFail(config("better") + command("block", block));
+    expect(output).toContain("Failed to record the start of the handler");
+    expect(await takeLog()).toBe("");
+  });
+
+  test.each([1, 2, 10])(
+    "the check sees an environment that the last step has set, with MaxSessions %i",
+    async (limit) => {
+      const configureSshd = (text: string) =>
+        sh(`echo ${text} >/etc/ssh/sshd_config.d/limit.conf; : >/etc/environment
+echo Defaults env_file=/etc/environment >/etc/sudoers.d/environment
+systemctl reset-failed ssh; systemctl restart ssh`);
+      await configureSshd(`MaxSessions ${limit}`);
+      onTestFinished(async () => void (await configureSshd("")));
+      configure(config("better") + file("environment", "/etc/environment", "RELEASE=2"));
+      const circuit = join(directory, "main.circuit.hcl");
+      writeFileSync(
+        circuit,
+        readFileSync(circuit, "utf8").replace('"! grep', '"echo $RELEASE >/run/release; ! grep'),
+      );
+      const { status, output } = await conn3x(directory, "apply", "-auto-approve");
+      expect(status, output).toBe(0);
+      await expectServing("better");
+      expect(await sh("cat /run/release; rm /run/release")).toBe("2");
     },
   );
 
