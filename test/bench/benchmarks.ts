@@ -2,6 +2,7 @@
 
 import { tofuBenchmark } from "./baseline/tofu-benchmark.ts";
 import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
+import { editBenchmark } from "./edit-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
 import { zonesBenchmark } from "./fleet/zones-benchmark.ts";
@@ -14,6 +15,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   accounts: accountsBenchmark,
   bulk: bulkBenchmark,
   budget: budgetBenchmark,
+  edit: editBenchmark,
   scale: scaleBenchmark,
   fleet: fleetBenchmark,
   zones: zonesBenchmark,
