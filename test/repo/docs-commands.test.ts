@@ -58,6 +58,10 @@ const others = [
   "-check",
   "-dry",
   "-serial",
+  "-limit",
+  "-tags",
+  "-skip-tags",
+  "-extra-vars",
   // The options of `npm run release` and `npm run bench`.
   "-allow-unsupported-node",
   "-rounds",
