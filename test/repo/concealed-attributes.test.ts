@@ -7,7 +7,7 @@ import { dataSources, kinds } from "../../src/resources/index.ts";
 
 const printable: Readonly<Record<string, string>> = {
   "names an object or a path":
-    "directory.differing directory.extra tree.extra git.branch git.modified lvm.inactive_volumes python_environment.differing archive.differing certificate.differing compose.differing stat.real_path read_file.real_path find.files getent.entries",
+    "directory.differing directory.extra tree.extra git.branch git.modified lvm.inactive_volumes python_environment.differing archive.differing certificate.differing compose.differing container.broken_connections stat.real_path read_file.real_path find.files getent.entries",
   "describes a device":
     "mount.identity_error swap.identity_error filesystem.identity_error lvm.identity_error",
   "is a count of matches": "replace.pending",

@@ -21,7 +21,7 @@ if [ "$1 $2" = "$(cat /run/stall 2>/dev/null)" ]; then rm /run/stall; echo $PPID
 exec /usr/bin/\${0##*/} "$@"`;
 
 describeLab("container networks", { timeout: 400_000 }, () => {
-  const { lab, host, made, settled, apply, driver, planProblems, problem } = createKindFixture();
+  const { lab, host, ssh, made, settled, again, apply, driver, planProblems, problem } = createKindFixture();
   lab.useProfile("debian-13");
   const open = providerWorkspaces();
   const must = async (script: string) => (await host().must(script)).trim();
@@ -162,7 +162,7 @@ chmod +x /usr/local/bin/$engine; done`);
       await must(`${engine} create --name guest ${image}; ${engine} network connect app guest`);
       const [{ detail = "" } = {}] = await planProblems("container_network", network("10.44.0.0/23"));
       expect(detail).toContain("the container guest uses it and was not created by a container step");
-      expect(detail).toContain("the container fixed uses it with a fixed address");
+      expect(detail).toContain("the container fixed uses it with a fixed IP or MAC address");
       expect(detail).not.toContain("movable");
     });
 
@@ -175,6 +175,44 @@ chmod +x /usr/local/bin/$engine; done`);
       const { diagnostics } = await driver("container_network").apply(app, undefined);
       expect(diagnostics.map(({ code }) => code)).toEqual(engine === "docker" ? ["object-in-use"] : []);
       await must(`${engine} start web`);
+    });
+
+    test("repairs a connection that lacks its alias or whose network was pruned", async () => {
+      cleanUp();
+      const app = await made("container_network", network("10.42.0.0/24"));
+      let stored = await settled("container", web);
+      const id = await inspect("{{.Id}}", "web");
+      const listSideEffects = async (kind: string, settings: PlainObject, prior: typeof stored) =>
+        (await driver(kind).plan(await driver(kind).read(prior), { ssh: ssh(), ...settings })).decision
+          .besides;
+
+      await must(`${engine} network disconnect app web; ${engine} network connect app web`);
+      expect(await listSideEffects("container", web, stored)).toEqual([
+        "reconnects the container to the network app",
+      ]);
+      stored = await settled("container", web, await driver("container").read(stored));
+      await made("container", container("peer", { ports: ["80"] }));
+      await expectReachable();
+      expect(await listSideEffects("container_network", network("10.44.0.0/23"), app)).toEqual([
+        "removes and recreates the network",
+        "may change the automatically assigned host ports of peer",
+        ...(engine === "podman"
+          ? [expect.stringMatching(/^leaves host.containers.internal .* (web, peer|peer, web)$/)]
+          : []),
+        ...Array(2).fill(expect.stringMatching(/^disconnects and reconnects/)),
+      ]);
+
+      const stopped = { ...web, running: false };
+      stored = await settled("container", stopped, stored);
+      await must(`${engine} rm -f peer; ${engine} network prune -f`);
+      await made("container_network", network("10.42.0.0/24"));
+      // Podman does not prune the network of a stopped container.
+      expect(await again("container", stopped, stored)).toBe(engine === "docker" ? "update" : "none");
+      await settled("container", stopped, await driver("container").read(stored));
+      await must(`${engine} start web`);
+      await made("container", container("peer"));
+      await expectReachable();
+      expect(await inspect("{{.Id}}", "web")).toBe(id);
     });
 
     test("reverts manual connections in place, and recreates a container for a network mode", async () => {

@@ -121,7 +121,7 @@ export const composeFacts = defineTextQuery<
       containers: ([...byName.values()] as ProjectContainer[]).filter(
         (one) => getLabel(one, "project") === name && getLabel(one, "oneoff") !== "True",
       ),
-      images: relatedObjects as readonly InspectedImage[],
+      images: relatedObjects.flat() as readonly InspectedImage[],
     },
   }),
 });

@@ -1,4 +1,7 @@
 import { expect, test } from "vitest";
+import { observeObject } from "../../framework/step-lifecycle.ts";
+import { testObject } from "../../framework/testing/test-object.ts";
+import { containerKind } from "./container.ts";
 import { expandPorts, normalizeImage, normalizeVolume } from "./image-port-volume-syntax.ts";
 import { renderQuadlet } from "./quadlet.ts";
 
@@ -56,4 +59,22 @@ Restart=always
 [Install]
 WantedBy=multi-user.target
 `);
+});
+
+test.each([
+  [["5e0f2"], "app"],
+  [["5e0f2", "d1688"], null],
+  [[], null],
+])("reads the connection to d1688 among the networks %j as broken: %j", (networkIds, broken) => {
+  const container = {
+    Image: "sha256:ab",
+    State: { Status: "exited" },
+    Config: { Image: "web:1" },
+    HostConfig: { NetworkMode: "app" },
+    NetworkSettings: { Networks: { app: { NetworkID: "d1688", EndpointID: "" } } },
+    Mounts: [],
+  };
+  const object = testObject(containerKind, { name: "web", image: "web:1", networks: ["app"] });
+  const facts = { engine: "docker", container, images: [], networkIds };
+  expect(observeObject(containerKind, object, facts).broken_connections).toBe(broken);
 });

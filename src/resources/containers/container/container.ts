@@ -19,6 +19,7 @@ import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
 import { type ContainerFacts, containerFacts, prerequisiteQuery, quadletPaths } from "./facts.ts";
 import { listNamedVolumes } from "./image-port-volume-syntax.ts";
+import { hasAutomaticPort } from "./networks.ts";
 import {
   applyContainer,
   checkPrerequisites,
@@ -30,6 +31,7 @@ import {
 import { planQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
 import { findImagesByName, readContainer, readSecretEnvironment } from "./settings-from-inspect.ts";
+import { parseCreationRecord } from "./settings-label.ts";
 
 export const containerKind = defineStep({
   name: "container",
@@ -77,11 +79,14 @@ export const containerKind = defineStep({
   },
   preconditions: ({ planned, facts }) => checkPrerequisites(planned, facts),
   plan: {
-    modify: planQuadlet,
+    modify(request) {
+      request.diff.setNew("broken_connections", null);
+      planQuadlet(request);
+    },
     // The refresh has already checked an existing quadlet with its previous image.
     check: ({ planned, prior, facts }) =>
       prior?.quadlet === true && prior.image === planned.image ? [] : warnOfAnonymousVolumes(planned, facts),
-    sideEffects: ({ planned, facts }) => describeSideEffects(planned, facts),
+    sideEffects: ({ planned, facts, prior }) => describeSideEffects(planned, facts, prior !== undefined),
   },
   apply: applyContainer,
   delete: removeContainer,
@@ -92,7 +97,7 @@ export const containerKind = defineStep({
   import: engineObjectImport,
 });
 
-function describeSideEffects(planned: Planned<ContainerSettings>, facts: ContainerFacts) {
+function describeSideEffects(planned: Planned<ContainerSettings>, facts: ContainerFacts, isUpdate: boolean) {
   const outdated = isOutdated(planned, facts);
   const pulls =
     (outdated || !facts.container) &&
@@ -102,16 +107,25 @@ function describeSideEffects(planned: Planned<ContainerSettings>, facts: Contain
     (name) => facts.prerequisites?.includes(`volume ${name}`) === false,
   );
   const kept = facts.quadlet && listAnonymousPaths(facts).length > 0 ? "named volumes" : "volumes";
-  const { connect, disconnect } = planNetworkChanges(planned, facts);
+  const { connect, disconnect, reconnect } = planNetworkChanges(planned, facts);
+  const connections = [
+    ...connect.map((name) => `connects the container to the network ${name}`),
+    ...reconnect.map((name) => `reconnects the container to the network ${name}`),
+    ...disconnect.map((name) => `disconnects the container from the network ${name}`),
+  ];
+  const { container } = facts;
+  if (
+    connections.length > 0 &&
+    container?.State.Status === "running" &&
+    hasAutomaticPort(parseCreationRecord(container))
+  )
+    connections.push("may change the automatically assigned host ports");
   const text = [
     ...(pulls ? ["pulls the image"] : []),
     ...newVolumes.map((name) => `creates the volume ${name} unless an earlier step does`),
-    ...(outdated
-      ? [`recreates the container, which discards any data outside its ${kept}`]
-      : [
-          ...connect.map((name) => `connects the container to the network ${name}`),
-          ...disconnect.map((name) => `disconnects the container from the network ${name}`),
-        ]),
+    ...(outdated ? [`recreates the container, which discards any data outside its ${kept}`] : []),
+    // A replacement is planned as a create, while the old container still exists.
+    ...(isUpdate && !outdated ? connections : []),
   ];
   return { text, keepsVersions: !pulls };
 }

@@ -111,8 +111,8 @@ export interface InspectOutput {
    * results up by name filters out accidental matches.
    */
   readonly byName: ReadonlyMap<string, object>;
-  /** The results of any additional `inspect` calls, such as the images of the containers. */
-  readonly relatedObjects: readonly object[];
+  /** The result of each additional `inspect` call, such as the images of the containers. */
+  readonly relatedObjects: readonly (readonly object[])[];
 }
 
 /**
@@ -168,7 +168,7 @@ export function defineInspectQuery<S extends EngineInspectTarget>(
             .all("inspected")
             .map((text) => parseInspectOutput(text, length === 1));
           const byName = new Map(first.map((one) => [String(one.Name ?? one.name).replace(/^\//, ""), one]));
-          return [key, { engine, byName, relatedObjects: others.flat() }];
+          return [key, { engine, byName, relatedObjects: others }];
         }),
       );
       return subjects.map(({ engine }) => found.get(engine)!);

@@ -51,11 +51,16 @@ export interface InspectedContainer {
     > | null;
   };
   readonly NetworkSettings: {
-    readonly Networks?: Readonly<
-      Record<string, { readonly EndpointID?: string; readonly MacAddress?: string }>
-    > | null;
+    readonly Networks?: Readonly<Record<string, InspectedEndpoint>> | null;
   };
   readonly Mounts: readonly InspectedMount[];
+}
+
+interface InspectedEndpoint {
+  readonly NetworkID?: string;
+  readonly EndpointID?: string;
+  readonly MacAddress?: string;
+  readonly Aliases?: readonly string[] | null;
 }
 
 export interface InspectedMount {
@@ -83,6 +88,8 @@ export interface ContainerFacts {
   readonly previous?: InspectedContainer | undefined;
   /** The configured images, and the images that the existing containers use. */
   readonly images: readonly InspectedImage[];
+  /** The IDs of Docker's networks. It is empty for Podman, whose containers refer to networks by name. */
+  readonly networkIds: readonly string[];
   /**
    * The contents of the Podman quadlet's unit file and secrets file. They are only fetched if the step sets `quadlet`.
    */
@@ -115,8 +122,8 @@ export const quadletPaths = (name: string) => ({
 });
 
 /**
- * Returns a script that inspects the containers and then their images. `inspect` needs at least one argument, so the
- * nonexistent image `scratch` is used as a placeholder.
+ * Returns a script that inspects the containers, their images and Docker's networks. `inspect` needs at least one
+ * argument, so the nonexistent image `scratch` is used as a placeholder.
  */
 const inspectContainers = (
   subjects: readonly ContainerQueryKey[],
@@ -131,7 +138,9 @@ for c3x_word in $c3x_inspected; do
   c3x_key=$c3x_word
 done
 [ $# != 0 ] || set -- scratch
-c3x_inspect image "$@"`;
+c3x_inspect image "$@"
+# shellcheck disable=SC2046 # Each ID is an argument.
+[ "$c3x_engine" != docker ] || c3x_inspect network $(docker network ls -q)`;
 
 export const containerFacts = defineTextQuery<
   ContainerFacts,
@@ -148,7 +157,7 @@ export const containerFacts = defineTextQuery<
   files: ({ name, isQuadlet }) =>
     isQuadlet ? Object.values(quadletPaths(name)).map((path) => [path, true]) : [],
   extraQuery: defineInspectQuery(inspectContainers),
-  combine: ([unit, secrets], { engine, byName, relatedObjects }, { name }) => ({
+  combine: ([unit, secrets], { engine, byName, relatedObjects: [images = [], networks = []] }, { name }) => ({
     state: "present",
     facts: {
       engine,
@@ -156,7 +165,8 @@ export const containerFacts = defineTextQuery<
       previous: byName.has(name)
         ? undefined
         : (byName.get(previousName(name)) as InspectedContainer | undefined),
-      images: relatedObjects as readonly InspectedImage[],
+      images: images as readonly InspectedImage[],
+      networkIds: networks.flatMap((network: { Id?: string }) => network.Id ?? []),
       ...(unit && secrets && { quadlet: { unit, secrets } }),
     },
   }),

@@ -170,7 +170,11 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
   }): readonly Operation[] {
     const { users = [] } = facts;
     if (users.length === 0) return remove(name, facts);
-    const detail = `The ${noun} ${name} cannot be removed, because ${users.map(describeUser).join(", and ")}. First remove the container or disconnect it from the ${noun}, or set on_remove = "keep".`;
+    const move =
+      noun === "network"
+        ? " Deletions run before updates, so a container that moves to another network in the same run must be recreated with -replace."
+        : "";
+    const detail = `The ${noun} ${name} cannot be removed, because ${users.map(describeUser).join(", and ")}. First remove the container, or set on_remove = "keep".${move}`;
     return [{ do: "refuse", code: "object-in-use", summary: "Object is in use", detail }];
   }
 

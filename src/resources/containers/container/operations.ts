@@ -11,6 +11,7 @@ import {
   findUnmetSettings,
   getFileText,
   getRootName,
+  hasUnknown,
   knownEntries,
   knownStrings,
   type Operation,
@@ -21,7 +22,7 @@ import {
 import { engineOperation, hasSameEntries } from "./engine.ts";
 import type { ContainerFacts } from "./facts.ts";
 import { checkMountPatterns } from "./host-paths.ts";
-import { connectScript, findNetworkChanges, type NetworkChanges } from "./networks.ts";
+import { connectScript, findNetworkChanges, listBrokenNetworks, type NetworkChanges } from "./networks.ts";
 import { removeQuadlet, renderQuadlet, restartQuadlet, stopQuadlet, writeQuadlet } from "./quadlet.ts";
 import { type ContainerSettings, containerSettings, creationSettings, isNetworkMode } from "./schema.ts";
 import { exitStatusAdvice, removeScript, replaceScript, startScript, stopScript } from "./scripts.ts";
@@ -78,6 +79,12 @@ export function checkPrerequisites(
   ];
 }
 
+/** Returns the settings that the container does not have. A broken connection counts against `networks`. */
+const listUnmet = (planned: Planned<ContainerSettings>, facts: ContainerFacts): readonly string[] => [
+  ...findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)),
+  ...(!hasUnknown(planned.networks) && listBrokenNetworks(facts).length > 0 ? ["networks"] : []),
+];
+
 /** Checks whether the container exists and must be recreated to have the planned settings. */
 export function isOutdated(planned: Planned<ContainerSettings>, facts: ContainerFacts): boolean {
   const { container, quadlet } = facts;
@@ -88,20 +95,22 @@ export function isOutdated(planned: Planned<ContainerSettings>, facts: Container
     : hasSameEntries(readSecretEnvironment(container), planned.secret_environment);
   return (
     !hasSecrets ||
-    findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).some(
+    listUnmet(planned, facts).some(
       (name) => name !== "networks" || findNetworkChanges(planned, facts) === undefined,
     )
   );
 }
 
-/** Returns the networks that a container joins and leaves in place. Both lists are empty if `networks` is unknown. */
+/** Returns the networks that a container joins and leaves in place. The lists are empty if `networks` is unknown. */
 export const planNetworkChanges = (
   planned: Planned<ContainerSettings>,
   facts: ContainerFacts,
 ): NetworkChanges =>
-  (findUnmetSettings(containerSettings, planned, readDefinition(facts, planned)).includes("networks")
-    ? findNetworkChanges(planned, facts)
-    : undefined) ?? { connect: [], disconnect: [] };
+  (listUnmet(planned, facts).includes("networks") ? findNetworkChanges(planned, facts) : undefined) ?? {
+    connect: [],
+    disconnect: [],
+    reconnect: [],
+  };
 
 /** Returns the operations that create, replace, reconnect, start or stop the container. */
 export function applyContainer({
@@ -129,21 +138,22 @@ export function applyContainer({
 
 /** Connects first, so that the container keeps its old networks if a new one fails. */
 function changeNetworks(spec: ContainerSpec, facts: ContainerFacts): readonly Operation[] {
-  const { connect, disconnect } = planNetworkChanges(spec, facts);
+  const { connect, disconnect, reconnect } = planNetworkChanges(spec, facts);
   const { engine } = facts;
+  const join = (network: string) =>
+    engineOperation(
+      `connect the container to ${network}`,
+      connectScript(engine, spec.name, network, spec.options),
+    );
+  const leave = (network: string) =>
+    engineOperation(
+      `disconnect the container from ${network}`,
+      script`${engine} network disconnect ${network} ${spec.name}`,
+    );
   return [
-    ...connect.map((network) =>
-      engineOperation(
-        `connect the container to ${network}`,
-        connectScript(engine, spec.name, network, spec.options),
-      ),
-    ),
-    ...disconnect.map((network) =>
-      engineOperation(
-        `disconnect the container from ${network}`,
-        script`${engine} network disconnect ${network} ${spec.name}`,
-      ),
-    ),
+    ...connect.map(join),
+    ...reconnect.flatMap((one) => [leave(one), join(one)]),
+    ...disconnect.map(leave),
   ];
 }
 

@@ -157,7 +157,7 @@ export const containerSettings = {
   networks: stringList({
     ...listFlags,
     description:
-      "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network. A change connects and disconnects the existing container. The container is recreated only if it is a quadlet, if the network mode changes, or if it leaves the network on which `options` gives it a fixed address. A `--network-alias` in `options` applies to all networks.",
+      "The networks to connect the container to, or a single network mode: `host`, `none` or `container:NAME`. Defaults to the engine's default network. A change connects and disconnects the existing container. The container is recreated only if it is a quadlet, if the network mode changes, or if it leaves the network on which `options` gives it a fixed address. A `--network-alias` in `options` applies to all networks. Connecting or disconnecting a running container may change its automatically assigned host ports.",
     equivalent: isSameSet,
     check: (names) =>
       names.every((name) => /^(?:container:)?[A-Za-z0-9][\w.-]*$/.test(name))
@@ -216,6 +216,13 @@ export const containerSettings = {
     ...renderedText(creationSettings),
     description: "The content of the quadlet file, or null if `quadlet` is not enabled.",
   },
+  broken_connections: string({
+    computed: true,
+    observed: true,
+    reveals: ["networks"],
+    description:
+      "The networks whose connection lacks an alias from `options` or refers to a network that has since been removed, or null if there are none. The next apply reconnects them.",
+  }),
   secret_intact: bool({
     computed: true,
     observed: true,

@@ -21,6 +21,7 @@ import {
   listConnectedNetworks,
 } from "./facts.ts";
 import { expandPorts, normalizeImage } from "./image-port-volume-syntax.ts";
+import { listBrokenNetworks } from "./networks.ts";
 import { type ContainerSettings, containerSettings, isNetworkMode } from "./schema.ts";
 import { type ContainerSettingsLabel, parseCreationRecord } from "./settings-label.ts";
 
@@ -42,6 +43,7 @@ export function readContainer({
   };
   return {
     ...observedValues(containerSettings, settings, found),
+    broken_connections: listBrokenNetworks(facts).join(", ") || null,
     rendered: facts.quadlet ? getFileText(facts.quadlet.unit) : null,
   };
 }

@@ -17,7 +17,7 @@ import {
   script,
 } from "../../framework/index.ts";
 import { engineOperation, parseListOutput } from "../container/engine.ts";
-import { connectCommand, findFixedNetwork } from "../container/networks.ts";
+import { connectCommand, findFixedNetwork, hasAutomaticPort } from "../container/networks.ts";
 import { decodeCreationRecord, recordLabelKey } from "../container/settings-label.ts";
 
 /** The connection of a container to the network. */
@@ -40,6 +40,8 @@ export interface AttachmentFacts<V> {
   readonly attachments?: readonly Attachment[];
   /** The names of the Docker containers that were created on the network. They cannot start without it, even after leaving it. */
   readonly dependents?: readonly string[];
+  /** The connected containers that are running. */
+  readonly running?: readonly { readonly name: string; readonly hasAutomaticPort: boolean }[];
   /** The record that an unfinished recreation has left. */
   readonly unfinished?: NetworkRecord<V> | undefined;
 }
@@ -50,6 +52,7 @@ interface InspectedAttachment {
   readonly name: string;
   readonly network: string;
   readonly label: string;
+  readonly running: boolean;
   /** It is null if the filter has matched the ID of another network. */
   readonly endpoint: {
     readonly Aliases?: readonly string[] | null;
@@ -66,7 +69,7 @@ export function queryAttachments(engine: string, name: string, exists: boolean):
   const network = JSON.stringify(name);
   const label = `{{json (index .Config.Labels "${recordLabelKey}")}}`;
   const endpoint = `{{json (index .NetworkSettings.Networks ${network})}}`;
-  const format = `{"id":"{{.ID}}","name":"{{.Name}}","network":${network},"label":${label},"endpoint":${endpoint} }`;
+  const format = `{"id":"{{.ID}}","name":"{{.Name}}","network":${network},"label":${label},"running":{{.State.Running}},"endpoint":${endpoint} }`;
   const containers = script`c3x_ids=$(${engine} ps -aq --filter ${`network=${name}`}) || exit
 # shellcheck disable=SC2086 # Each ID is an argument.
 [ -z "$c3x_ids" ] || ${engine} container inspect --format ${format} $c3x_ids`;
@@ -93,13 +96,16 @@ export function parseAttachments<V>(response: CommandResponse) {
   return {
     dependents: dependents.split("/").slice(1),
     users: containers.map(({ name }) => name),
+    running: containers.flatMap(({ name, label, running }) =>
+      running ? { name, hasAutomaticPort: hasAutomaticPort(decodeCreationRecord(label)) } : [],
+    ),
     removalBlockers: containers.flatMap(({ name, network, label, endpoint }) => {
       const created = decodeCreationRecord(label);
       if (created === undefined)
         return `the container ${name} uses it and was not created by a container step`;
       const isFixed =
         findFixedNetwork(created) === network || Object.values(endpoint.IPAMConfig ?? {}).some(Boolean);
-      return isFixed ? `the container ${name} uses it with a fixed address` : [];
+      return isFixed ? `the container ${name} uses it with a fixed IP or MAC address` : [];
     }),
     attachments: containers.map(({ id, name, endpoint: { Aliases, Links } }) => {
       // The engines add the short ID themselves.

@@ -13,6 +13,7 @@ import {
   canonicalIPv6,
   defineStep,
   errorAt,
+  findUnmetSettings,
   isSameSet,
   knownEntries,
   knownStrings,
@@ -133,7 +134,7 @@ export const containerNetworkKind = defineStep({
   name: "container_network",
   inImage: "refuse",
   description:
-    "Manages a Podman or Docker network. Changing a setting recreates the network. Its containers keep running, and are disconnected and then reconnected with their aliases. If that fails, the previous network is restored. The change is refused if one of the containers has a fixed address or was not created by a `container` step. A network that any container uses cannot be removed. Neither can the network on which a Docker container was created, because Docker needs it to start that container.",
+    "Manages a Podman or Docker network. Changing a setting recreates the network. Its containers keep running, and are disconnected and then reconnected with their aliases. If that fails, the previous network is restored. Reconnecting may change automatically assigned host ports. With Podman, `host.containers.internal` keeps the address of the old gateway until the container restarts. The change is refused if one of the containers has a fixed IP or MAC address or was not created by a `container` step. A network that any container uses cannot be removed. Neither can the network on which a Docker container was created, because Docker needs it to start that container.",
   example: `step "backend" {
   container_network {
     name    = "backend"
@@ -148,8 +149,25 @@ export const containerNetworkKind = defineStep({
       const network: NetworkFacts = facts;
       if (recreation.length === 0 && !network.unfinished) return undefined;
       const verb = recreation.length > 0 ? "disconnects and reconnects" : "reconnects";
+      const running = recreation.length > 0 ? (network.running ?? []) : [];
+      const movesGateway = findUnmetSettings(networkSettings, planned, facts.settings ?? {}).some(
+        (name) => name === "subnets" || name === "gateways",
+      );
+      const note = (text: string, all: typeof running) =>
+        all.length > 0 ? [`${text} ${all.map(({ name }) => name).join(", ")}`] : [];
       return {
-        text: [...recreation, ...listAttachments(network).map(({ name }) => `${verb} the container ${name}`)],
+        text: [
+          ...recreation,
+          ...note(
+            "may change the automatically assigned host ports of",
+            running.filter((one) => one.hasAutomaticPort),
+          ),
+          ...note(
+            "leaves host.containers.internal at the old gateway until you restart",
+            facts.engine === "podman" && movesGateway ? running : [],
+          ),
+          ...listAttachments(network).map(({ name }) => `${verb} the container ${name}`),
+        ],
       };
     },
   },
