@@ -8,10 +8,10 @@ import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
 import { protectChange } from "../guards/protect-change.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
-import { assertInputsUnchanged } from "../operations/perform-ansible.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { prepareChannel, withSpareChannel } from "../operations/spare-channels.ts";
 import { prepareNextHandler, saveOldVersions, savesFiles } from "../restore/index.ts";
+import { assertInputsUnchanged } from "./assert-inputs-unchanged.ts";
 
 /**
  * Changes a step's object by performing its operations. The old files are saved first if a handler may restore them, and

@@ -5,12 +5,8 @@ import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type { AnsibleRequest } from "../../host/shell/ansible-request.ts";
 import { raw } from "../../host/shell/script.ts";
 import { describeAnsibleFailure } from "../../resources/framework/ansible-result.ts";
-import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
-import { getFields } from "../../values/nested-values.ts";
-import type { HostChange } from "../change/host-change.ts";
-import type { StepScope } from "../ownership/step-scope.ts";
+import type { CommandResponse } from "../../resources/framework/operation.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { inspectAnsibleInputs } from "../read/local-files.ts";
 import { loadRunner, toResponse } from "../read/query-ansible.ts";
 import type { HostWriter } from "./host-writer.ts";
 import type { OperationProgress } from "./partial-failure.ts";
@@ -19,25 +15,6 @@ interface AnsibleProgress extends OperationProgress {
   readonly stopping?: AbortSignal;
   readonly hidesOutput?: boolean;
   readonly onOutput?: ((line: string) => void) | undefined;
-}
-
-/**
- * Ensures that Ansible would run the files that were planned, because a saved plan does not contain them.
- *
- * @throws InstanceFailure if they have changed
- */
-export async function assertInputsUnchanged(
-  { context, kind, request }: StepScope & HostChange,
-  operation: Operation,
-): Promise<void> {
-  if (operation.do !== "ansible") return;
-  const found = await inspectAnsibleInputs(kind, getFields(request.planned)!, context.localTrees);
-  if (found?.state === "file" && found.sha256 === operation.sha256) return;
-  const { playbook, role } = operation.request;
-  const detail = `The files of ${playbook ?? role} were modified after the plan was created. Create a new plan, then apply it. If you keep saved plans or logs in an Ansible project, add them to .gitignore.`;
-  throw new InstanceFailure(
-    errorDiagnostic("local-file-changed-since-plan", "Local file has changed since the plan", detail),
-  );
 }
 
 /**
