@@ -1,5 +1,6 @@
 /** @module Evaluates figures against their budgets, and formats them for the terminal and docs/benchmarks.md. */
 import type { Figure } from "./figure.ts";
+import { limits } from "./limits.ts";
 import { median } from "./measure.ts";
 
 /** The saved result of one benchmark, in `test/bench/results/NAME.json`. */
@@ -21,6 +22,10 @@ export function exceedsBudget({ values, reference, budget }: Figure): boolean {
   return !(result <= budget);
 }
 
+/** Returns whether a figure fails the run. That is the case above its limit, or above its budget if it has none. */
+export const exceedsLimit = (figure: Figure): boolean =>
+  exceedsBudget(limits.has(figure.name) ? { ...figure, budget: limits.get(figure.name)! } : figure);
+
 const formatNumber = (value: number): string =>
   value.toLocaleString(
     "en",
@@ -32,8 +37,18 @@ const formatMedian = (values: readonly number[], unit: string): string =>
 
 function formatBudget(figure: Figure): string | undefined {
   if (figure.budget === undefined) return undefined;
-  const limit = figure.reference ? formatNumber(figure.budget) : formatMedian([figure.budget], figure.unit);
-  return exceedsBudget(figure) ? `${limit} (**missed**)` : limit;
+  return formatBound(figure, figure.budget, exceedsBudget(figure));
+}
+
+function formatLimit(figure: Figure): string | undefined {
+  const limit = limits.get(figure.name);
+  return limit === undefined ? undefined : formatBound(figure, limit, exceedsLimit(figure));
+}
+
+function formatBound({ reference, unit }: Figure, bound: number, isExceeded: boolean): string {
+  return (
+    (reference ? formatNumber(bound) : formatMedian([bound], unit)) + (isExceeded ? " (**missed**)" : "")
+  );
 }
 
 const columns: readonly (readonly [heading: string, cell: (figure: Figure) => string | undefined])[] = [
@@ -46,6 +61,7 @@ const columns: readonly (readonly [heading: string, cell: (figure: Figure) => st
   ],
   ["Ratio", ({ values, reference }) => reference && medianRatio(values, reference.values).toFixed(2)],
   ["Budget", formatBudget],
+  ["Limit", formatLimit],
 ];
 
 /** Formats figures as a Markdown table. Columns without any value are omitted. */

@@ -5,7 +5,7 @@ import { parseArgs } from "node:util";
 import { checkoutDirectory } from "../support/lab/names.ts";
 import { benchmarks } from "./benchmarks.ts";
 import type { BenchOptions, Figure } from "./figure.ts";
-import { exceedsBudget, formatFigureTable, type SavedFigures, withFigureTable } from "./figure-table.ts";
+import { exceedsLimit, formatFigureTable, type SavedFigures, withFigureTable } from "./figure-table.ts";
 
 const commandLineOptions = {
   rounds: { type: "string", default: "5" },
@@ -16,7 +16,7 @@ const commandLineOptions = {
 } as const;
 
 /**
- * Runs the named benchmarks, and sets a failing exit status if a figure exceeds its budget.
+ * Runs the named benchmarks, and sets a failing exit status if a figure exceeds its limit or, without one, its budget.
  * @param args the command-line options, which docs/benchmarks.md describes
  * @throws Error if an option is invalid, if no case is selected, or if a run fails
  */
@@ -38,7 +38,7 @@ export async function runBenchmarks(names: readonly string[], args: string[]): P
     figureCount += figures.length;
     if (figures.length === 0) continue;
     console.log(`\n${name}:\n\n${formatFigureTable(figures)}`);
-    if (figures.some(exceedsBudget)) process.exitCode = 1;
+    if (figures.some(exceedsLimit)) process.exitCode = 1;
     if (values.write) save(name, figures, options.only !== undefined);
   }
   if (figureCount === 0) throw new Error("No case of the selected benchmarks matches --only.");
