@@ -52,7 +52,8 @@ async function inspectFailure(work: DecodedStep, error: unknown): Promise<Failed
   const { context, kind, request, progress } = work;
   const step: FailedStep = {
     attempt: getAttempt(work),
-    hasEffect: hasTouchedHost(kind, error, progress),
+    // A connection that is lost during the first read has changed nothing.
+    hasEffect: isStarted(work) && hasTouchedHost(kind, error, progress),
     isUnknown: isConnectionFailure(toDiagnostic(error)) || error instanceof UnresponsiveHostError,
     isObservable: isObservable(kind.schema),
     resumes: resumesFailedCreate(kind),
@@ -63,18 +64,25 @@ async function inspectFailure(work: DecodedStep, error: unknown): Promise<Failed
   if (step.attempt === "update" && (step.hasEffect || hasUnfinishedRun(kind, progress)))
     return { ...step, hasEffect: true };
   if (!step.hasEffect && (step.isUnknown || !needsReadAfterFailure(kind, progress))) return step;
-  const data = buildPrivateData(work);
-  const attempt = step.attempt === "update" || createdObject(data) ? step.attempt : "adopt";
-  const found = step.isUnknown ? undefined : await readAfterApply(work, work.desired).catch(() => undefined);
-  if (found === undefined) return { ...step, attempt, hasEffect: true, isUnknown: true };
+  const attempt = step.attempt === "update" || createdObject(buildPrivateData(work)) ? step.attempt : "adopt";
+  const unknown: FailedStep = { ...step, attempt, hasEffect: true, isUnknown: true };
+  return step.isUnknown ? unknown : inspectObject(work, { ...step, attempt }, error).catch(() => unknown);
+}
+
+/**
+ * Reads the object of a failed step again.
+ * @throws if the host cannot be read, or a hook of the kind fails
+ */
+async function inspectObject(work: DecodedStep, step: FailedStep, error: unknown): Promise<FailedStep> {
+  const { kind } = work;
+  const found = await readAfterApply(work, work.desired);
   // If operations remain on an existing object, the next plan finds them and notifies the handlers anyway.
-  if (attempt === "update" || attempt === "adopt")
+  if (step.attempt === "update" || step.attempt === "adopt")
     return {
       ...step,
-      attempt,
       hasEffect: isStarted(work) && (mayStillBeRunning(error) || (await mayHaveConverged(work, found))),
     };
-  const keeps = getKeepReason(kind, work.desired, data);
+  const keeps = getKeepReason(kind, work.desired, buildPrivateData(work));
   // A tree exists as soon as the step has created its directory, even if the upload wrote no file.
   const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";
   return {
