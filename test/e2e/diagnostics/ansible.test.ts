@@ -12,6 +12,11 @@ describeLab("diagnostic codes of Ansible roles", () => {
   useAnsible();
 
   triggers("ansible", "ansible-load-failed", { settings: 'role = "./none"', detail: "does not exist" });
+  triggers("ansible", "missing-setting", { settings: "check = true", detail: "playbook" });
+  triggers("ansible", "conflicting-settings", {
+    settings: 'playbook = "site.yml"; host_vars = {}',
+    detail: "Remove host_vars",
+  });
   triggers("ansible", "ansible-check-failed", {
     files: withTask("fail: { msg: refused }, when: ansible_check_mode"),
     earlier: 'role = "a"; check = true',
