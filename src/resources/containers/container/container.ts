@@ -13,7 +13,7 @@
  * - A stopped daemon is mistaken for a missing container.
  */
 
-import { claimWholeFile, defineStep, getFileText, type Planned } from "../../framework/index.ts";
+import { claimWholeFile, defineStep, excerpt, getFileText, type Planned } from "../../framework/index.ts";
 import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
 import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
@@ -74,6 +74,12 @@ export const containerKind = defineStep({
         ? getFileText(quadlet.secrets)
         : container && formatAssignments(readSecretEnvironment(container)).join("\0"),
     }),
+    differences: {
+      broken_connections: ({ found: { broken_connections: names } }) =>
+        typeof names === "string"
+          ? [{ text: `The connection to ${excerpt(names)} lacks an alias or refers to a removed network.` }]
+          : [],
+    },
     warnings: ({ settings, facts }) => warnOfAnonymousVolumes(settings, facts),
     onFailure: reportEngineFailure("container"),
   },
