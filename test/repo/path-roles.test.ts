@@ -11,10 +11,10 @@ import {
 /** Recognises a path setting by its name, its description, or a validation that requires a leading slash. */
 function holdsPath(
   name: string,
-  { type, check, description, localFile, localDirectory }: AttributeSchema,
+  { type, check, description, localFile, localDirectory, localInputs }: AttributeSchema,
 ): boolean {
   const isText = ("element" in type ? type.element : type).kind === "string";
-  if (!isText || localFile || localDirectory) return false;
+  if (!isText || localFile || localDirectory || localInputs) return false;
   const wrap = (path: string) =>
     type.kind === "map" ? { [path]: path } : type.kind === "string" ? path : [path];
   const accepts = (path: string) => check?.(wrap(path), showValues) === undefined;
