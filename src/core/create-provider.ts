@@ -45,7 +45,6 @@ import { createCanonicalNames } from "./read/canonical-names.ts";
 import { createFactReader } from "./read/fact-reader.ts";
 import { findHiddenText } from "./read/find-hidden-text.ts";
 import { listDeliveredFiles } from "./read/list-delivered-files.ts";
-import { forgetScans } from "./read/local-files.ts";
 import { createMachineRegistry } from "./read/machine-registry.ts";
 import { readData } from "./read/read-data-source.ts";
 import { createRecentRefreshes } from "./read/recent-refreshes.ts";
@@ -140,6 +139,7 @@ export function createProvider({
     engine,
     walk: new EngineWalk(getApplyPhase),
     localTrees: new Map(),
+    ansibleScans: new Map(),
     prefetches: new Map(),
   };
   const getKind = (type: string): Kind => {
@@ -206,7 +206,8 @@ export function createProvider({
       secrets.register(providerBlock, config);
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
-      forgetScans(context.localTrees);
+      context.localTrees.clear();
+      context.ansibleScans.clear();
       return checkProviderEnvironment(process.env);
     },
     validateResourceConfig(type, config) {

@@ -47,8 +47,7 @@ export {
 } from "./hosts/host-diagnostics.ts";
 export type { LoginSettingsProblem } from "../host/login/index.ts";
 export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/resolve-ssh-settings.ts";
-export type { LocalTreeScans } from "./read/scan-local-directory.ts";
-export { findRevertedSettings } from "./plan/reverted-settings.ts";
+export { findRevertedSettings, type LocalScans } from "./plan/reverted-settings.ts";
 export { listLocalSources } from "./read/list-local-sources.ts";
 export { isUnreachable } from "./hosts/query-host.ts";
 export { getResourceIdentity } from "./import/resource-identity.ts";

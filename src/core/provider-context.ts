@@ -20,6 +20,7 @@ import { hostError } from "./hosts/host-diagnostics.ts";
 import { resolveConfiguredLogin } from "./hosts/resolve-ssh-settings.ts";
 import type { PlannedChanges } from "./plan/planned-changes.ts";
 import type { ProviderSettings } from "./provider-settings.ts";
+import type { AnsibleScans } from "./read/ansible-inputs.ts";
 import type { CanonicalNameCache } from "./read/canonical-names.ts";
 import type { FactReader } from "./read/fact-reader.ts";
 import type { MachineRegistry } from "./read/machine-registry.ts";
@@ -77,6 +78,8 @@ export interface ProviderContext {
   walk: EngineWalk;
   /** The source directories that have been scanned since the last step was applied. */
   readonly localTrees: LocalTreeScans;
+  /** The Ansible projects of the current plan or apply. They outlast a step, because a playbook may write into its project. */
+  readonly ansibleScans: AnsibleScans;
   /** The directories that hold prefetched content on the hosts, by instance address (rule X14). */
   readonly prefetches: Map<
     string,

@@ -4,7 +4,7 @@ import { getFields } from "../../values/nested-values.ts";
 import type { HostChange } from "../change/host-change.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { inspectAnsibleInputs } from "../read/local-files.ts";
+import { inspectAnsibleInputs } from "../read/ansible-inputs.ts";
 
 /**
  * Ensures that Ansible would run the files that were planned, because a saved plan does not contain them.
@@ -16,7 +16,7 @@ export async function assertInputsUnchanged(
   operation: Operation,
 ): Promise<void> {
   if (operation.do !== "ansible") return;
-  const found = await inspectAnsibleInputs(kind, getFields(request.planned)!, context.localTrees);
+  const found = await inspectAnsibleInputs(kind, getFields(request.planned)!, context.ansibleScans);
   if (found?.state === "file" && found.sha256 === operation.sha256) return;
   const { playbook, role } = operation.request;
   const detail = `The files of ${playbook ?? role} were modified after the plan was created. Create a new plan, then apply it. If you keep saved plans or logs in an Ansible project, add them to .gitignore.`;

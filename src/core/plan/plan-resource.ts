@@ -57,7 +57,9 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     endDecision = host === undefined ? undefined : context.plannedChanges.on(host).changes.beginDecision();
     const local: LocalFiles = isNull(request.config)
       ? noLocalFiles
-      : await inspectLocalFiles(kind, request.config, context.localTrees, () => startLogin(context, request));
+      : await inspectLocalFiles(kind, request.config, context.ansibleScans, () =>
+          startLogin(context, request),
+        );
     const data = decodePrivate(kind.schema, request.priorPrivate);
     const own = await decideIgnoringPaths(context, kind, request, data, local);
     const held = planHeld(context, kind, request, own, data);

@@ -9,10 +9,14 @@ import { getFields, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { stringValue } from "../../values/value.ts";
 import { valuesEqual } from "../../values/value-equality.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import { inspectLocalFiles } from "../read/local-files.ts";
-import { type LocalTreeScans, readLocalTree } from "../read/scan-local-directory.ts";
+import { readLocalTree } from "../read/scan-local-directory.ts";
 import { validateResource } from "../validate/validate.ts";
 import { toPlannable } from "./decide-change.ts";
+
+/** The scans of local directories that several instances share. */
+export type LocalScans = Pick<ProviderContext, "localTrees" | "ansibleScans">;
 
 /**
  * Returns the names of the drifted attributes that a plan would revert. Attributes whose drift only causes a warning
@@ -26,7 +30,7 @@ export async function findRevertedSettings(
   type: string,
   objects: Pick<InstancePlanInput, "config" | "prior" | "lastApplied">,
   substituted: readonly string[],
-  scans: LocalTreeScans,
+  scans: LocalScans,
 ): Promise<ReadonlySet<string> | undefined> {
   const kind = kinds.get(type);
   if (kind === undefined) return undefined;
@@ -35,8 +39,8 @@ export async function findRevertedSettings(
     ? setPath(objects.config, at("drift", "mode"), () => stringValue("enabled"))
     : objects.config;
   if (hasErrors(validateResource(kind, config))) return undefined;
-  const local = await inspectLocalFiles(kind, config, scans);
-  const tree = await readLocalTree(kind, config, scans);
+  const local = await inspectLocalFiles(kind, config, scans.ansibleScans);
+  const tree = await readLocalTree(kind, config, scans.localTrees);
   const { planned, decision, diagnostics } = decide(toPlannable(kind, local, tree), { ...objects, config });
   if (hasErrors(diagnostics)) return undefined;
   const found = getFields(objects.prior)!;

@@ -2,7 +2,7 @@
  * @module Determines which changes on a host count as drift: the changes that an apply would revert, and those that
  * `drift { mode = "warn" }` only warns about. It reuses the planner's logic, so drift reports always agree with plans.
  */
-import { findRevertedSettings, type LocalTreeScans } from "../../../core/index.ts";
+import { findRevertedSettings, type LocalScans } from "../../../core/index.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -21,7 +21,7 @@ export async function withConfiguredDrift(plan: Plan, loaded: LoadedConfiguratio
   const instances = configuredInstances(plan, loaded);
   const changes: PlannedChange[] = [];
   // Process the changes one at a time, because evaluating each one may open local files.
-  const scans: LocalTreeScans = new Map();
+  const scans: LocalScans = { localTrees: new Map(), ansibleScans: new Map() };
   for (const change of plan.changes) {
     const configured = hasDrift(change) ? instances.get(change.address) : undefined;
     changes.push(configured === undefined ? change : await filterDrift(change, configured, scans));
@@ -34,7 +34,7 @@ const hasDrift = ({ decision }: PlannedChange): boolean => decision.drift.length
 async function filterDrift(
   change: PlannedChange,
   { resource: { lifecycle, type }, evaluate }: ConfiguredInstance,
-  scans: LocalTreeScans,
+  scans: LocalScans,
 ): Promise<PlannedChange> {
   const written = evaluate();
   if (written === undefined) return change;
