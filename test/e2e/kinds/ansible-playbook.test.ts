@@ -162,6 +162,9 @@ idle1
     await run(0, "plan", "-out=saved");
     write("project/web.yml", "- hosts: all\n");
     expect(await run(1, "apply", "saved")).toContain("Local file has changed since the plan");
+    await run(0, "plan", "-out=saved");
+    write("project/web.yml", "- hosts: all\n  roles: [acme.missing]\n");
+    expect(await run(1, "apply", "saved")).toContain('Run "ansible-galaxy role install acme.missing"');
   });
 
   test("the apply fails for a templated pattern without the host, and for a prompt", async () => {
