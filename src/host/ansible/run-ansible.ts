@@ -25,10 +25,10 @@ export async function runAnsible(
   const { changed, failure } = await runPlaybook(
     async (directory) => {
       const connection = await prepareConnection(session, directory);
+      const replacedVars = { ...connection.replacedVars, ...(request.role !== null && unsetBecomeVariables) };
       return {
         ...request,
-        ...connection,
-        replacedVars: { ...connection.replacedVars, ...(request.role !== null && unsetBecomeVariables) },
+        connection: { ...connection, replacedVars },
         become: { isOn: login.become, method: login.becomeMethod, user: login.becomeUser },
         host: request.host ?? login.logName ?? login.host,
         vars: { ...request.vars, ...request.secretVars },

@@ -17,9 +17,10 @@ import type { AnsibleConnection } from "./connection.ts";
 import pluginSource from "./plugin.py";
 
 /** The inputs of one run. Only the variables may contain secrets. */
-export interface Playbook extends AnsibleSources, Partial<AnsibleConnection> {
+export interface Playbook extends AnsibleSources {
   /** The name of the host. Without one, Ansible runs no task, and the result describes the project. */
   readonly host?: string;
+  readonly connection?: AnsibleConnection;
   readonly groups?: readonly string[];
   readonly hostVars?: PlainObject;
   /** The extra variables of a playbook, or the parameters of a role. */
@@ -104,7 +105,7 @@ export async function runPlaybook(
       const playbook = await prepare(path);
       return await writeFiles(path, playbook)
         .then((args) => runProgram(args, playbook, listener))
-        .finally(playbook.release);
+        .finally(playbook.connection?.release);
     } finally {
       await remove();
     }
@@ -157,23 +158,13 @@ async function writeFiles(directory: string, playbook: Playbook): Promise<readon
 
 /** Returns the JSON that `plugin.py` reads. */
 function toPluginInput(playbook: Playbook): string {
-  const {
-    role,
-    host = null,
-    hostVars = {},
-    vars = {},
-    loginVars,
-    loginEnv,
-    replacedVars,
-    factHosts,
-    become,
-  } = playbook;
+  const { role, host = null, hostVars = {}, vars = {}, connection, factHosts, become } = playbook;
   const conn3x = {
     fact_hosts: factHosts ?? "!all",
     ...(role !== null && { vars, become_user: become?.user }),
   };
   const extraVars = { ...(role === null && vars), conn3x };
-  return JSON.stringify({ host, hostVars, extraVars, loginVars, loginEnv, replacedVars });
+  return JSON.stringify({ host, hostVars, extraVars, ...connection });
 }
 
 /** Checks whether a role is given by its path, and not by a name such as `nginx` or `acme.web.nginx`. */
