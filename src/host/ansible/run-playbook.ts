@@ -14,6 +14,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnsibleResult, AnsibleSources } from "../shell/ansible-request.ts";
 import { createSemaphore } from "../ssh/index.ts";
 import type { AnsibleConnection } from "./connection.ts";
+import isolationSource from "./isolation.py";
 import pluginSource from "./plugin.py";
 
 /** The inputs of one run. Only the variables may contain secrets. */
@@ -133,6 +134,7 @@ async function writeFiles(directory: string, playbook: Playbook): Promise<readon
   };
   const { role, inventory, host = "host", groups = [], vars = {}, become } = playbook;
   await write("callback_plugins/conn3x.py", pluginSource);
+  await write("isolation.py", isolationSource);
   const facts = await write("facts.yml", [{ hosts: "{{ conn3x.fact_hosts }}", gather_facts: true }]);
   const inventories = inventory === null ? [] : ["--inventory", resolve(inventory)];
   if (role === null) {
