@@ -153,8 +153,10 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
     dispatch(stream, chunk);
     if (!isEntered()) return;
     if (stream === "stdout") events.stdoutAvailable?.(readers.stdout.take);
-    if (readers.stdout.size() + readers.stderr.size() > events.maxBytes()) events.flooded();
-    else events.printed?.(stream);
+    if (readers.stdout.size() + readers.stderr.size() <= events.maxBytes()) return events.printed?.(stream);
+    // The host can send much more until the channel is closed, and none of it may be buffered.
+    stage = "over";
+    events.flooded();
   };
   const isEntered = (): boolean => stage === "shell" || stage === "up";
   const dispatch = (stream: OutputStreamName, chunk: Buffer): void => {
