@@ -17,7 +17,7 @@ type InputScan = (host: string | undefined) => LocalFile;
 /** The scans that several hosts share, by the paths of their settings. */
 export type AnsibleScans = Map<string, Promise<InputScan>>;
 
-/** Returns one hash for the files of a playbook or role, once their paths are scans. */
+/** Returns one hash for the files of a playbook or role, once their paths are known. */
 export function inspectAnsibleInputs(
   kind: Kind,
   fields: ReadonlyMap<string, Value>,
