@@ -15,7 +15,7 @@ const defaultHosts = 1000;
 
 /**
  * The CPU time of a run in which instances share no work, as a multiple of {@link measureJsonRoundTrip}. It was measured
- * in five rounds with 1,000 hosts on the last build without shared results (`results/scale.json`), and is about the same
+ * in five rounds with 1,000 hosts on the last build without shared results, and is about the same
  * for both workloads.
  */
 const unsharedCost = { first: 53, plan: 25 } as const;

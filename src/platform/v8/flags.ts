@@ -83,8 +83,8 @@ const setOptimizationDelay = (factor: number): Flags =>
 /**
  * The percentage by which the heap may grow before V8 collects garbage.
  * By default, the heap grows to several times the size of the live data (540 MB for 130 MB, measured with 20,000
- * resource instances). A collection takes about 30 ms, mostly on another thread. 50 is the largest value that keeps
- * memory use within 10 KB per resource instance (`npm run bench`).
+ * resource instances). A collection takes about 30 ms, mostly on another thread.
+ * `npm run bench -- scale` measures the effect of this value.
  */
 const heapGrowthPercent = 50;
 
