@@ -153,10 +153,11 @@ export function createShellStartup(settings: ShellStartupSettings, events: Shell
     dispatch(stream, chunk);
     if (!isEntered()) return;
     if (stream === "stdout") events.stdoutAvailable?.(readers.stdout.take);
-    if (readers.stdout.size() + readers.stderr.size() <= events.maxBytes()) return events.printed?.(stream);
-    // The host can send much more until the channel is closed, and none of it may be buffered.
-    stage = "over";
-    events.flooded();
+    if (readers.stdout.size() + readers.stderr.size() > events.maxBytes()) {
+      // The host can send much more until the channel is closed, and none of it may be buffered.
+      stage = "over";
+      events.flooded();
+    } else events.printed?.(stream);
   };
   const isEntered = (): boolean => stage === "shell" || stage === "up";
   const dispatch = (stream: OutputStreamName, chunk: Buffer): void => {
