@@ -320,6 +320,7 @@ export function createHostSession(
     async reset() {
       time.reset();
       fatalError = undefined;
+      queue.fail(closedError());
       await link.end();
     },
     closeIfIdle: () => (pendingRequests === 0 && link.isEstablished() ? link.end() : undefined),

@@ -1,7 +1,9 @@
+import { once } from "node:events";
 import { readFile } from "node:fs/promises";
+import { type AddressInfo, connect, createServer } from "node:net";
 import { join } from "node:path";
 import fc from "fast-check";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { lines, raw, script } from "../../../src/host/shell/script.ts";
@@ -39,6 +41,35 @@ describe("a query", () => {
     expect(await ask("")).toEqual([0, "", ""]);
     expect(await ask("# only a comment")).toEqual([0, "", ""]);
     expect(await ask("-no-such-command 2>/dev/null")).toEqual([127, "", ""]);
+  });
+
+  // A reboot step polls in this way, and a host that shuts down or starts can stall at any point.
+  it("succeeds after a reset, wherever the previous login has stalled", async () => {
+    let stall: { chunks: number; reached(): void } | undefined;
+    const relay = createServer((client) => {
+      const own = stall;
+      const server = connect(host.port, host.address);
+      for (const socket of [client, server]) socket.on("error", () => undefined);
+      client
+        .pipe(server)
+        .on("data", (chunk) => (own && own.chunks-- <= 0 ? own.reached() : client.write(chunk)));
+    }).listen(0, host.address);
+    onTestFinished(() => void relay.close());
+    await once(relay, "listening");
+    const polled = pool.session(resolveLogin({ ...host.login, port: (relay.address() as AddressInfo).port }));
+    for (let chunks = 0, isAnswered = false; !isAnswered; chunks++) {
+      isAnswered = await new Promise<boolean>((resolve) => {
+        stall = { chunks, reached: () => resolve(false) };
+        polled.query(script`echo poll`).then(
+          () => resolve(true),
+          () => undefined,
+        );
+      });
+      stall = undefined;
+      await polled.reset();
+      expect(text(await polled.query(script`echo poll`))).toEqual([0, "poll\n", ""]);
+      await polled.reset();
+    }
   });
 
   it("does not affect later queries in the same shell", async () => {

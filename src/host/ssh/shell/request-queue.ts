@@ -24,7 +24,7 @@ export interface RequestQueue {
   ): Promise<CommandResult>;
   /** Requeues requests that were sent but never started, ahead of all other requests. */
   requeue(requests: readonly PersistentShellRequest[]): void;
-  /** Rejects all requests that have not been sent yet. */
+  /** Rejects all requests that have not been sent yet. Later requests do not wait for the shell that these were waiting for. */
   fail(error: HostError): void;
 }
 
@@ -39,10 +39,12 @@ export function createRequestQueue(
 ): RequestQueue {
   let queued: PersistentShellRequest[] = [];
   let queuedQueries = new Map<string, Promise<CommandResult>>();
-  let scheduled = false;
+  /** Identifies the flush that is scheduled or is waiting for the shell. */
+  let pendingFlush: symbol | undefined;
 
   const take = (): PersistentShellRequest[] => {
     const requests = queued;
+    pendingFlush = undefined;
     queued = [];
     queuedQueries = new Map();
     return requests;
@@ -51,25 +53,24 @@ export function createRequestQueue(
     for (const request of take()) request.reject(withStarted(error, false));
   };
   /** Sends the queued requests as one batch, including any that are queued while the connection is being opened. */
-  const flush = async (): Promise<void> => {
+  const flush = async (id: symbol): Promise<void> => {
     try {
       const factShell = await shell();
+      if (pendingFlush !== id) return;
       const requests = take();
       if (requests.length === 0) return;
       onFlush(requests.length);
       factShell.submit(requests);
     } catch (error) {
-      fail(error as HostError);
-    } finally {
-      scheduled = false;
-      if (queued.length > 0) schedule();
+      if (pendingFlush === id) fail(error as HostError);
     }
   };
   /** Schedules a flush two ticks ahead, so that requests from the next tick are included. */
   const schedule = (): void => {
-    if (scheduled) return;
-    scheduled = true;
-    setImmediate(() => setImmediate(flush));
+    if (pendingFlush !== undefined) return;
+    const id = Symbol();
+    pendingFlush = id;
+    setImmediate(() => setImmediate(() => pendingFlush === id && flush(id)));
   };
   const add = (request: Omit<PersistentShellRequest, "resolve" | "reject">): Promise<CommandResult> =>
     new Promise((resolve, reject) => {
