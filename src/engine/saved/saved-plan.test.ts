@@ -133,7 +133,7 @@ describe("a stale saved plan", () => {
 
 test.each([
   ["plain text", Buffer.from("hello")],
-  ["an unsupported format version", gzipSync('{"conn3x_plan": 99}')],
+  ["a plan of another release", gzipSync('{"conn3x_plan": "0.0.1"}')],
   ["gzipped JSON that is not a plan", gzipSync("[1]")],
 ])("rejects a plan file that contains %s", async (_, bytes) => {
   writeFileSync(path, bytes);

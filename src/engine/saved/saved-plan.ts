@@ -9,7 +9,7 @@ import { createHash } from "node:crypto";
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import type { Configuration } from "../../compiler/index.ts";
-import { providerSchema } from "../../core/index.ts";
+import { providerSchema, version } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
@@ -21,8 +21,6 @@ import { BackendError } from "../state/state-backend.ts";
 import type { StateVersionIdentity } from "../state/store.ts";
 import type { SavedPlanVariables } from "./ephemeral-inputs.ts";
 import { type RecordedResponse, stalePlanError } from "./provider-recording.ts";
-
-const formatVersion = 6;
 
 /** The options with which a saved plan was created. */
 export interface SavedPlanOptions extends RunFilterOptions, SavedPlanVariables {
@@ -82,7 +80,7 @@ export async function writeSavedPlan(
   const variables = plan.options.variables.map(({ range: _, ...variable }) => variable);
   const options = { ...plan.options, variables };
   const body = { ...plan, options, planTime: plan.planTime.toISOString() };
-  const text = JSON.stringify({ conn3x_plan: formatVersion, sha256: computeChecksum(body), ...body });
+  const text = JSON.stringify({ conn3x_plan: version, sha256: computeChecksum(body), ...body });
   try {
     const content = await promisify(gzip)(text);
     await replaceFile(path, (await encryption?.encrypt(content)) ?? content, { mode: 0o600 });
@@ -103,7 +101,7 @@ export type ReadSavedPlanResult =
   | { readonly plan: SavedPlan; readonly problem?: undefined }
   | { readonly plan?: undefined; readonly problem: Diagnostic };
 
-/** Reads a plan file and verifies its format version and checksum. Failures are returned as a diagnostic. */
+/** Reads a plan file and verifies its version and checksum. Failures are returned as a diagnostic. */
 export async function readSavedPlan(path: string, encryption?: PlanEncryption): Promise<ReadSavedPlanResult> {
   let bytes: Buffer;
   try {
@@ -140,7 +138,7 @@ export async function readSavedPlan(path: string, encryption?: PlanEncryption): 
     };
   if (json?.conn3x_plan === undefined)
     return { problem: invalidPlanError(path, 'The file was not created by "conn3x plan -out".') };
-  if (json.conn3x_plan !== formatVersion) return { problem: planVersionError(path) };
+  if (json.conn3x_plan !== version) return { problem: planVersionError(path) };
   const { conn3x_plan: _, sha256, ...body } = json;
   if (sha256 !== computeChecksum(body))
     return {
@@ -152,7 +150,7 @@ export async function readSavedPlan(path: string, encryption?: PlanEncryption): 
   return { plan: { ...body, planTime: new Date(body.planTime) } };
 }
 
-/** Returns the error for a plan file that has another format version. */
+/** Returns the error for a plan file of another release, which may apply the same plan differently. */
 export const planVersionError = (path: string): Diagnostic =>
   invalidPlanError(path, "The plan was created by a different version of Conn3x. Create a new plan.");
 
@@ -161,7 +159,7 @@ const computeChecksum = (body: object): string =>
   createHash("sha256").update(JSON.stringify(body)).digest("hex");
 
 /** The JSON structure of a plan file. */
-type PlanFile = SavedPlan & { readonly conn3x_plan?: number; readonly sha256?: string };
+type PlanFile = SavedPlan & { readonly conn3x_plan?: string; readonly sha256?: string };
 
 /**
  * The maximum decompressed size of a plan file, in bytes. It guards against decompression bombs, and far exceeds the

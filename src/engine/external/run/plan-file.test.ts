@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { version } from "../../../core/index.ts";
 import { SourceFile } from "../../../diagnostics/source.ts";
 import { readZipEntry, withZipEntry } from "../../../platform/files/zip.ts";
 import { readEnginePlan, type SavedPlanMetadata, saveEnginePlan } from "./plan-file.ts";
@@ -41,7 +42,7 @@ test("restores the saved metadata and leaves the engine's entry unchanged", asyn
   expect(await saveEnginePlan(writeTestFile("plan", archive), path("saved"), withRanges)).toEqual([]);
   const read = await readEnginePlan(path("saved"));
   // Source ranges are dropped, because the files may change before the plan is read.
-  expect(read).toEqual({ facts: { version: 3, ...facts } });
+  expect(read).toEqual({ facts: { version, ...facts } });
   expect(readZipEntry(readFileSync(path("saved")), "tfplan")?.toString()).toBe("plan");
   // The file contains values in clear text.
   expect(statSync(path("saved")).mode & 0o777).toBe(0o600);
@@ -54,8 +55,8 @@ test("copies an encrypted plan unchanged, without adding metadata in clear text"
   expect(await readEnginePlan(path("saved"))).toEqual({ facts: undefined });
 });
 
-test("refuses a plan whose metadata has another format version", async () => {
-  const plan = withZipEntry(archive, "conn3x.json", Buffer.from('{"version": 2, "mode": "normal"}'))!;
+test("refuses a plan of another release", async () => {
+  const plan = withZipEntry(archive, "conn3x.json", Buffer.from('{"version": "0.0.1", "mode": "normal"}'))!;
   const { problem } = await readEnginePlan(writeTestFile("old", plan));
   expect(problem?.detail).toContain("different version of Conn3x. Create a new plan.");
 });

@@ -4,6 +4,7 @@
  * entry.
  */
 import { unescape as percentDecode } from "node:querystring";
+import { version } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { readRegular } from "../../../platform/files/read-regular.ts";
@@ -15,9 +16,8 @@ import type { SavedSideChannelData } from "../provider/provider-side-channel.ts"
 import type { PlanMetadata } from "./run-engine.ts";
 
 const entryName = "conn3x.json";
-const version = 3;
 
-type StoredMetadata = SavedPlanMetadata & { readonly version: number };
+type StoredMetadata = SavedPlanMetadata & { readonly version: string };
 
 /** The metadata that Conn3x adds to an engine's plan file. */
 export interface SavedPlanMetadata extends PlanMetadata {
