@@ -2,11 +2,12 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../resources/index.ts";
+import { getFields } from "../values/nested-values.ts";
 import { fromPlain, type PlainObject, toPlain } from "../values/plain-data.ts";
 import { bool, type ResourceSchema, schemaType, string, stringList } from "../values/schema/schema.ts";
 import { isUnknown, nullValue, type Value } from "../values/value.ts";
 import { decide } from "./decide-instance-action.ts";
-import { validateIgnoreList } from "./drift-policy.ts";
+import { driftWarning, findIneffectiveIgnores, validateIgnoreList } from "./drift-policy.ts";
 
 const text = { description: "" };
 const schema: ResourceSchema = {
@@ -169,6 +170,26 @@ describe("D4: validation of drift.ignore", () => {
       for (const { detail } of found) expect(detail).toContain(`"${name}"`);
     }
     expect(check(of, "nothing_of_that_name")).toHaveLength(1);
+  });
+
+  test.each([
+    [{ secret_content: "a" }, ["content"], ['use mode = "warn"']],
+    [{ source: "a" }, ["content", "content_base64"], ['use mode = "warn"']],
+    [{ content_base64: "YQ==" }, ["content"], ['ignore "content_base64"']],
+    [{ content: "a" }, ["content", "content_base64"], []],
+    [{ source: "a" }, ["mode"], []],
+  ])("warns only if a file with %j is overwritten although it ignores %j", (settings, ignore, advice) => {
+    const file = kinds.get("conn3x_file")!.schema;
+    const config = getFields(fromPlain({ ...settings, drift: { mode: null, ignore } }, schemaType(file)))!;
+    expect(findIneffectiveIgnores(file, config).map(({ detail }) => detail)).toEqual(
+      advice.map((text) => expect.stringContaining(text)),
+    );
+  });
+
+  test("advises drift.ignore only for a setting that it accepts", () => {
+    const file = kinds.get("conn3x_file")!.schema;
+    expect(driftWarning(file, "content").detail).toContain("drift.ignore");
+    expect(driftWarning(file, "secret_content").detail).not.toContain("drift.ignore");
   });
 
   test("D4: reports each invalid setting with its name and the reason", () => {

@@ -85,7 +85,7 @@ export function substituteIgnoredSettings(
   return {
     config: substituted,
     externallyManaged: new Set(externallyManaged),
-    diagnostics: warned.map(driftWarning),
+    diagnostics: warned.map((name) => driftWarning(schema, name)),
   };
 }
 
@@ -153,11 +153,11 @@ export function findExternallyManagedSettings(
 }
 
 /** Creates the warning for a setting whose drift is only reported. */
-export const driftWarning = (name: string): Diagnostic =>
+export const driftWarning = (schema: BlockSchema, name: string): Diagnostic =>
   warningDiagnostic(
     "setting-changed-on-host",
     "Setting changed outside Conn3x",
-    `The setting "${name}" differs from the last applied value. Conn3x does not revert it because the drift mode is "warn". To accept the change, update the configuration or add the setting to drift.ignore. To revert it, remove mode = "warn".`,
+    `The setting "${name}" differs from the last applied value. Conn3x does not revert it because the drift mode is "warn". To accept the change, update the configuration${isIgnorable(schema, name) ? " or add the setting to the step's drift.ignore" : ""}. To revert it, remove mode = "warn".`,
     { attribute: at(name) },
   );
 
@@ -207,6 +207,26 @@ export function validateIgnoreList(schema: BlockSchema, drift: Value | undefined
         },
       ];
     });
+}
+
+/** Warns if `drift.ignore` lists an unset setting instead of its alternative, because edits would still be overwritten. */
+export function findIneffectiveIgnores(
+  schema: BlockSchema,
+  config: ResourceAttributesAndBlocks,
+): readonly Diagnostic[] {
+  const { ignore } = parseDriftPolicy(config);
+  return attributeEntries(schema).flatMap(([name, { oneOf }]) => {
+    if (oneOf === undefined || ignore.has(name)) return [];
+    const ignored = [...ignore].find((other) => schema.attributes[other]?.oneOf === oneOf);
+    if (ignored === undefined || isNull(config.get(name)!) || !isNull(config.get(ignored)!)) return [];
+    const advice = isIgnorable(schema, name) ? `ignore "${name}"` : 'use mode = "warn"';
+    return warningDiagnostic(
+      "ignored-setting-not-set",
+      "Ignored setting is not set",
+      `The step sets "${name}", so ignoring "${ignored}" has no effect, and an apply reverts changes on the host. To keep them, ${advice} instead.`,
+      { attribute: at("drift", "ignore") },
+    );
+  });
 }
 
 function explainNotIgnorable(schema: BlockSchema, name: string): string | undefined {

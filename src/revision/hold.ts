@@ -120,7 +120,7 @@ function describeHeldDrift(
       : (decision.reasons.find(({ kind }) => kind === "drift")?.paths ?? []);
   const toWarning = (name: string) =>
     isConfigurable(schema.attributes[name]!)
-      ? driftWarning(name)
+      ? driftWarning(schema, name)
       : { ...changedWarning, attribute: at(name) };
   return [...warnings, ...[...new Set(paths.map(getRootName))].map(toWarning)];
 }

@@ -6,7 +6,7 @@ import { moduleSecretMarker, secretInModuleError } from "../../host/login/index.
 import { validateConfig } from "../../resources/framework/hook-requests.ts";
 import type { Kind } from "../../resources/framework/kind.ts";
 import { containsPlaceholder } from "../../revision/content-placeholder.ts";
-import { validateIgnoreList } from "../../revision/drift-policy.ts";
+import { findIneffectiveIgnores, validateIgnoreList } from "../../revision/drift-policy.ts";
 import { getRootName } from "../../revision/edits-and-drift.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { groupBy } from "../../values/group-by.ts";
@@ -62,7 +62,11 @@ export function validateSettings(
   if (diagnostics.length > 0) return diagnostics;
   if (getPath(config, loginEntry)?.data === moduleSecretMarker)
     return [secretInModuleError({ attribute: at("ssh") })];
-  const ignored = validateIgnoreList(kind.schema, getFields(config)?.get("drift"));
+  const fields = getFields(config) ?? new Map<string, Value>();
+  const ignored = [
+    ...validateIgnoreList(kind.schema, fields.get("drift")),
+    ...findIneffectiveIgnores(kind.schema, fields),
+  ];
   try {
     return [...ignored, ...validateConfig(kind, plainObject(config))];
   } catch (error) {
