@@ -13,7 +13,7 @@ export const frozenHostWarning = (host: string, freeze: Freeze): Diagnostic => (
   ...warningDiagnostic(
     "host-frozen",
     "Host is frozen",
-    `${host} is ${describeFreeze(freeze).replace(/\.?$/, ".")}\nApplies leave it unchanged. To lift the freeze, run "conn3x unfreeze", or delete ${freezePath} on the host.`,
+    `${host} is ${describeFreeze(freeze).replace(/\.?$/, ".")}\nApplies leave it unchanged. To lift the freeze, run "conn3x unfreeze -limit=HOST", or delete ${freezePath} on the host.`,
   ),
   shortReason: `${host} is ${describeFreeze(freeze)}`,
   ...(freeze.until && { until: freeze.until }),
