@@ -1,6 +1,6 @@
 /** @module Reduces the plan of a drift check to names and states. A summary contains no values of settings. */
 
-import { isHostLevelDiagnostic } from "../../core/index.ts";
+import { isHostLevelDiagnostic, providerSchema } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getDriftType, getPendingWork } from "../../revision/plan-decision.ts";
 import { type HostFindings, listUnaccepted } from "../../survey/report/host-findings.ts";
@@ -110,7 +110,14 @@ function describeDrift(change: PlannedChange): Finding | [] {
   const type = getDriftType(change.decision);
   if (type === undefined) return [];
   // The keys of a map can be sensitive, so only the first name of each path is kept.
-  const settings = new Set(change.decision.drift.map(({ path }) => formatPath(path.slice(0, 1))));
+  const names = change.decision.drift.map(({ path }) => formatPath(path.slice(0, 1)));
+  const attributes = providerSchema.resources.get(change.type)?.attributes;
+  // A result such as a hash stands for the setting from which it is computed.
+  const toSetting = (name: string) => {
+    const { follows = [] } = attributes?.[name] ?? {};
+    return follows.find((setting) => names.includes(setting) || attributes![setting]?.writeOnly) ?? name;
+  };
+  const settings = new Set(names.map(toSetting));
   const reason = type === "changed" ? `changed: ${[...settings].join(", ")}` : driftReasons[type];
   return { state: "drifted", step: stepPath(change), reason, ...locate(change) };
 }

@@ -49,7 +49,7 @@ describeLab("drift -unmanaged", { timeout: 300_000 }, () => {
     expect(await run(3, "drift", "-unmanaged", "-limit=b")).toContain("Only root can survey b");
     await second.must("echo edited >/var/tmp/note");
     await run(2, "drift", "-unmanaged", "-limit=b");
-    expect(await run(0, "status")).toContain("web/note on b: changed: content");
+    expect(await run(0, "status")).toContain("web/note on b: changed: content\n");
 
     await first.must("mv /var/lib/dpkg /var/lib/hidden");
     onTestFinished(async () => void (await first.must("mv /var/lib/hidden /var/lib/dpkg")));
