@@ -216,7 +216,7 @@ until systemctl is-system-running --wait 2>/dev/null | grep -qE 'running|degrade
 
   const [[inspection], logs] = await Promise.all([
     inspectContainers(group, [host]),
-    runEngine(engine, ["logs", "--tail=20", container], { signal }),
+    runEngine(engine, ["logs", container], { signal }),
   ]);
   const consoleOutput = formatExcerpt(logs.stdout + logs.stderr);
   const subject = `Host "${host.name}" did not boot from the image "${host.image}"`;
