@@ -31,12 +31,11 @@ export function formatCompanionName(settings: PgSettings, { suffix }: CompanionT
   return formatTableName({ ...settings, table: `conn3x_${suffix}_${hash}` });
 }
 
-const formatCreation = (settings: PgSettings, table: CompanionTable): string =>
-  `CREATE TABLE IF NOT EXISTS ${formatCompanionName(settings, table)} (${table.columns})`;
-
 /** Returns the statements with which an administrator sets up a table. Each is on a new, indented line. */
-export const formatSetupStatements = (settings: PgSettings, table: CompanionTable): string =>
-  `\n    ${formatCreation(settings, table)};\n    GRANT ${table.privileges} ON ${formatCompanionName(settings, table)} TO ROLE;`;
+export function formatSetupStatements(settings: PgSettings, table: CompanionTable): string {
+  const name = formatCompanionName(settings, table);
+  return `\n    CREATE TABLE IF NOT EXISTS ${name} (${table.columns});\n    GRANT ${table.privileges} ON ${name} TO ROLE;`;
+}
 
 /** Checks whether a statement failed because a privilege is missing. */
 export const isDenial = (error: unknown): boolean => getSqlState(error) === "42501";
@@ -67,8 +66,8 @@ export async function createCompanionTable(
     ({ role, writes }) => `GRANT ${writes ? table.privileges : "SELECT"} ON ${name} TO ${role}`,
   );
   try {
-    // The statements of one query form a transaction.
-    await query([formatCreation(settings, table), ...grants].join("; "), [], title);
+    // The statements of one query form a transaction, so only the session that creates the table changes its privileges.
+    await query([`CREATE TABLE ${name} (${table.columns})`, ...grants].join("; "), [], title);
   } catch (error) {
     if (isDenial(error)) return (error as Error).message;
     if (!isConcurrentCreation(error)) throw error;
