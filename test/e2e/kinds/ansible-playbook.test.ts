@@ -163,7 +163,7 @@ idle1
     write("project/web.yml", "- hosts: all\n");
     expect(await run(1, "apply", "saved")).toContain("Local file has changed since the plan");
     await run(0, "plan", "-out=saved");
-    write("project/web.yml", "- hosts: all\n  roles: [acme.missing]\n");
+    write("project/site.yml", "- hosts: all\n  roles: [acme.missing]\n");
     expect(await run(1, "apply", "saved")).toContain('Run "ansible-galaxy role install acme.missing"');
   });
 
