@@ -18,7 +18,8 @@ describeLab("the fail2ban circuit", { timeout: 600_000 }, () => {
     const project = await createServerProject(lab.lab, [server]);
     const controller = server.address.replace(/\d+$/, "1");
     const options = "-F none -o BatchMode=yes -o ConnectTimeout=5 -o PubkeyAuthentication=no";
-    const login = `ssh ${options} -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null intruder@${server.address} true`;
+    // A ban in the middle of a login leaves ssh waiting until TCP gives up.
+    const login = `timeout 10 ssh ${options} -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null intruder@${server.address} true`;
     const failLogins = `for i in 1 2 3 4; do ${login}; done`;
     const expectAttacker = (error: RegExp) =>
       expect.poll(async () => (await attacker.exec(login)).stderr, { timeout: 60_000 }).toMatch(error);
