@@ -8,6 +8,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { layOutMirror } from "../../scripts/mirror.mjs";
 import { findEngines } from "../engines/engine.ts";
 import { openWorkspace } from "../engines/workspace.ts";
+import { copyBuild } from "../support/copy-repository.ts";
 import { describeLab, labHosts } from "../support/lab/for-tests.ts";
 import { conn3x } from "./conn3x.ts";
 
@@ -24,11 +25,8 @@ describeLab("circuits in TypeScript", () => {
     for (const [project, peers] of Object.entries({ standalone: [], cdktn: ["cdktn"], cdktf: ["cdktf"] })) {
       const modules = join(projects, project, "node_modules");
       mkdirSync(modules);
-      for (const name of ["dist", "package.json"])
-        cpSync(join(root, name), join(modules, "conn3x", name), {
-          recursive: true,
-          filter: (path) => !path.includes(".cjs.cache"),
-        });
+      copyBuild(join(modules, "conn3x"));
+      cpSync(join(root, "package.json"), join(modules, "conn3x/package.json"));
       for (const name of ["constructs", ...peers])
         symlinkSync(join(root, "node_modules", name), join(modules, name));
     }

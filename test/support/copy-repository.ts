@@ -1,7 +1,7 @@
 /** @module Copies the repository for tests that run the build commands of the documentation. */
 import { execFileSync } from "node:child_process";
 import { cpSync, symlinkSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 
 const root = join(import.meta.dirname, "../..");
 
@@ -12,11 +12,15 @@ const root = join(import.meta.dirname, "../..");
 export function copyRepository(target: string): void {
   const files = execFileSync("git", ["ls-files", "-z", "--", ":!test"], { cwd: root, encoding: "utf8" });
   for (const file of files.split("\0").slice(0, -1)) cpSync(join(root, file), join(target, file));
-  // Other tests write and rename the code caches at any time.
-  cpSync(join(root, "dist"), join(target, "dist"), {
-    recursive: true,
-    filter: (path) => !path.includes(".cjs.cache"),
-  });
+  copyBuild(target);
   symlinkSync(join(root, "node_modules"), join(target, "node_modules"));
   writeFileSync(join(target, "scripts/build.mjs"), "");
+}
+
+/** Copies `dist` into a directory, without the code caches, which other tests write and rename at any time. */
+export function copyBuild(target: string): void {
+  cpSync(join(root, "dist"), join(target, "dist"), {
+    recursive: true,
+    filter: (path) => !basename(path).includes(".cache"),
+  });
 }
