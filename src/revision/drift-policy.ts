@@ -215,6 +215,7 @@ export function findIneffectiveIgnores(
   config: ResourceAttributesAndBlocks,
 ): readonly Diagnostic[] {
   const { ignore } = parseDriftPolicy(config);
+  if (ignore.size === 0) return [];
   return attributeEntries(schema).flatMap(([name, { oneOf }]) => {
     if (oneOf === undefined || ignore.has(name)) return [];
     const ignored = [...ignore].find((other) => schema.attributes[other]?.oneOf === oneOf);
