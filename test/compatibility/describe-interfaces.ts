@@ -39,6 +39,7 @@ const privateData: Required<PrivateData> = {
   loginFiles: "",
   unread: true,
   abandoned: "host_gone",
+  keepsAccess: true,
   readAt: "",
   secrets: new Map([["", ""]]),
   exact: new Map([["", ""]]),

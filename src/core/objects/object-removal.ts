@@ -5,8 +5,9 @@
 
 import { ownObject, selectParts } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
-import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import { toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { isKeptByLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
@@ -62,16 +63,17 @@ export function keepObject(
 export function getKeepReason(
   kind: StepKind,
   prior: PlainObject,
-  { created, abandoned, isMissing }: PrivateData,
+  data: PrivateData,
   next?: Value,
 ): KeepOnHostReason | undefined {
+  const { created, abandoned, isMissing } = data;
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
   if (prior.on_remove === undefined || isMissing) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (abandoned !== undefined) return abandoned;
   if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";
-  if (prior.on_remove === "delete") return undefined;
-  if (kind.schema.attributes.on_remove?.default === "keep") return "default";
+  if (prior.on_remove === "delete" || revokesAccess(kind, prior, data)) return undefined;
+  if (isKeptByDefault(kind, prior)) return "default";
   if (includesKey(created, ownObject)) return undefined;
   const claims =
     created.length === 0
@@ -80,9 +82,27 @@ export function getKeepReason(
   return selectParts(claims ?? [], created).length > 0 ? undefined : "there_before";
 }
 
+/** Checks whether an object stays on its host because of its kind's default, as an account does even if its access is revoked. */
+export const isKeptByDefault = ({ schema }: StepKind, prior: PlainObject): boolean =>
+  prior.on_remove === null && schema.attributes.on_remove?.default === "keep";
+
+/** Checks whether a removal that `on_remove` does not prevent ends the access that the step has declared. */
+export const revokesAccess = (
+  kind: StepKind,
+  prior: PlainObject,
+  { created, keepsAccess }: PrivateData,
+): boolean =>
+  !keepsAccess &&
+  !isDeclaredAbsent(prior) &&
+  kind.removal?.revokes?.({ prior: withDefaults(kind, prior), ownership: { created, kept: [] } }) === true;
+
 /** Checks whether removing a stored step leaves its object on the host. See {@link getKeepReason}. */
 export function isKeptOnRemoval(type: string, stored: Value, privateData: Uint8Array): boolean {
   const kind = kinds.get(type);
   if (kind?.role !== "step") return false;
-  return getKeepReason(kind, plainObject(stored), decodePrivate(kind.schema, privateData)) !== undefined;
+  const prior = plainObject(stored);
+  return (
+    isKeptByDefault(kind, prior) ||
+    getKeepReason(kind, prior, decodePrivate(kind.schema, privateData)) !== undefined
+  );
 }

@@ -26,7 +26,7 @@ export function describeWeakening(change: PlannedObjectChange): readonly string[
 
 /** Returns one sentence for each way in which a kept account still gives access, unless another step declares it. */
 export const describeLeftAccess = ({ decision }: PlannedObjectChange): readonly string[] =>
-  (decision.keeps === "default" && decision.leavesAccess) || [];
+  ((decision.keeps ?? "default") === "default" && decision.leavesAccess) || [];
 
 /** The next step for the sentences of {@link describeLeftAccess}. */
 export const leftAccessAdvice =

@@ -65,6 +65,7 @@ function buildOwnership(
   );
   return {
     created: data.created,
+    keepsAccess: data.keepsAccess,
     get kept() {
       return getKept();
     },
@@ -101,4 +102,8 @@ export function isWrittenByAnother(scope: StepScope, prior: Value): boolean {
 }
 
 /** Returns the ownership that a forecast assumes, because it cannot know yet what the rest of the plan keeps. */
-export const getStoredOwnership = ({ created }: PrivateData): Ownership => ({ created, kept: [] });
+export const getStoredOwnership = ({ created, keepsAccess }: PrivateData): Ownership => ({
+  created,
+  kept: [],
+  keepsAccess,
+});

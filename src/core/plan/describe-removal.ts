@@ -51,11 +51,17 @@ export async function describeKeptAccess(
   kind: StepKind,
   session: ReadOnlySession,
   stored: PlainObject,
+  data: PrivateData,
 ): Promise<readonly string[]> {
   const found = await context.facts.read(session, kind, stored, "plan_removal");
   if (found.state !== "present") return [];
   const loginUser = getRunContext(context, session).login?.user;
-  return kind.removal!.leavesAccess!({ prior: withDefaults(kind, stored), facts: found.facts, loginUser });
+  return kind.removal!.leavesAccess!({
+    prior: withDefaults(kind, stored),
+    facts: found.facts,
+    ownership: getStoredOwnership(data),
+    loginUser,
+  });
 }
 
 /** Checks whether the refresh has found drift in the text of a file that the kind deletes without showing a diff. */

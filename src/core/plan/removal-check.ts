@@ -23,7 +23,7 @@ import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { getKeepReason, isKeptByDefault } from "../objects/object-removal.ts";
 import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -62,7 +62,9 @@ export async function checkRemoval(
   const keeps = getKeepReason(kind, stored, data, planned);
   if (keeps === "no_object") return emptyCheckResult;
   const mayLeaveAccess =
-    keeps === "default" && kind.removal?.leavesAccess !== undefined && !isDeclaredAbsent(stored);
+    (keeps === "default" || (keeps === undefined && isKeptByDefault(kind, stored))) &&
+    kind.removal?.leavesAccess !== undefined &&
+    !isDeclaredAbsent(stored);
   if (keeps !== undefined && !mayLeaveAccess && !editsDeliveredFile(context, kind, prior, "restoring"))
     return emptyCheckResult;
   // Removing a step that keeps an object absent does not bring the object back.
@@ -70,8 +72,8 @@ export async function checkRemoval(
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.machines.hasFailed(session)) return unread;
-    if (mayLeaveAccess)
-      return { diagnostics: [], leavesAccess: await describeKeptAccess(context, kind, session, stored) };
+    const leavesAccess = mayLeaveAccess ? await describeKeptAccess(context, kind, session, stored, data) : [];
+    if (mayLeaveAccess && keeps !== undefined) return { diagnostics: [], leavesAccess };
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
     const [checkResult, left, edits, forecast, removalNotes, claimant] = await Promise.all([
       checkAbsentState(context, kind, session, {
@@ -90,6 +92,9 @@ export async function checkRemoval(
     ]);
     if (claimant !== undefined)
       return { diagnostics: [], keeps: "packaged", removalNotes: [`belongs to the package ${claimant}`] };
+    // An account without access to revoke is simply kept.
+    if (forecast?.needsNoOperation && isKeptByDefault(kind, stored))
+      return { diagnostics: [], keeps: "default", leavesAccess };
     const mayRemoveDirectories = listDirectories(data.created).length > 0;
     // The apply first rolls back a removal that a killed run has not confirmed, and then repeats it.
     const isRepeated =
@@ -103,6 +108,7 @@ export async function checkRemoval(
       ...forecast,
       ...(((edits.needsNoOperation && mayRemoveDirectories) || isRepeated) && { needsNoOperation: false }),
       removalNotes,
+      leavesAccess,
       diagnostics: [...checkResult.diagnostics, ...left],
     };
   } catch (error) {

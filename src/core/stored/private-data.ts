@@ -43,6 +43,8 @@ export interface PrivateData extends HiddenDrift {
   readonly unread?: boolean;
   /** The reason why the planned destroy must not connect to the host. It is only set between a plan and its apply. */
   readonly abandoned?: (typeof abandonReasons)[number];
+  /** See `Ownership.keepsAccess`. It is only set between a plan and its apply. */
+  readonly keepsAccess?: boolean;
   /**
    * The address and port used for the last refresh. Only set if the host's address has changed since the last apply.
    */
@@ -99,6 +101,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.loginFiles !== undefined) json.login_files = data.loginFiles;
   if (data.unread === true) json.unread = true;
   if (data.abandoned !== undefined) json.abandoned = data.abandoned;
+  if (data.keepsAccess === true) json.keeps_access = true;
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
@@ -175,6 +178,7 @@ function decodeHostFields(json: JsonObject): Partial<PrivateData> {
     ...(Object.keys(machine).length > 0 && { machine }),
     ...(typeof loginFiles === "string" && { loginFiles }),
     ...(unread === true && { unread }),
+    ...(json.keeps_access === true && { keepsAccess: true }),
     ...(json.change_records !== undefined && {
       changeRecords: knownChangeRecordsFromJson(json.change_records),
     }),

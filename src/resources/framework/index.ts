@@ -259,6 +259,7 @@ export {
   listPartNames,
   listPathsWithin,
   type Ownership,
+  sharedAccount,
 } from "./ownership.ts";
 export type { Reach } from "../../model/transition.ts";
 export { listClaimedNames, type PlannedClaims } from "./plan-context.ts";

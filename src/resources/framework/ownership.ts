@@ -16,7 +16,15 @@ export interface Ownership {
   readonly created: readonly Key[];
   /** The keys that other steps claim below the step's claims with `owns`, and the entries of files that they share. */
   readonly kept: readonly Key[];
+  /**
+   * Whether Conn3x only stops managing the object, as in a destroy or the removal of a host. Adopted access then stays, and
+   * no account is locked. Defaults to false.
+   */
+  readonly keepsAccess?: boolean | undefined;
 }
+
+/** The entry of `Ownership.kept` for an account that another step still declares. A removal only revokes its other parts. */
+export const sharedAccount: Key = ["shared account"];
 
 /** The ownership of an object that Conn3x created, in a place that existed, and that no other step claims. */
 export const soleOwnership: Ownership = { created: [ownObject], kept: [] };

@@ -510,14 +510,21 @@ export interface RemovalHooks<S, F, N extends string = never> {
    */
   readonly weakens?: (request: { readonly prior: Stored<S> }) => readonly string[];
   /**
-   * Like {@link weakens}, for the access that an account still gives if the removal keeps it by default. The host is read
-   * with the purpose `plan_removal`.
+   * Returns whether the step grants access that its removal must end (rule G4). The removal then calls `delete` even if the
+   * object was adopted or is kept by default, unless `Ownership.keepsAccess` is set. For an object that is kept by default,
+   * `delete` must only end the access unless `on_remove` is `delete`. Default: false.
+   * @internal
    */
-  readonly leavesAccess?: (request: {
-    readonly prior: Stored<S>;
-    readonly facts: F;
-    readonly loginUser: string | undefined;
-  }) => readonly string[];
+  readonly revokes?: (request: Pick<DeleteRequest<S, F>, "prior" | "ownership">) => boolean;
+  /**
+   * Like {@link weakens}, for the access that an account still gives after a removal that keeps it by default. The host is
+   * read with the purpose `plan_removal`.
+   */
+  readonly leavesAccess?: (
+    request: Pick<DeleteRequest<S, F>, "prior" | "facts" | "ownership"> & {
+      readonly loginUser: string | undefined;
+    },
+  ) => readonly string[];
 }
 
 /** The hooks that convert an import ID into settings. */
