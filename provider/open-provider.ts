@@ -2,11 +2,12 @@
 import { createProvider, type Provider } from "../src/core/index.ts";
 import { createSessionPool } from "../src/host/ssh/index.ts";
 import { loadPlugins } from "../src/plugins/load-plugins.ts";
+import { isNull } from "../src/values/value.ts";
 import { withAdoptionWarnings } from "./adapters/adoption-warnings.ts";
 import { withDeferredFacts } from "./adapters/deferred-facts.ts";
 import { withoutEditedFileSizes } from "./adapters/edited-content.ts";
 import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
-import { detectApplyPhase, detectValidation } from "./adapters/engine-command.ts";
+import { detectApplyPhase, detectDestroy, detectValidation } from "./adapters/engine-command.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
 import { withRunWarnings } from "./adapters/run-warnings.ts";
@@ -14,6 +15,13 @@ import { withSideEffectWarnings } from "./adapters/side-effect-warnings.ts";
 
 /** The adapters, in the order in which a response from the core passes through them. */
 const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[] = [
+  (provider) => ({
+    ...provider,
+    planResource: (request) =>
+      provider.planResource(
+        isNull(request.config) && detectDestroy() ? { ...request, keepsAccess: true } : request,
+      ),
+  }),
   // These change values, so they precede the checks of those values.
   withoutEditedFileSizes,
   withDeferredFacts,

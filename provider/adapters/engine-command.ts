@@ -15,6 +15,16 @@ export const detectApplyPhase = (): ApplyPhase => classifyCommand(getEngineArgum
 /** Checks whether the engine that started this process is running `validate`. */
 export const detectValidation = (): boolean => findCommand(getEngineArguments()) === "validate";
 
+/** Checks whether the engine that started this process is destroying everything, as the cleanup of its `test` command does too. */
+export const detectDestroy = (): boolean => isDestroyCommand(getEngineArguments(), process.env);
+
+/** Checks whether an engine command destroys its resources. The parameters are those of {@link classifyCommand}. */
+export function isDestroyCommand(args: readonly string[], environment: NodeJS.ProcessEnv): boolean {
+  const command = findCommand(args);
+  const all = [...args, environment.TF_CLI_ARGS, environment[`TF_CLI_ARGS_${command}`]].join(" ");
+  return command === "destroy" || command === "test" || /(?:^|\s)--?destroy(?:=true)?(?:\s|$)/.test(all);
+}
+
 /**
  * Returns the last argument of the engine's `apply` command, which is the plan file if there is one. The engine starts
  * providers in the directory that `-chdir` selects, so a relative path is also valid in this process.

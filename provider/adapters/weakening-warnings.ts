@@ -1,4 +1,4 @@
-/** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure. */
+/** @module Warns under plain OpenTofu and Terraform when a planned removal makes a host less secure or revokes access. */
 import {
   describeLeftAccess,
   describeObject,
@@ -8,6 +8,7 @@ import {
   type PlannedObjectChange,
 } from "../../src/core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { revokesExistingAccess } from "../../src/revision/plan-decision.ts";
 
 /**
  * Creates a check that reports each lost protection once per host. The provider cannot group the warnings, because it
@@ -16,6 +17,8 @@ import { type Diagnostic, warningDiagnostic } from "../../src/diagnostics/diagno
 export function createWeakeningCheck(): (change: PlannedObjectChange) => readonly Diagnostic[] {
   const reported = new Set<string>();
   return (change) => [
+    // The engine's own plan suffices for an object that Conn3x created.
+    ...(revokesExistingAccess(change.decision) ? [revocationWarning(change)] : []),
     ...describeLeftAccess(change).map((effect) =>
       warningDiagnostic(
         "account-keeps-access",
@@ -35,3 +38,10 @@ export function createWeakeningCheck(): (change: PlannedObjectChange) => readonl
     }),
   ];
 }
+
+const revocationWarning = ({ type, before }: PlannedObjectChange): Diagnostic =>
+  warningDiagnostic(
+    "access-will-be-revoked",
+    `Access will be revoked on ${describeStoredHost(before)}: ${describeObject(type, before)}`,
+    'Removing a step ends the access that it declared, even if that access existed before. To keep it, restore the step and apply it with on_remove = "keep" before you remove it.',
+  );

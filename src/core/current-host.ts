@@ -13,6 +13,7 @@ import { correctPrior } from "./host-lifecycle/correct-prior.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { findGoneHost, withGoneHostAdvice } from "./host-lifecycle/forget-gone-host.ts";
 import { isOnForgottenHost, warnAboutForgottenHost } from "./host-lifecycle/forget-removed-host.ts";
+import { planDestroy } from "./host-lifecycle/plan-revocation.ts";
 import { planDisabling, recordSuccessor } from "./plan/plan-disabling.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "./provider.ts";
@@ -71,7 +72,7 @@ async function planRemoval(context: ProviderContext, request: PlanRequest): Prom
   const warning = await findGoneHost(context, login ?? getSshBlock(prior));
   if (warning !== undefined)
     return prependDiagnostics([warning], await planResource(context, abandon(context, request, "host_gone")));
-  const response = await planResource(context, request);
+  const response = await planDestroy(context, request);
   const error = await checkRemoval(context, request, response);
   return error === undefined ? response : prependDiagnostics([error], response);
 }
@@ -124,7 +125,7 @@ export async function applyOnCurrentHost(
   // The destroy of a replacement receives the private data of the planned create.
   const { creating, successor } = decodePlanned(plannedPrivate);
   const isRecreated = !successor && creating !== undefined && creating === getFields(prior)!.get("id")?.data;
-  const response = await applyResource(context, { ...corrected, isRecreated });
+  const response = await applyResource(context, { ...corrected, isRecreated, keepsAccess: isRecreated });
   recordSuccessor(context, request);
   // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
   const session = findSession(context, login ?? getSshBlock(prior));

@@ -6,6 +6,7 @@
 // The provider and the types of its calls.
 export type { DriftDescriptionsByAttribute } from "../resources/framework/drift-descriptions.ts";
 export type { AppliedInstance, ApplyMemory } from "./apply/apply-memory.ts";
+export { changesId } from "./ownership/declared-objects.ts";
 export { createProvider, providerSchema } from "./create-provider.ts";
 export type {
   ApplyPhase,

@@ -3,6 +3,7 @@
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import {
   createForgottenHostCheck,
+  createListedHostCheck,
   type ForgottenHostCheck,
   indexLoginFiles,
   type LoginFiles,
@@ -23,6 +24,7 @@ export interface ProviderSettings extends ProviderSshSettings {
   /** The addresses in `forget_hosts` and `CONN3X_FORGET_HOSTS`, each optionally followed by a colon and a port. */
   readonly goneHosts: readonly string[];
   readonly isHostForgotten: ForgottenHostCheck;
+  readonly isHostListed: ReturnType<typeof createListedHostCheck>;
   /** The names of the declared `before` actions, in the form `CIRCUIT/BLOCK/ACTION`. */
   readonly maintenanceActions: ReadonlySet<string>;
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
@@ -54,6 +56,7 @@ export function readProviderSettings(
     loginFiles: indexLoginFiles(fields?.get("circuit_files")),
     goneHosts,
     isHostForgotten: createForgottenHostCheck(fields?.get("circuit_hosts"), fields?.get("circuit_forgets")),
+    isHostListed: createListedHostCheck(fields?.get("circuit_hosts")),
     maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
     sessions: new WeakMap(),

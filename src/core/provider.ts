@@ -157,6 +157,8 @@ export interface PlanRequest {
   readonly login?: Value;
   /** Whether a destroy leaves the object on the host regardless of `on_remove`. Defaults to false. */
   readonly forgets?: boolean;
+  /** See `Ownership.keepsAccess`. If it is omitted from a destroy, the provider infers it from the other requests. */
+  readonly keepsAccess?: boolean | undefined;
   /**
    * Whether more destroys may be planned after this one, so that the list of removals is incomplete. Defaults to false.
    */
@@ -278,6 +280,8 @@ export interface ApplyRequest {
   readonly checked?: boolean;
   /** Whether a deletion belongs to a replacement that creates the same object again. */
   readonly isRecreated?: boolean;
+  /** Whether a deletion revokes no access although the plan has not decided that, because its replacement grants the same. */
+  readonly keepsAccess?: boolean;
   /** The stored instance that a handler replaces, unless the user has requested that. Only the embedded engine sends it. */
   readonly lastRun?: Value | undefined;
   /** Checks whether a handler of the instance's service runs later in this apply. Only the embedded engine sends it (rule C25). */

@@ -198,6 +198,11 @@ export interface Decision {
   readonly forecast?: Forecast | undefined;
   /** Set if removing the old object needs no operation, for example because the step kept the object absent. */
   readonly removesNothing?: true;
+  /**
+   * Set if removing the old object ends access. An `account` stays on the host. A `created` object would also be deleted if
+   * it granted no access. Read it with {@link getRevocation}.
+   */
+  readonly revokes?: "account" | "adopted" | "created";
   /** The access that the old object still gives if it is kept by default. Read it with `describeLeftAccess`. */
   readonly leavesAccess?: readonly string[];
   /** Set if an update disables a step, and removes its object together with the deletions (rule L5). */
@@ -241,6 +246,14 @@ export const getScheduledAction = ({ action, removesFirst }: Decision): Instance
 
 /** Checks whether a removal leaves its object on the host in any case. A directory may still be emptied before its removal. */
 export const isCertainlyKept = ({ keeps }: Decision): boolean => keeps !== undefined && keeps !== "not_empty";
+
+/** Returns `Decision.revokes`, unless the object is kept as it is or there is nothing to revoke. */
+export const getRevocation = ({ revokes, keeps, removesNothing }: Decision): Decision["revokes"] =>
+  keeps === undefined && !removesNothing ? revokes : undefined;
+
+/** Checks whether a removal acts only because its object grants access. */
+export const revokesExistingAccess = (decision: Decision): boolean =>
+  (getRevocation(decision) ?? "created") !== "created";
 
 /** Returns the file diffs that the apply makes. The diff of a removal is omitted if the object is kept on the host. */
 export const listFileDiffs = ({ fileDiffs = [], keeps }: Decision): readonly FileDiff[] =>

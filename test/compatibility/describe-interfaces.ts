@@ -40,6 +40,7 @@ const privateData: Required<PrivateData> = {
   unread: true,
   abandoned: "host_gone",
   keepsAccess: true,
+  kept: [[]],
   readAt: "",
   secrets: new Map([["", ""]]),
   exact: new Map([["", ""]]),

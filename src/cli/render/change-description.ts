@@ -6,7 +6,7 @@ import type { PlannedChange } from "../../engine/index.ts";
 import { changesHost, classifyEffect, explainReasons } from "../../engine/json/index.ts";
 import { isIdle, isUpToDate } from "../../revision/forecast.ts";
 import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
-import type { KeepOnHostReason, Reason } from "../../revision/plan-decision.ts";
+import { getRevocation, type KeepOnHostReason, type Reason } from "../../revision/plan-decision.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { formatPath, type Path } from "../../values/path.ts";
 import { describeCreationDoubt } from "./creation-doubt.ts";
@@ -110,7 +110,8 @@ function describeSkipping(
     return `will be skipped because ${role === "handler" ? "no step notifies it on this host" : whenFalseReason}`;
   const { keeps = "no_object" } = decision;
   const kept = keeps === "no_object" ? "" : `; the object stays on the host (${keepReasonTexts[keeps]})`;
-  if (is) return `will be treated as removed because ${whenFalseReason}${kept}`;
+  if (is)
+    return `will be treated as removed because ${whenFalseReason}${getRevocation(decision) ? "; access will be revoked" : kept}`;
   return was ? 'will no longer be skipped because its "when" condition is true' : undefined;
 }
 
@@ -178,6 +179,9 @@ function describeRemoval(change: PlannedChange): string {
     return "will be removed from the state (no effect on the host)";
   if (decision.keeps !== undefined)
     return `will be removed from the state but left on the host (${keepReasonTexts[decision.keeps]})`;
+  const revokes = getRevocation(decision);
+  if (revokes !== undefined)
+    return `will be ${revokes === "account" ? "removed from the state but left on the host" : "deleted"}; access will be revoked`;
   return decision.reasons.some(({ kind }) => kind === "destroy") ? "will be destroyed" : "will be deleted";
 }
 

@@ -2,14 +2,15 @@
 
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
+import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { ModulePathSegment } from "../../values/address.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
 
 /** The subset of a resource type's definition that the compiler needs. */
-export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema">;
+export type ResourceTypeDeclaration = Pick<Kind, "role" | "name" | "type" | "schema"> &
+  Partial<Pick<StepKind, "removal">>;
 
 /** The resource types that steps and handlers can use, keyed by type name, such as `conn3x_file`. */
 export type KindRegistry = ReadonlyMap<string, ResourceTypeDeclaration>;

@@ -20,7 +20,7 @@ type CircuitContext = Omit<SshSecretsContext, "report"> & HostNameScope;
 export interface CurrentHostSettings {
   /** The maps for `circuit_files`, which have keys such as `web` and `web/web1`. */
   readonly files: readonly Expression[];
-  /** The map for `circuit_hosts`. It is missing unless some circuit sets `on_host_removed = "forget"`. */
+  /** The map for `circuit_hosts`. It is missing for a circuit in a module. */
   readonly addresses?: Expression;
   /** Whether the provider's configuration lists the host names. If not, the entry in `circuit_hosts` is null. */
   readonly listsHosts?: boolean;
@@ -43,7 +43,6 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
       : []),
     ...(isPerHost ? [buildHostEntries(context)] : []),
   ];
-  if (!context.namesHosts) return { files };
   const listed = buildHostList(circuit.hosts, context);
   const addresses = build.object({ [circuit.name]: listed ?? build.nullValue() });
   return { files, addresses, listsHosts: listed !== undefined };

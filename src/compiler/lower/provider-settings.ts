@@ -31,6 +31,12 @@ export function buildProviderSettings(
   const forgetting = circuits.filter(
     ({ circuit, current }) => circuit.forgetsRemovedHosts && current.addresses,
   );
+  // A circuit without steps has no instances from which the provider could learn its hosts.
+  const listsHosts =
+    hosts.length > 0 &&
+    (forgetting.length > 0 ||
+      hasRevocableAccess(declared, kinds) ||
+      circuits.some(({ circuit }) => !circuit.isCalled && circuit.sequence.length === 0));
   return [
     ...buildMergedMap(
       "circuit_logins",
@@ -40,16 +46,23 @@ export function buildProviderSettings(
       "circuit_files",
       circuits.flatMap(({ current }) => current.files),
     ),
-    ...(forgetting.length === 0
-      ? []
-      : [
-          ...buildMergedMap("circuit_hosts", coversAll ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts),
-          buildForgettingCircuits(forgetting),
-        ]),
+    ...(listsHosts
+      ? buildMergedMap("circuit_hosts", coversAll ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts)
+      : []),
+    ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
     ...(isModule ? [] : buildActionList(declared)),
     ...(isModule ? [] : buildMergedMap("circuit_credentials", buildCredentialMaps(declared, kinds))),
   ];
 }
+
+const hasRevocableAccess = (
+  { resources, modules }: Pick<Configuration, "resources" | "modules">,
+  kinds: KindRegistry,
+): boolean =>
+  resources.some(({ type }) => kinds.get(type)?.removal?.revokes !== undefined) ||
+  [...modules.values()].some(
+    ({ configuration }) => configuration && hasRevocableAccess(configuration, kinds),
+  );
 
 function buildForgettingCircuits(circuits: readonly CircuitCompileResult[]): Attribute {
   const build = buildAt(circuits[0]!.circuit.range);

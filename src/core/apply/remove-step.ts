@@ -57,8 +57,7 @@ import { getPlannedRemovals, withExplicitSettingsOnly } from "./resource-hook-in
 import { verifyRemoval } from "./verify-object.ts";
 
 /**
- * Destroys a step's resource. By default, the managed object, such as a file, is deleted if Conn3x created it and kept
- * if it already existed. The `on_remove` setting overrides this.
+ * Destroys a step's resource. `getKeepReason` decides whether the managed object, such as a file, is deleted.
  */
 export async function removeStep(
   context: ProviderContext,
@@ -67,7 +66,8 @@ export async function removeStep(
 ): Promise<ApplyResponse> {
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
   if (includesKey(request.kept ?? [], ownObject)) return { ...deletedResponse(request), kept: true };
-  const data = decodePrivate(kind.schema, request.plannedPrivate);
+  const planned = decodePrivate(kind.schema, request.plannedPrivate);
+  const data = request.keepsAccess ? { ...planned, keepsAccess: true } : planned;
   const response = withoutIgnoredErrors(
     context,
     kind,

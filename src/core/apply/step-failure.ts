@@ -82,7 +82,7 @@ async function inspectObject(work: DecodedStep, step: FailedStep, error: unknown
       ...step,
       hasEffect: isStarted(work) && (mayStillBeRunning(error) || (await mayHaveConverged(work, found))),
     };
-  const keeps = getKeepReason(kind, work.desired, buildPrivateData(work));
+  const keeps = getKeepReason(kind, work.desired, { ...buildPrivateData(work), keepsAccess: true });
   // A tree exists as soon as the step has created its directory, even if the upload wrote no file.
   const hasCreatedPath = kind.occupies.reach === "paths" && isStarted(work) && work.found.state === "absent";
   return {

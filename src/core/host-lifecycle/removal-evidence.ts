@@ -12,6 +12,8 @@ import { RemovalScopes } from "../objects/removal-scopes.ts";
 /** Checks whether a stored object belongs to a step or handler with `run_on`. */
 export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("delegated")?.data === true;
 
+const quietMilliseconds = 1500;
+
 /** The requests of one plan or apply of an external engine. */
 export class RemovalEvidence {
   /** The configured values of `host_id`, for each host that has a planned object. */
@@ -21,9 +23,12 @@ export class RemovalEvidence {
   /** The scopes of all hosts, for the steps with `run_on`. */
   readonly #allScopes = new RemovalScopes();
   readonly #created = new Set<string>();
+  #quiet: Promise<void> | undefined;
+  #quietTimer: NodeJS.Timeout | undefined;
 
   /** Records an instance that is in the configuration. `prior` is null if the instance is new. */
   recordPlanned(prior: Value, planned: Value): void {
+    this.#quietTimer?.refresh();
     const [stored, configured] = [getSshBlock(prior), getSshBlock(planned)];
     const [from, to] = [getHostIdentity(stored), getHostIdentity(configured)];
     // A circuit's host keeps its name at a new address. Any other instance may have moved to another host.
@@ -36,6 +41,25 @@ export class RemovalEvidence {
     }
     for (const scopes of [this.#allScopes, this.#getScopes(to), this.#getScopes(stored ? from : to)])
       scopes.record(planned, prior);
+  }
+
+  /**
+   * Waits until the engine has stopped sending configured instances, because it plans those of a removed resource first.
+   * Instances that depend on a waiting destroy are still missing then. Only the first pause counts, to limit the delay.
+   */
+  waitForOtherPlans(): Promise<void> {
+    this.#quiet ??= new Promise((resolve) => {
+      this.#quietTimer = setTimeout(() => {
+        this.#quietTimer = undefined;
+        resolve();
+      }, quietMilliseconds);
+    });
+    return this.#quiet;
+  }
+
+  /** Checks whether a configured instance has been planned on the host of a stored object. */
+  hasPlannedOnHost(prior: Value): boolean {
+    return this.#hostIds.has(getHostIdentity(getSshBlock(prior)));
   }
 
   /** Records an object that the apply is about to create. */

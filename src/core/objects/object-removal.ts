@@ -15,7 +15,7 @@ import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { Change } from "../review/change.ts";
-import { decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { createdObject, decodePrivate, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
 /** The part of a change that also exists in a displayed plan, where its values may have sensitivity marks. */
@@ -56,7 +56,7 @@ export function keepObject(
 
 /**
  * Returns the reason for leaving an object on the host when its resource is destroyed, or undefined if it should be
- * deleted. By default, objects that Conn3x did not create are left in place.
+ * deleted. By default, objects that Conn3x did not create are left in place, unless they grant access.
  *
  * @param next the configuration or the planned object, if the removal may be caused by a false `when`
  */
@@ -66,11 +66,12 @@ export function getKeepReason(
   data: PrivateData,
   next?: Value,
 ): KeepOnHostReason | undefined {
-  const { created, abandoned, isMissing } = data;
+  const { created, abandoned, isMissing, kept = [] } = data;
   // Resource types without `on_remove`, such as `command`, have nothing to delete on the host.
   if (prior.on_remove === undefined || isMissing) return "no_object";
   if (prior.on_remove === "keep") return "on_remove";
   if (abandoned !== undefined) return abandoned;
+  if (includesKey(kept, ownObject)) return "shared";
   if (next !== undefined && isKeptByLiveCondition(getFields(next))) return "default";
   if (prior.on_remove === "delete" || revokesAccess(kind, prior, data)) return undefined;
   if (isKeptByDefault(kind, prior)) return "default";
@@ -95,6 +96,20 @@ export const revokesAccess = (
   !keepsAccess &&
   !isDeclaredAbsent(prior) &&
   kind.removal?.revokes?.({ prior: withDefaults(kind, prior), ownership: { created, kept: [] } }) === true;
+
+/** Returns the `Decision.revokes` of a removal that is not kept. */
+export function classifyRevocation(
+  kind: StepKind,
+  prior: PlainObject,
+  data: PrivateData,
+): Decision["revokes"] {
+  if (!revokesAccess(kind, prior, data)) return undefined;
+  return isKeptByDefault(kind, prior)
+    ? "account"
+    : createdObject(data) || prior.on_remove === "delete"
+      ? "created"
+      : "adopted";
+}
 
 /** Checks whether removing a stored step leaves its object on the host. See {@link getKeepReason}. */
 export function isKeptOnRemoval(type: string, stored: Value, privateData: Uint8Array): boolean {

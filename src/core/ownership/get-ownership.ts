@@ -61,7 +61,11 @@ function buildOwnership(
   findKept: (claims: readonly Claim[]) => readonly Key[],
 ): Ownership {
   const getKept = once(() =>
-    uniqueKeys([...kept, ...findKept(listClaimsOnHost(scope, prior, { facts, wasCreated: true }))]),
+    uniqueKeys([
+      ...kept,
+      ...(data.kept ?? []),
+      ...findKept(listClaimsOnHost(scope, prior, { facts, wasCreated: true })),
+    ]),
   );
   return {
     created: data.created,
@@ -102,8 +106,8 @@ export function isWrittenByAnother(scope: StepScope, prior: Value): boolean {
 }
 
 /** Returns the ownership that a forecast assumes, because it cannot know yet what the rest of the plan keeps. */
-export const getStoredOwnership = ({ created, keepsAccess }: PrivateData): Ownership => ({
+export const getStoredOwnership = ({ created, kept = [], keepsAccess }: PrivateData): Ownership => ({
   created,
-  kept: [],
+  kept,
   keepsAccess,
 });

@@ -21,7 +21,7 @@ import { findReasonNotToRun, isBeforeAction, planBeforeActionDeletion } from "..
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import { lacksInheritedValue } from "../objects/object-peers.ts";
-import { getKeepReason } from "../objects/object-removal.ts";
+import { classifyRevocation, getKeepReason } from "../objects/object-removal.ts";
 import { planInheritedDirectories } from "../ownership/created-directories.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
@@ -197,8 +197,8 @@ function getVisibleFileDiffs(
 }
 
 /**
- * Returns the reason why an object stays on its host when its instance is deleted, replaced or skipped. The result is
- * empty if there is no such reason.
+ * Returns the reason why an object stays on its host when its instance is deleted, replaced or skipped, or else
+ * the access that the removal revokes. The result is empty if there is neither.
  */
 function getKeepDecision(
   context: ProviderContext,
@@ -218,7 +218,9 @@ function getKeepDecision(
     kind.role === "action"
       ? findReasonNotToRun(context, request)
       : getKeepReason(kind, plainObject(prior), data, config);
-  return keeps === undefined ? {} : { keeps };
+  if (keeps !== undefined) return { keeps };
+  const revokes = kind.role === "step" && classifyRevocation(kind, plainObject(prior), data);
+  return revokes ? { revokes } : {};
 }
 
 /** Returns the files that the stored and the planned object of a step edit, if the plan has read them. */

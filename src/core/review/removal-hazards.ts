@@ -4,6 +4,7 @@ import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
 import { includesKey } from "../../model/key.ts";
+import { revokesExistingAccess } from "../../revision/plan-decision.ts";
 import type { Value } from "../../values/value.ts";
 import { isNull } from "../../values/value.ts";
 import { removalDeletesData } from "../objects/data-loss-warning.ts";
@@ -27,7 +28,9 @@ export function createHazardCheck(): (change: Change) => readonly Diagnostic[] {
     const own = change.decision.keeps === undefined ? findReleasedObject(change) : undefined;
     if (own !== undefined) {
       const { declared, released } = getHost(change.before);
-      hazards.push(...listHazards(own, declared));
+      // The plan of such a destroy has already kept everything that the earlier instances declare.
+      const isSettled = change.decision.action === "delete" && revokesExistingAccess(change.decision);
+      if (!isSettled) hazards.push(...listHazards(own, declared));
       released.push(own);
     }
     if (isNull(change.after)) return hazards;
@@ -49,9 +52,12 @@ function listHazards(released: ReleasedObject, declared: DeclaredObjects): reado
   );
   const isWhole =
     removes === "yes" && successor !== undefined && (successor.shares !== "entry" || parts.length === 0);
-  if (isWhole) return [declaredObjectHazard(change, successor.step.change)];
   // The provider sees a changing instance again during the apply, and keeps or restores its parts.
   const lost = kept.filter(({ key, step }) => !step.isChanging && includesKey(parts, key));
+  const holder = isWhole ? successor.step : lost[0]?.step;
+  if (holder?.isChanging === false && revokesExistingAccess(change.decision))
+    return [declaredAccessError(change, holder.change)];
+  if (isWhole) return [declaredObjectHazard(change, successor.step.change)];
   return [...new Set(lost.map(({ key }) => key.at(-1)!))].map((part) =>
     warningDiagnostic(
       "declared-entry-may-be-deleted",
@@ -78,3 +84,10 @@ function declaredObjectHazard(removed: Change, holder: Change): Diagnostic {
         `${problem} It may be missing until the next apply. ${advice}`,
       );
 }
+
+const declaredAccessError = (removed: Change, holder: Change): Diagnostic =>
+  errorDiagnostic(
+    "declared-access-revocation",
+    "Cannot revoke access that is still declared",
+    `This plan revokes ${describeObject(removed.type, removed.before)} on ${describeStoredHost(removed.before)}, but another instance still declares that access as ${describeObject(holder.type, holder.after)}. Apply the change with "conn3x apply -engine=tofu" (or -engine=terraform), which keeps the declared access. Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again.`,
+  );

@@ -14,9 +14,10 @@ import {
   subtractKeys,
   uniqueKeys,
 } from "../../model/key.ts";
+import { sharedAccount } from "../../resources/framework/ownership.ts";
 import { kinds } from "../../resources/index.ts";
 import { upToDate } from "../../revision/forecast.ts";
-import type { Decision, KeepOnHostReason } from "../../revision/plan-decision.ts";
+import { type Decision, getRevocation, type KeepOnHostReason } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { once } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -72,6 +73,8 @@ function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Ver
       ({ successor }) => successor ?? [],
     );
     const successor = successors.find(({ shares }) => shares === "object") ?? successors[0];
+    const revocation = successor && revokeUnsharedParts(released, kept);
+    if (revocation !== undefined) return revocation;
     if (successor !== undefined) {
       const holder = successor.step.change;
       const keeps =
@@ -96,31 +99,47 @@ function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Ver
   return kept.length === 0 ? undefined : { decision: withKeptParts(released, kept), kept };
 }
 
+/** Limits the revocation of an account that another step declares to the parts that no step claims, if there are any. */
+function revokeUnsharedParts(released: ReleasedObject, kept: readonly Key[]): Verdict | undefined {
+  const { leavesAccess: _, ...decision } = released.change.decision;
+  const parts = getRevocation(decision) === "account" ? subtractKeys(released.parts, kept) : [];
+  const besides = parts.map(
+    (part) => `revokes the ${describePart(released, part)}, which no other step declares`,
+  );
+  return parts.length === 0
+    ? undefined
+    : { decision: { ...decision, besides }, kept: [sharedAccount, ...kept] };
+}
+
 /** Names the created parts that stay with a kept object although no step claims them, such as a group membership. */
 function withLeftovers(
   decision: Decision,
-  { change, claims, parts }: ReleasedObject,
+  released: ReleasedObject,
   kept: readonly Key[],
   successor: Step,
 ): Decision {
+  const { change, parts } = released;
   if (decision.keeps !== "shared" || change.priorPrivate === undefined) return decision;
   const { created } = decodePrivate(kinds.get(change.type)!.schema, change.priorPrivate);
   const isPurged = (part: Key) =>
     successor.claims.some(({ scope, key }) => scope === "exclusive" && containsKey(key, part));
-  const describe = (part: Key) => {
-    const [type, name] = splitSegment(part.at(-1)!);
-    const { setting } = claims.find((claim) => isSameKey(getConfiguredKey(claim), part))!;
-    const isSensitive = change.priorMarks?.some(({ path }) =>
-      isWithinPath([{ attribute: setting }], path.slice(0, 1)),
-    );
-    return `${type} ${isSensitive ? "(sensitive)" : name}`;
-  };
   const notes = subtractKeys(parts, kept)
     .filter((part) => includesKey(created, part) && !isPurged(part))
-    .map((part) => `keeps the ${describe(part)}, which Conn3x added and no other step declares`);
+    .map(
+      (part) => `keeps the ${describePart(released, part)}, which Conn3x added and no other step declares`,
+    );
   return notes.length === 0
     ? decision
     : { ...decision, besides: [...(decision.besides ?? []), ...new Set(notes)] };
+}
+
+function describePart({ change, claims }: ReleasedObject, part: Key): string {
+  const [type, name] = splitSegment(part.at(-1)!);
+  const { setting } = claims.find((claim) => isSameKey(getConfiguredKey(claim), part))!;
+  const isSensitive = change.priorMarks?.some(({ path }) =>
+    isWithinPath([{ attribute: setting }], path.slice(0, 1)),
+  );
+  return `${type} ${isSensitive ? "(sensitive)" : name}`;
 }
 
 /** Adjusts a change that leaves its data, or all the parts that it gives up, to other steps. */

@@ -45,6 +45,8 @@ export interface PrivateData extends HiddenDrift {
   readonly abandoned?: (typeof abandonReasons)[number];
   /** See `Ownership.keepsAccess`. It is only set between a plan and its apply. */
   readonly keepsAccess?: boolean;
+  /** See `ApplyRequest.kept`, which plain OpenTofu and Terraform cannot send. It is only set between a plan and its apply. */
+  readonly kept?: readonly Key[];
   /**
    * The address and port used for the last refresh. Only set if the host's address has changed since the last apply.
    */
@@ -102,6 +104,7 @@ export function privateToJson(schema: ResourceSchema, data: PrivateData): JsonOb
   if (data.unread === true) json.unread = true;
   if (data.abandoned !== undefined) json.abandoned = data.abandoned;
   if (data.keepsAccess === true) json.keeps_access = true;
+  if (data.kept?.length) json.kept = data.kept;
   if (data.readAt !== undefined) json.read_at = data.readAt;
   if (data.secrets.size > 0) json.secrets = Object.fromEntries(data.secrets);
   if (data.exact !== undefined && data.exact.size > 0) json.exact = Object.fromEntries(data.exact);
@@ -178,6 +181,7 @@ function decodeHostFields(json: JsonObject): Partial<PrivateData> {
     ...(Object.keys(machine).length > 0 && { machine }),
     ...(typeof loginFiles === "string" && { loginFiles }),
     ...(unread === true && { unread }),
+    ...(Array.isArray(json.kept) && { kept: json.kept.filter(isStoredKey) }),
     ...(json.keeps_access === true && { keepsAccess: true }),
     ...(json.change_records !== undefined && {
       changeRecords: knownChangeRecordsFromJson(json.change_records),

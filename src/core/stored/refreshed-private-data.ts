@@ -13,7 +13,15 @@ export interface RefreshedFields {
 
 /** Returns the private data after a successful read. Hashes that the host no longer reports are kept. */
 export function withRefreshedFields(
-  { readAt: _readAt, unread: _unread, isMissing: _isMissing, hidden: _hidden, ...data }: PrivateData,
+  {
+    readAt: _readAt,
+    unread: _unread,
+    isMissing: _isMissing,
+    hidden: _hidden,
+    keepsAccess: _keepsAccess,
+    kept: _kept,
+    ...data
+  }: PrivateData,
   { machine, loginFiles, readAt }: RefreshedFields,
 ): PrivateData {
   return {

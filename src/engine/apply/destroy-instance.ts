@@ -3,7 +3,7 @@
  */
 
 import type { ApplyRequest, ApplyResponse } from "../../core/index.ts";
-import { ownObject } from "../../core/index.ts";
+import { changesId, ownObject } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
@@ -104,7 +104,7 @@ export async function destroyObject(
 
 const requestDelete = (
   { provider, events }: ApplyContext,
-  { type, subject, existing, plannedPrivate, decision }: PlannedInstance,
+  { type, subject, existing, planned, plannedPrivate, decision }: PlannedInstance,
   shared: ApplyRequest["kept"],
 ): Promise<ApplyResponse> =>
   provider.applyResource({
@@ -120,6 +120,7 @@ const requestDelete = (
     kept: shared,
     ...(subject.role === "handler" && { decision }),
     isRecreated: recreatesObject(decision),
+    keepsAccess: decision.action === "replace" && !changesId({ before: existing!.object, after: planned }),
     ...((decision.keeps === "host_replaced" || (subject.role === "handler" && isIdle(decision))) && {
       kept: [ownObject],
     }),

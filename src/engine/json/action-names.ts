@@ -7,7 +7,7 @@
 import { describeDataLoss, describeWeakening } from "../../core/index.ts";
 import type { FileDiff } from "../../revision/file-diff.ts";
 import type { InstancePlanAction, Reason } from "../../revision/plan-decision.ts";
-import { listFileDiffs } from "../../revision/plan-decision.ts";
+import { getRevocation, listFileDiffs } from "../../revision/plan-decision.ts";
 import { formatPath } from "../../values/path.ts";
 import type { PlannedChange } from "../plan.ts";
 import { explainReasons } from "./explain-reasons.ts";
@@ -81,6 +81,7 @@ export function reasonData(change: PlannedChange) {
   return {
     ...decisionData(change.decision, explainReasons(change)),
     ...(dataLoss === undefined ? {} : { data_loss: dataLoss }),
+    ...(getRevocation(change.decision) && { revokes_access: true }),
     ...(weakens.length === 0 ? {} : { weakens: [...weakens] }),
     ...(fileDiffs.length === 0 ? {} : { file_diffs: fileDiffs }),
   };

@@ -1,12 +1,14 @@
 /**
- * @module Applies `on_host_removed = "forget"` under plain OpenTofu and Terraform. They do not pass the address of an
+ * @module Recognises removed hosts, as for `on_host_removed = "forget"`, under plain OpenTofu and Terraform. They do not pass the address of an
  * instance to the provider, so its host is identified by the stored `ssh` block.
  */
 
+import { once } from "../../values/memoize.ts";
 import { getStringAt } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { isPlainObject, type Plain, toPlain } from "../../values/plain-data.ts";
+import { isPlainObject, type Plain, type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
+import { formatEndpoint, getEndpoint } from "./endpoint.ts";
 import { parseEntryName } from "./login-secrets-map-key.ts";
 
 /**
@@ -42,9 +44,7 @@ export function createForgottenHostCheck(
   const isInModule = (ssh: Value | undefined) => getStringAt(ssh, at("login")) === moduleForgetsMarker;
   if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting))
     return (ssh) => (isInModule(ssh) ? "unlisted" : "no");
-  const addresses = new Set<Plain | undefined>(
-    Object.values(listed).flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [null])),
-  );
+  const addresses = listAddresses(listed);
   return (ssh) => {
     if (isInModule(ssh)) return "unlisted";
     const { circuit, host } = parseEntryName(getStringAt(ssh, at("login")) ?? "");
@@ -60,3 +60,27 @@ export function createForgottenHostCheck(
     return Object.hasOwn(hosts, host) ? "no" : "yes";
   };
 }
+
+/**
+ * Creates a function that checks whether any circuit has the host of a stored `ssh` block. Its result is undefined if
+ * `circuit_hosts` is incomplete, or if only the port may distinguish the host from a listed one.
+ */
+export function createListedHostCheck(
+  circuitHosts: Value | undefined,
+): (ssh: Value | undefined) => boolean | undefined {
+  const getListed = once(() => {
+    const listed = circuitHosts && toPlain(circuitHosts);
+    if (listed === undefined || !isPlainObject(listed)) return undefined;
+    const addresses = listAddresses(listed);
+    return { addresses, isComplete: Object.hasOwn(listed, allCircuitsKey) && !addresses.has(null) };
+  });
+  return (ssh) => {
+    const { addresses, isComplete } = getListed() ?? {};
+    const address = getStringAt(ssh, at("address"));
+    if (!addresses?.has(address)) return isComplete ? false : undefined;
+    return formatEndpoint(getEndpoint(ssh)!) === address || undefined;
+  };
+}
+
+const listAddresses = (circuits: PlainObject): ReadonlySet<Plain | undefined> =>
+  new Set(Object.values(circuits).flatMap((hosts) => (isPlainObject(hosts) ? Object.values(hosts) : [null])));

@@ -80,6 +80,7 @@ export { mergeLoginSettings, type LoginSettingsProblem } from "./login-settings.
 export {
   allCircuitsKey,
   createForgottenHostCheck,
+  createListedHostCheck,
   type ForgottenHostCheck,
   moduleForgetsMarker,
 } from "./forgotten-hosts.ts";

@@ -357,7 +357,7 @@ export const providerBlock: BlockSchema = {
     circuit_hosts: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       description:
-        'The addresses of the current hosts of each circuit, by name. Values that depend on a resource are null. Conn3x generates this map if a circuit sets `on_host_removed = "forget"`.',
+        'The addresses of the current hosts of each circuit, by name. Values that depend on a resource are null. Conn3x generates this map if a step grants access or a circuit sets `on_host_removed = "forget"`, so that it can recognise a removed host.',
     }),
     circuit_forgets: ofType(listOf(stringType), {
       optional: true,

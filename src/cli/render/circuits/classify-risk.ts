@@ -11,6 +11,7 @@ import { type ChangeEffect, changesHost, classifyEffect, leavesAccess } from "..
 import { toDisplayed } from "../../../resources/framework/hook-requests.ts";
 import { kinds } from "../../../resources/index.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
+import { getRevocation } from "../../../revision/plan-decision.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { listKindDetails } from "./row-diff-lines.ts";
 import { toRedactedObject } from "./step-title.ts";
@@ -37,6 +38,7 @@ export function classifyRisk(change: PlannedChange): Risk | undefined {
   if (scriptedEffects.has(effect) && hasCheckScript(change.type, change.after)) return "command";
   if (!changesHost(change)) return leavesAccess(change) ? "remaining_access" : undefined;
   if (effect === "runs") return classifyRun(change);
+  if (effect === "removed" && getRevocation(change.decision) === "account") return "access";
   if (effect === "removed" || describeDataLoss(change) !== undefined) return "deletion";
   if (grantsAccess(change.type, change.after)) return "access";
   const { keeps, removesNothing, besides = [], existing = change.before } = change.decision;

@@ -13,7 +13,7 @@ import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
 import { generatedSettings } from "../../../revision/generated-settings.ts";
 import { decideHandlerRun } from "../../../revision/handlers/decide-handler-run.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
-import type { Reason } from "../../../revision/plan-decision.ts";
+import { getRevocation, type Reason } from "../../../revision/plan-decision.ts";
 import { wasSkipped } from "../../../revision/skipped-instances.ts";
 import { withKey } from "../../../values/address.ts";
 import { getFields } from "../../../values/nested-values.ts";
@@ -71,6 +71,7 @@ export function describeRowAction(
   const dataLoss = describeDataLoss(change);
   const clauses = [
     ...(decision.action === "none" ? [] : [describeAction(change, effect, context)]),
+    ...(getRevocation(decision) ? [`access ${verbs[context.tense].be} revoked`] : []),
     ...(dataLoss === undefined ? [] : [dataLoss]),
     ...(movedFrom === undefined ? [] : [`moved from ${formerName(change, movedFrom)}`]),
     ...(importing === undefined
@@ -231,7 +232,9 @@ const describeDrift = ({ type, before }: PlannedChange, be: string): string =>
  * Describes a planned deletion. A resource type can override the default wording, for example with
  * `is removed if it is empty`.
  */
-function describeRemoval({ type, before }: PlannedChange, be: string, why: string): string {
+function describeRemoval({ type, before, decision }: PlannedChange, be: string, why: string): string {
+  if (getRevocation(decision) === "account")
+    return `${withReason(`${be} removed from the state`, why)}, but stays on the host`;
   const phrase = getKindPhrase(type, "removal", before);
   if (phrase === undefined) return withReason(`${be} removed`, why);
   // The phrase is in the present tense, but a plan describes its other rows with "will be".

@@ -41,7 +41,7 @@ import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createImportSource, type ImportSshLookupInput } from "../state/import-ssh-settings.ts";
 import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
 import { warnAboutRemovedHosts } from "../state/removed-hosts.ts";
-import { keepRetainedObjects, withoutForgottenHosts } from "../state/retained-instances.ts";
+import { keepRetainedObjects, withRemovalCauses } from "../state/retained-instances.ts";
 import { applyRollout } from "./apply-rollout.ts";
 import { watchFreezes } from "./frozen-hosts.ts";
 import { saveEnginePlan } from "./plan-file.ts";
@@ -72,9 +72,11 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
   const { session, problems } = await openSession(options, {
     prepare: createPrepareStep(options),
     reads: options.refresh || forgetsHosts,
-    wrapProvider: forgetsHosts
-      ? (provider, stored) => withoutForgottenHosts(provider, stored, known().loaded)
-      : undefined,
+    wrapProvider: (provider, stored) =>
+      withRemovalCauses(provider, stored, () => known().loaded, {
+        forgetsHosts,
+        isDestroy: options.mode === "destroy",
+      }),
     logins: (stored) => createReadLoginResolver(known().loaded, options.mode === "destroy")(stored),
     imports,
   });

@@ -1,57 +1,72 @@
-/** @module Applies `on_host_removed = "forget"` and a module's `on_remove` when Conn3x runs OpenTofu or Terraform. */
+/** @module Applies the causes of removals, `on_host_removed = "forget"` and a module's `on_remove` when Conn3x runs OpenTofu or Terraform. */
 
-import { keepObject, type Provider, providerSchema } from "../../../core/index.ts";
+import { grantsAccess, keepObject, type Provider, providerSchema } from "../../../core/index.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
+import { once } from "../../../values/memoize.ts";
 import { isNull, type Value } from "../../../values/value.ts";
 import { valueKey } from "../../../values/value-lookup-key.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { getInstanceSubject } from "../../evaluate/resources/instance-identity.ts";
 import { createLoginLookup } from "../../plan/ssh-settings-lookup.ts";
+import { createStepRemovalTest } from "../../plan/stored/removal-cause.ts";
 import {
   findForgottenInstances,
   findRetainedInstances,
   overridesDecision,
+  type StoredInstance,
 } from "../../plan/stored/retained-instances.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
 import { createMoveResolver } from "./instance-ssh-settings.ts";
 import type { EngineStateInstance } from "./state-instances.ts";
 
-/** Wraps a provider so that it neither reads the objects of forgotten hosts nor checks their removal. */
-export function withoutForgottenHosts(
+/**
+ * Wraps a provider so that it receives the cause of each removal. It then neither reads the objects of forgotten hosts nor
+ * checks their removal, and revokes access only for a removed step.
+ */
+export function withRemovalCauses(
   provider: Provider,
   stored: Promise<readonly EngineStateInstance[]>,
-  loaded: LoadedConfiguration,
+  getLoaded: () => LoadedConfiguration,
+  { forgetsHosts, isDestroy }: { readonly forgetsHosts: boolean; readonly isDestroy: boolean },
 ): Provider {
-  let keys: Promise<ReadonlySet<string>> | undefined;
-  const isForgotten = async (type: string, object: Value): Promise<boolean> => {
-    keys ??= stored.then((instances) => listForgottenObjects(provider, instances, loaded));
-    const forgotten = await keys;
-    return forgotten.size > 0 && forgotten.has(toKey(type, object));
-  };
+  const getInstances = once(async () => describeStoredInstances(provider, await stored, getLoaded()));
+  const getForgotten = once(async () =>
+    toKeys(forgetsHosts ? findForgottenInstances(getLoaded(), await getInstances(), (one) => one) : []),
+  );
+  const getRemovedSteps = once(async () =>
+    toKeys((await getInstances()).filter(createStepRemovalTest(getLoaded()))),
+  );
+  const has = (keys: ReadonlySet<string>, type: string, object: Value): boolean =>
+    keys.size > 0 && keys.has(toKey(type, object));
   return {
     ...provider,
     readResource: async (request) =>
-      (await isForgotten(request.type, request.current))
+      forgetsHosts && has(await getForgotten(), request.type, request.current)
         ? { state: request.current, private: request.private, diagnostics: [] }
         : provider.readResource(request),
-    planResource: async (request) =>
-      provider.planResource(
-        isNull(request.config) && (await isForgotten(request.type, request.prior))
-          ? { ...request, forgets: true }
-          : request,
-      ),
+    async planResource(request) {
+      const { type, prior, config } = request;
+      if (!isNull(config)) return provider.planResource(request);
+      if (has(await getForgotten(), type, prior)) return provider.planResource({ ...request, forgets: true });
+      const isRemovedStep =
+        !isDestroy && grantsAccess(type, prior) && has(await getRemovedSteps(), type, prior);
+      return provider.planResource({
+        ...request,
+        keepsAccess: isRemovedStep ? false : isDestroy || undefined,
+      });
+    },
   };
 }
 
-function listForgottenObjects(
+function describeStoredInstances(
   provider: Provider,
   stored: readonly EngineStateInstance[],
   loaded: LoadedConfiguration,
-): ReadonlySet<string> {
+): readonly (StoredInstance & { readonly type: string })[] {
   const logins = createLoginLookup(loaded);
   const getCurrentAddress = createMoveResolver(stored, loaded);
-  const instances = stored.flatMap((one) => {
+  return stored.flatMap((one) => {
     if (!provider.schema.resources.has(one.type)) return [];
     const { value: object } = provider.upgradeState(one.type, one.schemaVersion, one.attributes);
     if (object === undefined) return [];
@@ -61,9 +76,11 @@ function listForgottenObjects(
       { type: one.type, object, subject, isConfigured: logins.forInstance(resource, key) !== undefined },
     ];
   });
-  const forgotten = findForgottenInstances(loaded, instances, (one) => one);
-  return new Set([...forgotten].map(({ type, object }) => toKey(type, object)));
 }
+
+const toKeys = (
+  instances: Iterable<{ readonly type: string; readonly object: Value }>,
+): ReadonlySet<string> => new Set([...instances].map(({ type, object }) => toKey(type, object)));
 
 const toKey = (type: string, object: Value): string => `${type} ${valueKey(object)}`;
 

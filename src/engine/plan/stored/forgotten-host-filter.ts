@@ -70,24 +70,32 @@ export function createForgottenHostFilter(
  * or its module instance may have lost its host, which is assumed if the `circuit` block keeps nothing on that host.
  */
 function findHostsRemovedByPlan(
-  { configuration }: LoadedConfiguration,
+  loaded: LoadedConfiguration,
   stored: readonly Instance[],
   planned: readonly Instance[],
 ): ReadonlySet<string> {
   const inUse = new Set(planned.map(({ subject }) => toBlockKey(subject)));
-  const configured = new Set(
-    [...walkConfigurations(configuration)].flatMap(({ configuration: { resources }, path }) =>
-      resources.map(({ address }) => inModule(formatCallPath(path), address)),
-    ),
-  );
-  const isConfigured = (address: string): boolean =>
-    configured.has(withoutModuleKeys(formatAddress({ ...parseAddress(address)!, key: undefined })));
+  const isConfigured = createBlockTest(loaded);
   const removed = stored.filter(
     ({ subject, reason }) =>
       reason?.kind === "host_removed" ||
       (reason?.kind === "removed" && !inUse.has(toBlockKey(subject)) && isConfigured(subject.address)),
   );
   return new Set(removed.map(({ subject }) => toKey(subject)));
+}
+
+/** Creates a function that checks whether the configuration has the block of an instance, whatever the keys in its address. */
+export function createBlockTest({ configuration }: LoadedConfiguration): (address: string) => boolean {
+  const getBlocks = once(
+    () =>
+      new Set(
+        [...walkConfigurations(configuration)].flatMap(({ configuration: { resources }, path }) =>
+          resources.map(({ address }) => inModule(formatCallPath(path), address)),
+        ),
+      ),
+  );
+  return (address) =>
+    getBlocks().has(withoutModuleKeys(formatAddress({ ...parseAddress(address)!, key: undefined })));
 }
 
 const toKey = ({ circuit, host }: CircuitHost): string => `${circuit} ${host}`;

@@ -12,6 +12,7 @@ import type { PlannerWorkingState } from "../planning-state.ts";
 import { sortForDestroy } from "./destroy-order.ts";
 import { planDelete } from "./plan-instance-deletion.ts";
 import type { RefreshedInstance } from "./refresh.ts";
+import { createHostRemovalTest } from "./removal-cause.ts";
 import { instanceRemovalReason, isHostListed, resourceRemovalReason } from "./removal-reason.ts";
 import { collectRemovedBlocks, type DeclaredRemovedBlock, matchesRemovedBlock } from "./removed-blocks.ts";
 import { findRetainedInstances, overridesDecision } from "./retained-instances.ts";
@@ -42,6 +43,14 @@ export async function planDeletes(
   const removed = collectRemovedBlocks(loaded.configuration);
   const reasons = new Map(toDelete.map((instance) => [instance, deleteReason(planning, instance, mode)]));
   const retained = findRetainedDeletions(planning, reasons);
+  const isHostRemoved = createHostRemovalTest(loaded, () => [
+    ...[...planning.planned.values()].flat().map(({ subject, planned: object }) => ({ subject, object })),
+    // Outside circuits, only the stored instances show the hosts of the resources that `-target` leaves out.
+    ...[...refreshed.values()]
+      .flatMap((instances) => [...instances.values()])
+      .filter((one) => one.subject.circuit === undefined && !reasons.has(one))
+      .map(({ subject, before: object }) => ({ subject, object })),
+  ]);
   const deletes = await Promise.all(
     toDelete.map(async (instance) => {
       const keeps = retained.get(instance);
@@ -52,7 +61,10 @@ export async function planDeletes(
         reasons.get(instance)!,
         provider,
         problems,
-        keeps !== undefined || isForgotten,
+        {
+          forgets: keeps !== undefined || isForgotten,
+          keepsAccess: mode === "destroy" || isHostRemoved(instance),
+        },
       );
       if (deletion && isForgotten) return withKeptObject(deletion, "forgotten");
       return deletion && keeps && overridesDecision(keeps, deletion.decision)

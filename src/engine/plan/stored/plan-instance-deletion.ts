@@ -1,6 +1,6 @@
 /** @module Plans the deletion of one instance. */
 
-import type { Provider } from "../../../core/index.ts";
+import type { PlanRequest, Provider } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Reason } from "../../../revision/plan-decision.ts";
 import { displayName } from "../../../values/step-name.ts";
@@ -16,8 +16,6 @@ import type { RefreshedInstance } from "./refresh.ts";
 
 /**
  * Plans the deletion of an instance or of one of its deposed objects. Returns undefined if errors were reported.
- *
- * @param forgets whether to leave the object on the host, regardless of the instance's own settings
  */
 export async function planDelete(
   refreshed: RefreshedInstance,
@@ -25,7 +23,7 @@ export async function planDelete(
   reason: Reason,
   provider: Provider,
   problems: DiagnosticCollector,
-  forgets = false,
+  options: Pick<PlanRequest, "forgets" | "keepsAccess">,
 ): Promise<PlannedInstance | undefined> {
   const { subject, resource, key, type, object } = refreshed;
   const nullObject = nullValue(object.type);
@@ -46,7 +44,7 @@ export async function planDelete(
     config: nullObject,
     priorPrivate: refreshed.private,
     ...(refreshed.login === undefined ? {} : { login: refreshed.login }),
-    forgets,
+    ...options,
   });
   blameHost(problems, subject, response.diagnostics);
   if (!report(withoutSecrets(response.diagnostics, object, refreshed.marks))) return undefined;
