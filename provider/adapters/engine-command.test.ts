@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { classifyCommand } from "./engine-command.ts";
+import { classifyCommand, isDestroyCommand } from "./engine-command.ts";
 
 test.each([
   ["plan -refresh=false", {}, "no"],
@@ -12,4 +12,15 @@ test.each([
   ["", {}, "possible"],
 ])("classifies %j with the environment %j as %s", (command, environment, phase) => {
   expect(classifyCommand(command.split(" "), environment)).toBe(phase);
+});
+
+test.for([
+  ["destroy -auto-approve", {}, true],
+  ["-chdir=site plan -destroy", {}, true],
+  ["apply --destroy=true", {}, true],
+  ["plan", { TF_CLI_ARGS_plan: "-destroy" }, true],
+  ["apply", { TF_CLI_ARGS_plan: "-destroy" }, false],
+  ["plan -destroy=false -out=no-destroy", {}, false],
+] as const)("%s with the environment %j is a destroy: %s", ([command, environment, expected]) => {
+  expect(isDestroyCommand(command.split(" "), environment)).toBe(expected);
 });

@@ -8,6 +8,7 @@
  */
 export const explainedCodes = [
   "access-not-verified",
+  "access-removal-ambiguous",
   "account-keeps-access",
   "adoption-object-not-found",
   "backend-configuration-changed",
@@ -19,6 +20,7 @@ export const explainedCodes = [
   "count-not-yet-known",
   "cross-host-reference",
   "data-will-be-deleted",
+  "declared-access-revocation",
   "declared-object-deletion",
   "declared-object-may-be-deleted",
   "dependency-cycle",

@@ -41,7 +41,7 @@ function warnOfKeptAccounts({ changes }: Plan): readonly Diagnostic[] {
   const left = changes.flatMap((change) => describeLeftAccess(change).map((effect) => ({ change, effect })));
   if (left.length === 0) return [];
   const detail = [...describeByHost(left), leftAccessAdvice].join("\n\n");
-  return [warningDiagnostic("account-keeps-access", "Removing a step does not revoke access", detail)];
+  return [warningDiagnostic("account-keeps-access", "Accounts keep their access", detail)];
 }
 
 /** Returns one warning for each cause: removed hosts, removed or disabled steps, or a destroy. */

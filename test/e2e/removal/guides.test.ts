@@ -1,4 +1,4 @@
-/** Runs the guides for decommissioning hosts and for ordered entries, and checks their results on the hosts. */
+/** Runs the guides for decommissioning hosts, for offboarding and for ordered entries, and checks their results on the hosts. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,12 +11,12 @@ describeLab("guides", { timeout: 600_000 }, () => {
   const lab = labHosts(3);
 
   /** Runs a page, in which the given addresses stand for the lab's hosts. */
-  async function follow(page: string, addresses: readonly string[]) {
+  async function follow(page: string, addresses: readonly string[], adapt = (text: string) => text) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-guides-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     const project = createLabProject(directory, lab.lab);
     const ours = (text: string) =>
-      text.replace(/(?<=")[\d.]+(?=")/g, (one) => lab.hosts[addresses.indexOf(one)]?.address ?? one);
+      adapt(text).replace(/(?<=")[\d.]+(?=")/g, (one) => lab.hosts[addresses.indexOf(one)]?.address ?? one);
     await followPage(`guides/${page}`, { directory, ours, run: (args) => project.run(0, ...args) });
     return project;
   }
@@ -34,6 +34,24 @@ describeLab("guides", { timeout: 600_000 }, () => {
     expect(await forgotten.must("nft list ruleset")).toContain("tcp dport 9100 drop");
     expect(await balancer.must("grep drain /srv/pool")).toBe("drain web2\ndrain web1\n");
     await balancer.must("! grep -s web /etc/shop-members");
+  });
+
+  test("offboarding ends the login of one person, and keeps their files", async () => {
+    const [host] = lab.hosts;
+    await host.reset();
+    const keys = new Map<string, string>();
+    for (const name of ["alice", "bob"]) {
+      const key = await host.must(`ssh-keygen -qt ed25519 -N '' -f /root/${name}; cat /root/${name}.pub`);
+      keys.set(`PUBLIC_KEY_OF_${name.toUpperCase()}`, key.trim());
+    }
+    await follow("offboarding.md", ["192.0.2.5"], (text) =>
+      text.replace(/PUBLIC_KEY_OF_\w+/g, (name) => keys.get(name)!),
+    );
+    const logins = `for name in alice bob; do
+ssh -nqF none -i /root/$name -o BatchMode=yes -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null $name@127.0.0.1 id -un || :
+done`;
+    expect(await host.must(logins)).toBe("alice\n");
+    await host.must("! id bob && test -f /home/bob/.profile");
   });
 
   test("PostgreSQL reads the entries of a block in the order of the list, also after edits and drift", async () => {

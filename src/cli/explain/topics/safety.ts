@@ -78,8 +78,7 @@ export const safety: ExplanationTopic = {
       codes: ["account-keeps-access"],
       title: "A removed step leaves an account that can log in",
       cause: [
-        "Removing a `user` step keeps the account by default. The account has a login shell, has not expired, and has a password, an `authorized_keys` file or a membership in the group `sudo`, `wheel` or `admin`.",
-        "Removing a `mysql_user` step, or changing its `name` or `host`, also keeps the old account. The warning gives the `DROP USER` command.",
+        "A removal does not lock an adopted account or the account that Conn3x itself uses. A destroy and the removal of a host lock no account at all. The account named in the warning can therefore still log in or use sudo.",
       ],
       fix: [
         'To keep the account without this warning, apply its step with `on_remove = "keep"` before you remove it.',
@@ -92,7 +91,20 @@ export const safety: ExplanationTopic = {
     end_processes = true
   }
 }`),
-      guide: "reference/steps/user.md",
+      guide: "guides/offboarding.md",
+    },
+    {
+      codes: ["access-removal-ambiguous"],
+      title: "The provider cannot determine whether to revoke access",
+      cause: [
+        "Removing a step revokes its access, whereas removing a host keeps it. OpenTofu and Terraform do not report the cause of a destroy, so the provider infers it from the hosts that the circuits list and from the other instances of the plan. That is impossible if the hosts come from resources or modules, and the engine has planned nothing else on the host.",
+      ],
+      fix: [
+        'Use `conn3x apply -engine=tofu` (or `-engine=terraform`), which reads the cause from the configuration. Alternatively, restore the step and its host, and apply `when = false` to revoke the access or `on_remove = "keep"` to keep it.',
+        "If machines come and go regularly, let their circuit forget them:",
+      ],
+      example: hcl(`on_host_removed = "forget"`),
+      guide: "reference/removal.md",
     },
     {
       codes: ["data-will-be-deleted"],
@@ -112,11 +124,11 @@ export const safety: ExplanationTopic = {
       guide: "concepts/plans.md",
     },
     {
-      codes: ["declared-object-deletion", "declared-object-may-be-deleted"],
+      codes: ["declared-access-revocation", "declared-object-deletion", "declared-object-may-be-deleted"],
       title: "A removed step would delete an object that another step declares",
       cause: [
         "The plan removes or replaces a step, but the configuration still declares the same object. When you run OpenTofu or Terraform directly, the provider handles one resource instance at a time and cannot transfer the object to the new step. Removing the old step would therefore delete the object.",
-        "If the object contains data, the plan fails. Otherwise, the plan warns that the object may be missing until the next apply.",
+        "If the object contains data or grants access, the plan fails. Otherwise, the plan warns that the object may be missing until the next apply.",
       ],
       fix: [
         'Use `conn3x apply -engine=tofu` (or `-engine=terraform`), which keeps objects that are still declared. Alternatively, apply the old step with `on_remove = "keep"` before you remove the step. If you only renamed the step, add a `moved` block to the circuit:',
