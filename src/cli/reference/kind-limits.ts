@@ -9,6 +9,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "If an earlier change could create the path, the plan shows a removal `only if an earlier step makes that necessary`, even though the path does not exist yet.",
   ],
   acl: [
+    "The plan does not list the files on which an adopted entry stays because it withholds a permission.",
     "Removing the entry narrows the mask again, but does not restore the permissions that were removed from other entries. The plan lists changes to other entries only for `path` itself.",
     "The `mode` of another step works like `chmod`, so it can activate permissions in existing entries. Use a mode such as `0640`, not `0600`, with an entry that grants read access.",
   ],
@@ -88,6 +89,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "Removing the step keeps the `Include` line and the drop-in directory if Conn3x had to add them.",
   ],
   sudoers: [
+    "A removal revokes a command with all its tags. If the rule overrode an earlier one with `PASSWD` or `NOEXEC`, or with a negation inside an alias, the earlier rule applies again.",
     "The warning about a later file that overrides a rule requires `cvtsudoers`, which sudo-rs lacks. It does not cover rules for particular hosts, most wildcards, or a rule for one member of a declared group.",
   ],
   sysctl: [

@@ -1,9 +1,13 @@
 /** @module Sets up the host, provider and settings that are shared by all lifecycle tests for one test case. */
+
 import { beforeAll, expect } from "vitest";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
+import { soleOwnership } from "../../resources/framework/ownership.ts";
+import { kinds } from "../../resources/index.ts";
 import type { ChangeReasonKind, Decision } from "../../revision/plan-decision.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value.ts";
-import { createDriver, type ProviderUnderTest } from "./engine-simulator.ts";
+import { createDriver, type ProviderUnderTest, type StoredInstance } from "./engine-simulator.ts";
 import type { LifecycleCase } from "./lifecycle-case.ts";
 
 /** A test host. Its shell access lets tests inspect and modify it without going through the provider. */
@@ -52,6 +56,13 @@ export function createFixture(
      * the test case does not define the script.
      */
     isProven: async () => row.proof !== undefined && (await stage().shell(row.proof(root))) === 0,
+    /** Checks whether removing an instance revokes its access, even if its object was adopted or is kept by default. */
+    isRevoked: ({ state }: StoredInstance): boolean => {
+      const kind = kinds.get(row.type);
+      if (kind?.role !== "step") return false;
+      const prior = withDefaults(kind, toPlain(state) as PlainObject);
+      return kind.removal?.revokes?.({ prior, ownership: soleOwnership }) === true;
+    },
     expectReason: ({ reasons }: Decision, kind: ChangeReasonKind): void => {
       if (provider().givesReasons) expect(reasons).toMatchObject([{ kind }]);
     },

@@ -109,7 +109,7 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
 }
 
 export function defineReplacementTests(fixture: ContractTestFixture): void {
-  const { row, stage, provider, root, settings, isProven, provable, driver, created } = fixture;
+  const { row, stage, provider, root, settings, isProven, provable, isRevoked, driver, created } = fixture;
 
   test.skipIf(row.another === undefined)(
     "E10, E11: replaces the object when its identity changes",
@@ -134,19 +134,17 @@ export function defineReplacementTests(fixture: ContractTestFixture): void {
       expect(replaced.decision.action).toBe("replace");
       expect(getAttribute(replaced.state, "revision")).not.toBe(getAttribute(initial.state, "revision"));
       expect((await driver().plan(await driver().read(replaced), another)).decision.action).toBe("none");
-      if (!row.staysWhenRemoved) expect(await isProven()).toBe(false);
+      if (!row.staysWhenRemoved || isRevoked(initial)) expect(await isProven()).toBe(false);
       await driver().apply(replaced, undefined);
       if (row.staysWhenRemoved) return;
 
-      // An object that existed before Conn3x managed it must stay on the host, even when the resource is replaced.
+      // An object that existed before Conn3x managed it stays through a replacement, unless it grants access.
       await created();
       const adopted = await created();
       const instead = await driver().apply(adopted, another);
-      expect(instead.decision).toMatchObject({
-        action: "replace",
-        ...(reports && { keeps: "there_before" }),
-      });
-      expect(await isProven()).toBe(provable);
+      expect(instead.decision.action).toBe("replace");
+      if (reports) expect(instead.decision.keeps).toBe(isRevoked(adopted) ? undefined : "there_before");
+      expect(await isProven()).toBe(provable && !isRevoked(adopted));
       await driver().apply(instead, undefined);
       await driver().apply(initial, undefined);
     },

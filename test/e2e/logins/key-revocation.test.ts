@@ -143,13 +143,13 @@ done | xargs`);
     expect(await sh("cat /srv/roots-keys")).toBe(keys.a);
   });
 
-  test("removal revokes the keys that Conn3x added, and keeps those that existed before", async () => {
-    await addByHand(first, keys.a, keys.c);
-    const created = await made("authorized_key", { user, key: `${keys.a}\n${keys.b}` });
-    const edited = await converge("authorized_key", { user, key: Object.values(keys).join("\n") }, created);
-    expect((await driver("authorized_key").plan(edited, undefined)).decision.keeps).toBeUndefined();
-    expect(await remove("authorized_key", edited)).toBe("");
-    expect(await logins()).toBe("a c");
+  test("removal revokes the declared keys in every file, even if they existed before", async () => {
+    await addByHand(first, `no-pty ${keys.a}`, keys.c);
+    const created = await made("authorized_key", { user, key: `no-pty ${keys.a}\n${keys.b}` });
+    await addByHand(second, keys.a);
+    expect((await driver("authorized_key").plan(created, undefined)).decision.keeps).toBeUndefined();
+    expect(await remove("authorized_key", created)).toBe("");
+    expect(await logins()).toBe("c");
   });
 
   test('on_remove = "delete" also revokes keys that existed before, in every file', async () => {

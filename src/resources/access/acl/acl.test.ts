@@ -42,7 +42,7 @@ test.each([
 test("sets the entry only if it differs", () => {
   expect(buildApplyOperations(aclKind, { object: aclStep(), found: granted })).toEqual([]);
   expect(buildApplyOperations(aclKind, { object: aclStep(), found: parse([]) })).toMatchObject(
-    matchScript("c3x_edit_acl user:1000 rw- 0"),
+    matchScript("c3x_edit_acl user:1000 rw- entry"),
   );
 });
 
@@ -74,7 +74,7 @@ test("refuses a missing path", () => {
 
 test("removes the entry when the step is removed, unless the step declared it absent", () => {
   expect(buildDeleteOperations(aclKind, { prior: aclStep(), found: granted })).toMatchObject(
-    matchScript("c3x_edit_acl user:1000 '' 0"),
+    matchScript("c3x_edit_acl user:1000 '' entry"),
   );
   expect(buildDeleteOperations(aclKind, { prior: aclStep({ state: "absent" }), found: granted })).toEqual([]);
 });

@@ -30,6 +30,7 @@ import {
   missingProgramError,
   normalizeSlashes,
   type Operation,
+  ownObject,
   type PartialValues,
   type Planned,
   type Problems,
@@ -56,7 +57,7 @@ import { type AclSettings, aclSettings } from "./schema.ts";
 export const aclKind = defineStep({
   name: "acl",
   description:
-    "Manages one entry in the access control list (ACL) of a file or directory, as described in acl(5). Other entries are kept. The host needs the package `acl`. The group bits of the file's mode act as the ACL mask. If another step sets `mode` on the same file, the group bits of that mode must include the permissions of this entry. If Conn3x has to widen the mask, it removes the newly unmasked permissions from the other entries, so that no other user or group gains access.",
+    "Manages one entry in the access control list (ACL) of a file or directory, as described in acl(5). Other entries are kept. The host needs the package `acl`. The group bits of the file's mode act as the ACL mask. If another step sets `mode` on the same file, the group bits of that mode must include the permissions of this entry. If Conn3x has to widen the mask, it removes the newly unmasked permissions from the other entries, so that no other user or group gains access. Removing the step revokes the permissions that a named entry grants, even if the entry existed before. If such an entry also withholds a permission that the user or group would otherwise have, it stays and only grants less.",
   example: `step "read_logs" {
   acl {
     path        = "/var/log/nginx"
@@ -111,6 +112,7 @@ export const aclKind = defineStep({
   },
   apply: ({ desired, facts }) => setEntry(desired, facts),
   delete: removeEntry,
+  removal: { revokes: ({ prior }) => !isBaseEntry(prior.entry) && /[rwx]/i.test(prior.permissions ?? "") },
   import: {
     format: "PATH:ENTRY, such as /srv/share:user:alice",
     parse({ id }) {
@@ -246,21 +248,18 @@ interface AclEdit {
   readonly entry: string;
   /** The new permissions as three characters, such as `r-X`, or undefined to remove the entry. */
   readonly permissions: string | undefined;
-  /**
-   * Whether removing the entry also deletes the directory's default ACL. This only happens if the remaining default
-   * entries are the same as the directory's own permissions.
-   */
-  readonly removesDefaultAcl: boolean;
+  /** The extent of a removal. See `c3x_edit_acl` in edit.sh. */
+  readonly extent: "entry" | "default-acl" | "grants";
 }
 
 /** Returns the shell command that applies an ACL edit. The caller appends the files to edit as arguments. */
-const buildEditCommand = ({ entry, permissions = "", removesDefaultAcl }: AclEdit): Script =>
-  script`c3x_edit_acl ${entry} ${permissions} ${Number(removesDefaultAcl)}`;
+const buildEditCommand = ({ entry, permissions = "", extent }: AclEdit): Script =>
+  script`c3x_edit_acl ${entry} ${permissions} ${extent}`;
 
 function setEntry(
   desired: Desired<AclSettings>,
   facts: AclFacts,
-  removesDefaultAcl = false,
+  extent: AclEdit["extent"] = "entry",
 ): readonly Operation[] {
   const { path } = desired;
   const problem = findProblem(desired, facts);
@@ -274,7 +273,7 @@ function setEntry(
       ? effective === undefined
       : matchesPermissions(effective, permissions, isDirectory);
   if (!recurses && isUpToDate) return [];
-  const edit = { entry: numeric, permissions, removesDefaultAcl };
+  const edit = { entry: numeric, permissions, extent };
   // Removing an entry that already grants read access cannot expose a private file.
   const onlyRevokes =
     permissions === undefined &&
@@ -315,7 +314,7 @@ c3x_act() {
     shift
     [ -L "$c3x_file" ] || set -- "$@" "$c3x_file"
   done
-  ${revokes ? script`c3x_revoke_acl ${edit.entry} ${Number(edit.removesDefaultAcl)}` : buildEditCommand(edit)} "$@"
+  ${revokes ? script`c3x_revoke_acl ${edit.entry} ${edit.extent}` : buildEditCommand(edit)} "$@"
 }`;
   const types = edit.entry.startsWith("default:")
     ? ["-type", "d"]
@@ -339,11 +338,9 @@ function removeEntry({
   // With `recurse`, always process the whole directory tree. The earlier check only shows whether all files have the
   // ACL entry, so some files may have it even if that check failed.
   const differsBelow = facts.isDirectory && facts.lacks === undefined;
-  return setEntry(
-    { ...prior, state: "absent" },
-    { ...facts, differsBelow },
-    isCreated(ownership, getDefaultAclKey(prior)),
-  );
+  const ownExtent = prior.on_remove === "delete" || isCreated(ownership, ownObject) ? "entry" : "grants";
+  const extent = isCreated(ownership, getDefaultAclKey(prior)) ? "default-acl" : ownExtent;
+  return setEntry({ ...prior, state: "absent" }, { ...facts, differsBelow }, extent);
 }
 
 /** Returns the key of the default ACL that a directory gets for the sake of one entry. */

@@ -1,11 +1,11 @@
 # Removes an ACL entry from the entries of a tree. Needs edit.sh, safety-checks.sh and one-by-one-held.sh.
 
-# c3x_revoke_acl ENTRY DROP FILE...
+# c3x_revoke_acl ENTRY EXTENT FILE...
 # Removes ENTRY as c3x_edit_acl does. Removing an entry that grants read access cannot expose a file, so that is always safe. An entry
 # that denies it stays on a private object that another user may have moved here. That object is reported, and status 3 is returned
 # for a directory or stored in $c3x_status for a file.
 c3x_revoke_acl() {
-  c3x_revoked=$1 c3x_drops=$2
+  c3x_revoked=$1 c3x_extent=$2
   shift 2
   [ -z "$c3x_writer_uid" ] || ! c3x_denies_read "$@" || for c3x_file do
     shift
@@ -18,7 +18,7 @@ c3x_revoke_acl() {
     fi
     set -- "$@" "$c3x_file"
   done
-  c3x_edit_acl "$c3x_revoked" '' "$c3x_drops" "$@"
+  c3x_edit_acl "$c3x_revoked" '' "$c3x_extent" "$@"
 }
 
 # c3x_denies_read FILE...

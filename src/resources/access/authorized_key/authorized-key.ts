@@ -86,7 +86,7 @@ import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 export const authorizedKeyKind = defineStep({
   name: "authorized_key",
   description:
-    "Manages the SSH public keys that are authorized for a user account. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in. By default, removing the step removes the keys that Conn3x added and keeps the keys that existed before.",
+    "Manages the SSH public keys that are authorized for a user account. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in. Removing the step revokes its keys, including those that existed before. `destroy` keeps the keys that existed before.",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"
@@ -136,6 +136,7 @@ export const authorizedKeyKind = defineStep({
       state: "absent",
       key: selectRemovableKeys(prior, ownership).key,
     }),
+    revokes: ({ prior }) => addsKeys(prior),
     describe: describeRemainingKeys,
     ignoresErrors: ({ prior }) => prior.ignore_removal_errors === true,
   },
@@ -312,7 +313,7 @@ function deleteKeys({
   facts,
   ownership,
 }: DeleteRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>): readonly Operation[] {
-  const revoked = withCreatedKeys(selectRemovableKeys(prior, ownership), facts, ownership);
+  const revoked = withCreatedKeys(selectRemovableKeys(prior, ownership, facts), facts, ownership);
   if (!addsKeys(revoked)) return [];
   if (isHomeMissing(facts)) {
     const advice = "If it was deleted, create it again as an empty directory.";
@@ -328,18 +329,19 @@ function deleteKeys({
   );
 }
 
-/** Describes the keys of a list that its removal does not revoke, although it revokes the others. */
+/** Describes the keys that a removal does not revoke. */
 function describeRemainingKeys({
   prior,
   facts,
   ownership,
 }: Pick<DeleteRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>, "prior" | "facts" | "ownership">) {
-  const revoked = parseDeclaredKeys(selectRemovableKeys(prior, ownership)).map(({ key }) => key);
+  const revoked = parseDeclaredKeys(selectRemovableKeys(prior, ownership, facts)).map(({ key }) => key);
+  const reason = ownership.keepsAccess ? "Conn3x did not add" : "another file authorizes with other options";
   return (addsKeys(prior) ? findDeclaredEntries(facts.lines, prior) : [])
     .filter(({ key }) => !revoked.includes(key))
     .map(
       (entry) =>
-        `keeps the key ${describeKey(entry)}, which Conn3x did not add (on_remove = "delete" would revoke it)`,
+        `keeps the key ${describeKey(entry)}, which ${reason} (on_remove = "delete" would revoke it)`,
     );
 }
 

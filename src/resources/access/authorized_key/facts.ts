@@ -16,6 +16,7 @@ import {
   type Sections,
   script,
   splitLines,
+  type TextLine,
 } from "../../framework/index.ts";
 import {
   buildSshFileQuery,
@@ -69,6 +70,8 @@ export interface UserAuthorizedKeysFiles extends OpensshFileFacts {
    * key.
    */
   readonly isReadForRoot?: boolean;
+  /** The lines of the user's other key files. They are only read if the step sets `path` and has a restricted key. */
+  readonly linesOutsidePath?: readonly TextLine[];
 }
 
 export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLocation> = {

@@ -7,7 +7,7 @@ import type { Key, Ownership, Stored } from "../../framework/index.ts";
 import { includesKey, listPartNames, pathKey } from "../../framework/index.ts";
 import { formatKeyLine, getKeyFingerprint, type SshPublicKeyLine } from "../shared/openssh/public-key.ts";
 import { getFileLines, listPerUserFiles } from "./additional-key-files.ts";
-import { formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
+import { findDeclaredEntries, formatKeyOptions, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
 import { getKeyFileId, type UserAuthorizedKeysFiles } from "./facts.ts";
 import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
@@ -61,13 +61,24 @@ export function withoutKeptKeys(prior: AuthorizedKeyStepValues, { kept }: Owners
   );
 }
 
-/** Returns the prior settings with only the keys that a removal revokes. By default, those that existed before stay. */
-export function selectRemovableKeys(prior: Stored<AuthorizedKeySettings>, ownership: Ownership) {
+/**
+ * Returns the prior settings with only the keys that a removal revokes. An adopted key stays if Conn3x only stops managing it,
+ * or if sshd would then accept the key with other options from a file that the step does not edit.
+ */
+export function selectRemovableKeys(
+  prior: Stored<AuthorizedKeySettings>,
+  ownership: Ownership,
+  facts?: UserAuthorizedKeysFiles,
+) {
   const keys = listGrantedKeys(prior);
-  return withoutKeptKeys(
-    withKeys(prior, prior.on_remove === "delete" ? keys : selectCreated(keys, ownership)),
-    ownership,
-  );
+  const created = new Set(prior.on_remove === "delete" ? keys : selectCreated(keys, ownership));
+  const shared = facts?.others.filter(({ isShared }) => isShared).flatMap(getFileLines) ?? [];
+  const copies = findDeclaredEntries([...shared, ...(facts?.linesOutsidePath ?? [])], prior);
+  const masksCopy = (entry: SshPublicKeyLine) =>
+    entry.before.length > 0 &&
+    copies.some((copy) => copy.key === entry.key && formatKeyOptions(copy) !== formatKeyOptions(entry));
+  const revoked = keys.filter((entry) => created.has(entry) || !(ownership.keepsAccess || masksCopy(entry)));
+  return withoutKeptKeys(withKeys(prior, revoked), ownership);
 }
 
 /** Completes the prior settings with the keys in the file that Conn3x has added for the step. */

@@ -6,22 +6,29 @@ import {
   type Diagnostic,
   definiteValue,
   type FollowUpHooks,
+  getFacts,
   isPlanRead,
   quoted,
   script,
   warningAt,
 } from "../../framework/index.ts";
-import { parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
-import type { UserAuthorizedKeysFiles } from "./facts.ts";
+import { getFileLines } from "./additional-key-files.ts";
+import { findDeclaredEntries, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
+import { keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
 import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 
 /**
  * Checks whether the keys in the configured `path` also allow logging in as root. This query only runs when a plan adds
- * a key.
+ * a key. Before a restricted key in `path` can be removed, it reads the user's other key files instead.
  */
 export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, UserAuthorizedKeysFiles> = {
   buildProbe({ facts, settings, purpose }) {
     const path = definiteValue(settings.path);
+    const mayRemove = path !== undefined && (purpose === "act" || purpose === "plan_removal");
+    if (mayRemove && findDeclaredEntries(facts.lines, settings).some(({ before }) => before.length > 0)) {
+      const query = keyFileFacts.buildScript([locateKeyFile({ user: settings.user })]);
+      return { type: "script", script: query, hidesResponse: true };
+    }
     if (!isPlanRead(purpose) || path === undefined || settings.user === "root" || settings.state === "absent")
       return undefined;
     const existing = new Set(parseKeyEntries(facts.lines).map(({ key }) => key));
@@ -36,7 +43,13 @@ export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, UserAuth
 done`,
     };
   },
-  parse: ({ response, facts }) => ({ ...facts, isReadForRoot: response.stdout.length > 0 }),
+  parse({ response: { stdout }, facts }) {
+    if (/^(?:shared\n)*$/.test(stdout.toString())) return { ...facts, isReadForRoot: stdout.length > 0 };
+    const home = getFacts(keyFileFacts.parse(stdout, ["~user"])[0]!);
+    const others = home?.others.filter(({ path }) => path !== facts.path).flatMap(getFileLines) ?? [];
+    const isOther = home !== undefined && !home.isIgnored && home.path !== facts.path;
+    return { ...facts, linesOutsidePath: [...(isOther ? home.lines : []), ...others] };
+  },
 };
 
 export function warnAboutSharedPath(

@@ -19,6 +19,7 @@ import {
   type CheckRequest,
   claimPath,
   claimWholeFile,
+  type DeleteRequest,
   type Diagnostic,
   defineSiblingsQuery,
   defineStep,
@@ -28,6 +29,7 @@ import {
   type FileWithSiblings,
   type FollowUpHooks,
   getFileText,
+  isCreated,
   isDesiredAbsent,
   isPlanRead,
   knownSettings,
@@ -36,6 +38,7 @@ import {
   missingProgramError,
   nameImport,
   type Operation,
+  ownObject,
   type PartialValues,
   type PlanContext,
   type Planned,
@@ -60,6 +63,7 @@ import {
   sudoersFiles,
   warnIfNotIncluded,
 } from "./overrides.ts";
+import { hasGrant, removeGrants } from "./remove-grants.ts";
 import { listRuleAccounts, renderSudoers } from "./rules.ts";
 import { renderedFrom, ruleSettings, type SudoersSettings, sudoersSettings } from "./schema.ts";
 import { findGrant } from "./shell-access.ts";
@@ -130,7 +134,7 @@ fi`;
 export const sudoersKind = defineStep({
   name: "sudoers",
   description:
-    "Manages a file in `/etc/sudoers.d`. The file contains either a single rule generated from the step's settings, or the text in `content`. It has mode `0440` and is validated with `visudo` before it takes effect. The plan warns if the change could remove the sudo access that Conn3x itself uses.",
+    "Manages a file in `/etc/sudoers.d`. The file contains either a single rule generated from the step's settings, or the text in `content`. It has mode `0440` and is validated with `visudo` before it takes effect. The plan warns if the change could remove the sudo access that Conn3x itself uses. Removing the step revokes its rules, even if the file existed before. Such a file keeps its `Defaults`, aliases, includes and negated commands, and is deleted if it has none.",
   example: `step "reload_web" {
   sudoers {
     name     = "reload-web"
@@ -182,11 +186,49 @@ export const sudoersKind = defineStep({
         : fileHooks.apply({ desired, facts }),
     );
   },
-  delete: (request) => (isDesiredAbsent(request.prior) ? [] : withLoginRenewal(fileHooks.delete(request))),
-  removal: { asSettings: () => ({ state: "absent" as const }) },
+  delete(request) {
+    const { prior, facts } = request;
+    if (isDesiredAbsent(prior)) return [];
+    const content = getRemainingText(request);
+    return withLoginRenewal(
+      content === undefined
+        ? fileHooks.delete(request)
+        : fileHooks.apply({ desired: { ...prior, content, rendered: content }, facts }),
+    );
+  },
+  removal: {
+    asSettings: () => ({ state: "absent" as const }),
+    revokes: ({ prior }) => !isExternallyManaged(prior) && hasGrant(renderSudoers(prior)),
+    describe(request) {
+      const { prior, facts } = request;
+      if (getRemainingText(request) !== undefined)
+        return ["removes the grants from the file, and keeps its Defaults, aliases and negated commands"];
+      const isModified =
+        prior.rendered && facts.content !== undefined && getFileText(facts) !== prior.rendered;
+      return isModified ? ["deletes a file that was modified on the host (data loss)"] : [];
+    },
+  },
   import: nameImport,
   execution: { batch: fileHooks.batch },
 });
+
+/**
+ * Returns the text that a removal leaves in an adopted file, or undefined if it deletes the file. Rewriting a file
+ * that sudo skips would activate its options.
+ */
+const getRemainingText = ({
+  prior,
+  facts,
+  ownership,
+}: Pick<DeleteRequest<SudoersSettings, SudoersFacts>, "prior" | "facts" | "ownership">):
+  | string
+  | undefined =>
+  prior.on_remove === "delete" || isCreated(ownership, ownObject) || isUnsafe(facts)
+    ? undefined
+    : removeGrants(getFileText(facts));
+
+const isUnsafe = ({ file }: SudoersFacts): boolean =>
+  file !== undefined && (file.uid !== 0 || (file.mode & 0o022) !== 0);
 
 const withLoginRenewal = (operations: readonly Operation[]): readonly Operation[] =>
   operations.length === 0 ? [] : [...operations, { do: "renew_logins" }];
@@ -217,8 +259,7 @@ function readValues({
 }: ReadRequest<SudoersSettings, SudoersFacts>): PartialValues<SudoersSettings> {
   if (facts.file === undefined || (!isImport && isExternallyManaged(settings))) return {};
   if (isDesiredAbsent(settings)) return { state: "present" };
-  const isUnsafe = facts.file.uid !== 0 || (facts.file.mode & 0o022) !== 0;
-  const text = `${isUnsafe ? "# (this file is writable by users other than root)\n" : ""}${getFileText(facts)}`;
+  const text = `${isUnsafe(facts) ? "# (this file is writable by users other than root)\n" : ""}${getFileText(facts)}`;
   return {
     ...(isImport && { content: getFileText(facts) }),
     rendered: redactPrivateText(facts, settings.rendered) ?? text,
