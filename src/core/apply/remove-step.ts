@@ -193,7 +193,7 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
   const hasDirectories = listDirectories(data.created).length > 0;
   const decide = async () => {
     const [found, owned] = await Promise.all([
-      context.facts.read(session, kind, prior, "act"),
+      context.facts.read(session, kind, prior, "remove"),
       releaseClaimedFile(context, session, kind, prior, data),
     ]);
     const now =

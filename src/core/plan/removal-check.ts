@@ -23,7 +23,7 @@ import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
-import { getKeepReason, isKeptByDefault } from "../objects/object-removal.ts";
+import { getKeepReason, isKeptByDefault, revokesAccess } from "../objects/object-removal.ts";
 import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -72,7 +72,11 @@ export async function checkRemoval(
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.machines.hasFailed(session)) return unread;
-    const leavesAccess = mayLeaveAccess ? await describeKeptAccess(context, kind, session, stored, data) : [];
+    // A live condition (L3) keeps the access that the kind would revoke.
+    const actual = keeps && revokesAccess(kind, stored, data) ? { ...data, keepsAccess: true } : data;
+    const leavesAccess = mayLeaveAccess
+      ? await describeKeptAccess(context, kind, session, stored, actual)
+      : [];
     if (mayLeaveAccess && keeps !== undefined) return { diagnostics: [], leavesAccess };
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
     const [checkResult, left, edits, forecast, removalNotes, claimant] = await Promise.all([

@@ -37,7 +37,8 @@ export interface FactReader {
   /**
    * Reads the current state of one object, such as a file or package, from its host.
    * @param object the settings that identify the object
-   * @param look the purpose of the read, which determines whether a second, more detailed query is sent
+   * @param look the purpose of the read, which determines whether a second, more detailed query is sent. Hooks receive
+   *   `remove` as `act` with `isRemoval`.
    * @param writes the change that the read verifies, if it consisted only of file writes. The result may include
    *   `writes.before`, so a wrapper that alters facts must omit this argument.
    * @throws HostError if the host cannot be queried
@@ -46,7 +47,7 @@ export interface FactReader {
     session: ReadOnlySession,
     kind: ReadableResourceType<F, S>,
     object: PlainObject,
-    look: ReadPurpose,
+    look: ReadPurpose | "remove",
     writes?: FileWrites<F>,
   ): Promise<ReadResult<F>>;
 }
@@ -116,13 +117,13 @@ export function createFactReader(
     session: ReadOnlySession,
     kind: ReadableResourceType<F, S>,
     object: PlainObject,
-    look: ReadPurpose,
+    look: ReadPurpose | "remove",
     writes: FileWrites<F> | undefined,
   ): Promise<ReadResult<F>> {
     const { type, settings = noSettings } = kind;
     const { query: facts, followUp } = kind.read;
     const subject = facts.subject(withDefaults({ settings }, object));
-    const acts = look === "act";
+    const acts = look === "act" || look === "remove";
     const store = facts.reusesRefresh ? refreshes : undefined;
     // Every read discards an earlier refresh, so that only the read which directly follows it can use it.
     const recent = store?.take(session, getReadKey(type, subject));
@@ -135,7 +136,8 @@ export function createFactReader(
       const probe = followUp?.buildProbe({
         ...toObjectRequest({ settings }, object),
         facts: named.facts,
-        purpose: look,
+        purpose: acts ? "act" : look,
+        isRemoval: look === "remove" || look === "plan_removal",
       });
       return probe === undefined ? named : runFollowUpQuery(session, kind, probe, named, stopping);
     };

@@ -198,7 +198,15 @@ export interface ReadFailureRequest<S> extends ObjectRequest<S> {
 export interface FollowUpHooks<S, F> {
   /** Returns the follow-up request to send to the host, or undefined if the first query returned enough information. */
   readonly buildProbe: (
-    request: ObjectRequest<S> & { readonly facts: F; readonly purpose: ReadPurpose },
+    request: ObjectRequest<S> & {
+      readonly facts: F;
+      readonly purpose: ReadPurpose;
+      /**
+       * Whether the read is for the plan or the apply of the step's removal.
+       * @internal
+       */
+      readonly isRemoval?: boolean;
+    },
   ) => Probe | AnsibleProbe | undefined;
   /**
    * Parses the response to the follow-up request and merges it into the facts from the first query.
