@@ -18,6 +18,7 @@ import {
   buildAccountsScript,
   buildSectionsScript,
   type CheckRequest,
+  claimParts,
   type Desired,
   type Diagnostic,
   defineStep,
@@ -30,10 +31,12 @@ import {
   type Group,
   isDesiredAbsent,
   isSameSet,
+  listPartNames,
   lockoutWarning,
   markPersistent,
   nameImport,
   type Operation,
+  type Ownership,
   type PartialValues,
   type PlanContext,
   type Planned,
@@ -43,11 +46,19 @@ import {
   type ReadRequest,
   reachAccount,
   requireAccounts,
+  type Stored,
   subtractStrings,
   tidy,
 } from "../../framework/index.ts";
 import { accountsLock, buildAccountOperations } from "../shared/accounts/account-script-builder.ts";
 import { claimAccount } from "../shared/accounts/claims.ts";
+import {
+  explainKeptMembership,
+  type GroupAccess,
+  groupAccessQuery,
+  parseGroupAccess,
+  selectRevocable,
+} from "../shared/accounts/group-access.ts";
 import {
   isDeletedByRun,
   planHostAssignedValues,
@@ -61,6 +72,8 @@ import { type GroupSettings, groupSettings } from "./schema.ts";
 export interface GroupFacts {
   readonly database: AccountDatabase;
   readonly group: Group | undefined;
+  /** It is only read for a removal that keeps the group. */
+  readonly access?: GroupAccess;
 }
 
 const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
@@ -95,11 +108,24 @@ export const groupKind = defineStep({
         listed: settings.members,
         isComplete: true,
       }),
+      ...(settings.members === null || isDesiredAbsent(settings)
+        ? []
+        : [claimParts([`group:${settings.name}`], "name")]),
       ...requireAccounts(settings, "members", "user"),
     ],
   },
   read: {
     query: groupFacts,
+    followUp: {
+      buildProbe: ({ settings, isRemoval }) =>
+        isRemoval && settings.on_remove !== "delete" && settings.members !== null
+          ? { type: "script", script: buildSectionsScript(groupAccessQuery) }
+          : undefined,
+      parse: ({ response, facts }) => ({
+        ...facts,
+        access: parseGroupAccess(parseSections(response.stdout)),
+      }),
+    },
     exists: ({ settings, facts }) => facts.group !== undefined || isDesiredAbsent(settings),
     values: readValues,
     onFailure: refuseUnreadableAccount("group"),
@@ -110,8 +136,24 @@ export const groupKind = defineStep({
     sideEffects: ({ planned, facts }) => ({ text: describeSideEffects(planned, facts) }),
   },
   apply: ({ desired, facts }) => applyGroup(desired, facts),
-  delete: ({ prior, facts }) => (isDesiredAbsent(prior) ? [] : applyGroup(asAbsent(prior), facts)),
-  removal: { asSettings: () => ({ state: "absent" as const }) },
+  delete({ prior, facts, ownership }) {
+    if (isDesiredAbsent(prior)) return [];
+    if (prior.on_remove === "delete") return applyGroup(asAbsent(prior), facts);
+    const { leaving } = planRevocation({ prior, facts, ownership });
+    const members = subtractStrings(facts.group?.members ?? [], leaving);
+    return leaving.length === 0 ? [] : applyGroup({ ...prior, gid: null, members }, facts);
+  },
+  removal: {
+    asSettings: ({ prior }) =>
+      prior.on_remove === "delete" ? { state: "absent" as const } : { members: null },
+    revokes: ({ prior }) => (prior.members ?? []).length > 0,
+    forecast: true,
+    describe: (removal) => describeLeaving(planRevocation(removal).leaving),
+    leavesAccess: (removal) =>
+      planRevocation(removal).staying.map(
+        (user) => `The user ${user} stays in the group, ${explainKeptMembership(removal.facts.access!)}.`,
+      ),
+  },
   import: nameImport,
   execution: {
     batch: {
@@ -206,11 +248,29 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
   ];
 }
 
+interface GroupRemoval {
+  readonly prior: Stored<GroupSettings>;
+  readonly facts: GroupFacts;
+  readonly ownership: Ownership;
+}
+
+/** Returns the listed members that leave a kept group, and those that should but cannot. Other steps keep theirs. */
+function planRevocation({ prior, facts: { database, group, access }, ownership }: GroupRemoval) {
+  if (access === undefined || ownership.keepsAccess) return { leaving: [], staying: [] };
+  const listed = subtractStrings(prior.members ?? [], listPartNames(ownership.kept, "member"));
+  const members = listed.filter((user) => group?.members.includes(user));
+  const leaving = members.filter((user) => selectRevocable(user, [prior.name], database, access).length > 0);
+  return { leaving, staying: subtractStrings(members, leaving) };
+}
+
+const describeLeaving = (users: readonly string[]): readonly string[] =>
+  users.length === 0 ? [] : [`removes ${users.join(", ")} from the group`];
+
 function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFacts): readonly string[] {
   if (group === undefined || isDesiredAbsent(planned)) return [];
   const { leaving } = diffMembers(planned, group);
   return [
-    ...(leaving.length === 0 ? [] : [`removes ${leaving.join(", ")} from the group`]),
+    ...describeLeaving(leaving),
     ...(getChangedGid(planned, group) === undefined
       ? []
       : [`leaves existing files with the old GID ${group.gid}`]),

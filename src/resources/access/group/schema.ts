@@ -51,5 +51,9 @@ export const groupSettings = {
     description:
       "Whether a new group is assigned a GID from the range for system groups. Defaults to `false`.",
   }),
-  on_remove: onRemoveKeepByDefault("the group is deleted"),
+  on_remove: {
+    ...onRemoveKeepByDefault("the group is deleted"),
+    description:
+      "The action on the host when the step is removed. By default, the group stays, and the listed `members` leave it. With `delete`, the group is deleted. With `keep`, the host is not changed.",
+  },
 };

@@ -33,7 +33,7 @@ import { diffUserFields, diffUserGroups, findHomeToCreate, hasAnyField } from ".
 import { processFunctions, type ShadowEntry, type UserFacts } from "./facts.ts";
 import { requireUnsharedHome } from "./home-check.ts";
 import { diffPassword, type PasswordChange, type UserHistory } from "./password-change.ts";
-import { parseExpiryDay, type UserSettings } from "./schema.ts";
+import { disabledDays, parseExpiryDay, type UserSettings } from "./schema.ts";
 
 /** Returns the operations that create, change or delete the user. */
 export function applyUser(
@@ -75,7 +75,7 @@ export function applyUser(
   const password = diffPassword(desired, user && shadow, history);
   const shadowCommands = buildShadowCommands(
     tools,
-    desired,
+    facts.isDisabled ? asEnabled(desired, facts) : desired,
     (user && shadow) ?? initialShadowEntry,
     password,
   );
@@ -93,6 +93,13 @@ export function applyUser(
     ? operations
     : [...operations, renewAccountLogins(name)];
 }
+
+/** Returns the settings that undo the expiry and the lock of a removal, unless the step sets them. */
+const asEnabled = (desired: Desired<UserSettings>, { shadow }: UserFacts): Desired<UserSettings> => ({
+  ...desired,
+  expires: desired.expires ?? "never",
+  locked: desired.locked ?? shadow?.expiry === disabledDays.wasLocked,
+});
 
 /** The account expires first, so that the user cannot log in again even if the deletion then fails. */
 const endProcesses = (tools: AccountScriptBuilder, { name, uid }: User): Script => script`${walkFunctions}

@@ -36,7 +36,7 @@ import {
   findNewPasswordExpiry,
   type UserHistory,
 } from "./password-change.ts";
-import { refusesLogins } from "./remaining-access.ts";
+import { refusesLogins } from "./revocation.ts";
 import { formatExpiryDay, hasPassed, parseExpiryDay, type UserSettings } from "./schema.ts";
 
 /**
@@ -228,6 +228,7 @@ export function describeSideEffects(
   const { leaving } = diffUserGroups(planned, facts, history.changes);
   const directory = home === undefined ? `the home directory ${user.home}` : "the home directory";
   return [
+    ...(facts.isDisabled ? ["enables the account that the removal of a step has disabled"] : []),
     ...(leaving.length === 0 ? [] : [`removes the user from ${leaving.join(", ")}`]),
     ...describePasswordEffects(planned, facts, history),
     ...(uid === undefined

@@ -14,7 +14,6 @@ import {
   isDesiredAbsent,
   isPlanRead,
   knownStrings,
-  lines,
   type Planned,
   parseAccounts,
   parseSections,
@@ -25,10 +24,12 @@ import {
   type User,
 } from "../../framework/index.ts";
 import { ownsHome } from "../shared/accounts/account-files.ts";
+import { type GroupAccess, groupAccessQuery, parseGroupAccess } from "../shared/accounts/group-access.ts";
 import { type AgeingLimits, ageingFields } from "../shared/accounts/password-ageing.ts";
+import credentialsLibrary from "./credentials.sh";
 import { isBlockedByProcesses } from "./differences.ts";
 import processesLibrary from "./processes.sh";
-import type { UserSettings } from "./schema.ts";
+import { isDisabledDay, type UserSettings } from "./schema.ts";
 import shadowLibrary from "./shadow.sh";
 
 export interface ShadowEntry {
@@ -50,8 +51,8 @@ export interface UserFacts {
   readonly database: AccountDatabase;
   readonly user: User | undefined;
   /**
-   * The user's /etc/shadow entry. It is only fetched if the step manages the password, its ageing, the lock status or
-   * the expiry date.
+   * The user's /etc/shadow entry. It is only set if the account is disabled, or if the step manages the password, its
+   * ageing, the lock status or the expiry date.
    */
   readonly shadow: ShadowEntry | undefined;
   /** Whether the desired login shell is missing or not executable on the host. */
@@ -75,8 +76,14 @@ export interface UserFacts {
    * plan locks the account.
    */
   readonly sshdLacksPam?: boolean;
-  /** The output lines of {@link buildCredentialsQuery}. They are only read for the plan of a removal that keeps the account. */
-  readonly credentials?: readonly string[];
+  /** Whether the removal of a step has expired and locked the account. */
+  readonly isDisabled?: boolean;
+  /** The means by which the user can log in. Like {@link access}, they are only read for a removal that keeps the account. */
+  readonly credentials?: Pick<ShadowEntry, "isLocked" | "expiry"> & {
+    readonly hasPassword: boolean;
+    readonly hasKeys: boolean;
+  };
+  readonly access?: GroupAccess;
 }
 
 export type UserQueryKey = {
@@ -84,7 +91,7 @@ export type UserQueryKey = {
   readonly groups: readonly string[];
   readonly shell: string | null;
   /**
-   * How much of the user's /etc/shadow entry to fetch: nothing, the lock status and dates, or the password hash
+   * How much of the user's /etc/shadow entry the step needs: nothing, the lock status and dates, or the password hash
    * as well.
    */
   readonly shadow: "nothing" | "status" | "hash";
@@ -107,7 +114,6 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
   }),
   buildScript(subjects) {
     const names = (some: readonly UserQueryKey[]) => some.map(({ name }) => name);
-    const withStatus = names(subjects.filter(({ shadow }) => shadow !== "nothing"));
     const withHash = names(subjects.filter(({ shadow }) => shadow === "hash"));
     const shells = [...new Set(subjects.flatMap(({ shell }) => shell ?? []))];
     return tidy(
@@ -116,14 +122,8 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
           names(subjects),
           subjects.flatMap(({ groups }) => groups),
         ),
-        lines(
-          withStatus.length === 0
-            ? []
-            : [
-                raw(shadowLibrary),
-                script`c3x_shadow ${` ${withStatus.join(" ")} `} ${` ${withHash.join(" ")} `}`,
-              ],
-        ),
+        raw(shadowLibrary),
+        script`c3x_shadow ${` ${names(subjects).join(" ")} `} ${` ${withHash.join(" ")} `}`,
         script`for shell in ${shells}; do [ -x "$shell" ] || { c3x_section lacking "$shell"; c3x_show_as shell /etc/shells; }; done`,
       ),
     );
@@ -140,9 +140,12 @@ export const userFacts: FactQuery<UserFacts, UserQueryKey, Planned<UserSettings>
           why: "has settings in /etc/shadow, which only root can read. Set become = true",
         };
       const lacksShell = shell !== null && lacking.includes(shell);
+      const user = database.users.get(name);
+      const isDisabled = user !== undefined && isDisabledDay(shadows.get(name)?.expiry);
+      const entry = shadow === "nothing" && !isDisabled ? undefined : shadows.get(name);
       return {
         state: "present",
-        facts: { database, user: database.users.get(name), shadow: shadows.get(name), lacksShell, shells },
+        facts: { database, user, shadow: entry, isDisabled, lacksShell, shells },
       };
     });
   },
@@ -180,18 +183,16 @@ export const processFunctions = raw(processesLibrary);
 
 /** Looks for a running process that belongs to the user. */
 const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
-  buildProbe({ facts, settings, purpose }) {
-    // At this point it is not known whether the user will be updated or deleted, so assume that it may be deleted.
-    const mayBeRemoved = purpose === "act" && settings.on_remove === "delete";
+  buildProbe({ facts, settings, purpose, isRemoval = false }) {
     if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
-    if (!mayBeRemoved && !isBlockedByProcesses(settings, facts)) return undefined;
+    if (!isRemoval && !isBlockedByProcesses(settings, facts)) return undefined;
     return {
       type: "script",
       script: script`${buildHomeQuery(facts.user)}
 ${processFunctions}
 for process in $(c3x_list_processes ${facts.user.uid} ${isDesiredAbsent(settings) && settings.end_processes === true ? "all" : ""}); do
   ${
-    mayBeRemoved || isDesiredAbsent(settings)
+    isRemoval || isDesiredAbsent(settings)
       ? script`# shellcheck disable=SC2105 # The enclosing template has the loop.
 [ ! -e /var/lib/systemd/linger/${facts.user.name} ] || ! c3x_is_manager_process "$process" || continue`
       : []
@@ -225,22 +226,35 @@ const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
   case $settings in *'usepam yes'*) ;; *) printf %s ${noPamMarker} ;; esac
 fi`;
 
-/** Returns a script that prints the lines `keys`, `password` and `expiry DAY`, as far as they apply. No hash leaves the host. */
-const buildCredentialsQuery = ({ name, home }: User): Script =>
-  script`[ ! -s ${home}/.ssh/authorized_keys ] || echo keys
-[ ! -r /etc/shadow ] || name=${name} awk -F: '$1 == ENVIRON["name"] { if ($2 !~ /^[!*]/) print "password"; if ($8 != "") print "expiry " $8 }' /etc/shadow`;
+/** Returns a script that reads the facts for the removal of a step that keeps its account. No hash leaves the host. */
+const buildAccessQuery = ({ name, home }: User): Script =>
+  buildSectionsScript(
+    groupAccessQuery,
+    raw(credentialsLibrary),
+    script`c3x_print_credentials ${name} ${home}`,
+  );
 
-const credentialsMarker = "credentials\n";
+function parseAccess(stdout: Buffer): Pick<UserFacts, "access" | "credentials"> {
+  const sections = parseSections(stdout);
+  const expiry = sections.get("expiry") ?? "";
+  return {
+    access: parseGroupAccess(sections),
+    credentials: {
+      hasPassword: sections.has("password"),
+      hasKeys: sections.has("keys"),
+      isLocked: sections.has("locked"),
+      expiry: /^\d+$/.test(expiry) ? Number(expiry) : null,
+    },
+  };
+}
 
 /** Queries the user's running processes, whether sshd uses PAM if the plan locks the password, or the credentials of a kept account. */
 export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   buildProbe(request) {
-    const { facts, settings, purpose } = request;
-    if (purpose === "plan_removal" && facts.user !== undefined)
-      return {
-        type: "script",
-        script: script`printf %s ${credentialsMarker}; ${buildCredentialsQuery(facts.user)}`,
-      };
+    const { facts, settings, purpose, isRemoval } = request;
+    if (isRemoval && facts.user !== undefined && settings.on_remove !== "delete")
+      return { type: "script", script: buildAccessQuery(facts.user) };
+    if (purpose === "plan_removal") return undefined;
     const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
     // Only one of the two queries needs to run. The PAM check only matters for the SSH user, and that user always has
     // running processes, which would block the change anyway.
@@ -248,7 +262,8 @@ export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
   },
   parse({ response, facts }) {
     const text = response.stdout.toString("utf8");
-    if (text.startsWith(credentialsMarker)) return { ...facts, credentials: text.split("\n") };
+    // Only a response with sections starts with a boundary.
+    if (text.startsWith("@")) return { ...facts, ...parseAccess(response.stdout) };
     return text === noPamMarker
       ? { ...facts, sshdLacksPam: true }
       : processFollowUp.parse({ response, facts });

@@ -34,11 +34,21 @@ export const hasPassed = (day: number | null): boolean =>
   day !== null && day * millisecondsPerDay <= Date.now();
 
 /**
+ * The expiry days that mark an account as disabled by the removal of its step, depending on whether its password was already
+ * locked. They are 1970-01-24 and 1970-01-25, whereas administrators use the days 0 and 1.
+ */
+export const disabledDays = { wasUnlocked: 23, wasLocked: 24 };
+
+export const isDisabledDay = (day: number | null | undefined): boolean =>
+  day === disabledDays.wasUnlocked || day === disabledDays.wasLocked;
+
+/**
  * Validates the setting `expires`. 1970-01-01 is rejected, because tools interpret day 0 as either "expired" or "never"
  * (shadow(5)).
  */
 function validateExpiry(text: string): string | undefined {
   const day = parseExpiryDay(text);
+  if (isDisabledDay(day)) return "must be another date, because this one marks the account of a removed step";
   return day === null || (day > 0 && formatExpiryDay(day) === text)
     ? undefined
     : 'must be "never", or a date after 1970-01-01 such as "2030-12-31"';
@@ -196,5 +206,9 @@ export const userSettings = {
   end_processes: behaviourFlag(
     "Whether to end the user's sessions and other processes when the account is deleted. The account expires first, so that the user cannot log in again. Defaults to `false`, in which case running processes prevent the deletion.",
   ),
-  on_remove: onRemoveKeepByDefault("the account is deleted"),
+  on_remove: {
+    ...onRemoveKeepByDefault("the account is deleted"),
+    description:
+      "The action on the host when the step is removed. By default, the account and its files stay, and the user leaves the listed `groups`. If Conn3x created the account and it still has a password or an authorized key, it is also expired and locked until a step declares it again. With `delete`, the account is deleted. With `keep`, the host is not changed.",
+  },
 };

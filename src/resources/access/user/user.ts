@@ -32,6 +32,7 @@ import {
   mayBeDesiredAbsent,
   nameImport,
   normalizeSlashes,
+  ownObject,
   type PartialValues,
   pathKey,
   propertyKey,
@@ -52,7 +53,7 @@ import { checkUserPlan, describeSideEffects } from "./check.ts";
 import { diffUserGroups } from "./differences.ts";
 import { type UserFacts, userFacts, userFollowUp } from "./facts.ts";
 import { checkForcedChange, hasEmptyPassword } from "./password-change.ts";
-import { describeRemainingAccess } from "./remaining-access.ts";
+import { describeRemainingAccess, describeRevocation, listDeclaredGroups, revokeUser } from "./revocation.ts";
 import { formatExpiryDay, type UserSettings, userSettings } from "./schema.ts";
 
 /** Returns the key of the group that is created with a user who has no `group`. */
@@ -110,7 +111,9 @@ export const userKind = defineStep({
   read: {
     query: userFacts,
     followUp: userFollowUp,
-    exists: ({ settings, facts }) => facts.user !== undefined || isDesiredAbsent(settings),
+    // The step that enables a disabled account counts as its creator, so that its removal disables the account again.
+    exists: ({ settings, facts }) =>
+      (facts.user !== undefined && !facts.isDisabled) || isDesiredAbsent(settings),
     values: readValues,
     // The user is meant to replace a temporary password, so all non-empty passwords then have the same fingerprint.
     secret: ({ settings, facts: { shadow } }) => ({
@@ -133,13 +136,17 @@ export const userKind = defineStep({
     applyUser(keepSharedHome(desired, ownership), facts, { ...changing, prior }, ownership),
   delete({ prior, facts, ownership }) {
     if (isDesiredAbsent(prior)) return [];
+    if (prior.on_remove !== "delete") return revokeUser({ prior, facts, ownership });
     const cleanup = isCreated(ownership, getPrivateGroupKey(prior.name)) ? deleteFormerGroup(facts) : [];
     return [...applyUser(keepSharedHome(asAbsent(prior), ownership), facts), ...cleanup];
   },
   removal: {
-    asSettings: () => ({ state: "absent" as const }),
-    leavesAccess: ({ prior, facts, loginUser }) =>
-      prior.name === loginUser ? [] : describeRemainingAccess(facts),
+    asSettings: ({ prior }) =>
+      prior.on_remove === "delete" ? { state: "absent" as const } : { groups: null },
+    revokes: (removal) => isCreated(removal.ownership, ownObject) || listDeclaredGroups(removal).length > 0,
+    forecast: true,
+    describe: describeRevocation,
+    leavesAccess: describeRemainingAccess,
     dataLoss: {
       location: "the home directory",
       onDelete: ({ prior }) => prior.remove_home === true && !isDesiredAbsent(prior),
