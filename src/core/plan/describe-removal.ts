@@ -5,6 +5,7 @@ import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { wholeTextAttributes } from "../../resources/framework/text/file-content.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import type { PlanRequest } from "../provider.ts";
@@ -35,7 +36,7 @@ export async function describeRemoval(
   const applied = plainObject(lastApplied(prior, data));
   const checked = await withIntactFlags(context.hashes, kind, applied, found.facts, data);
   return kind.removal.describe({
-    prior: withDefaults(kind, checked),
+    prior: withDefaults(kind, withExplicitSettingsOnly(kind, checked, data)),
     facts: found.facts,
     ownership: getStoredOwnership(data),
   });
@@ -57,7 +58,7 @@ export async function describeKeptAccess(
   if (found.state !== "present") return [];
   const loginUser = getRunContext(context, session).login?.user;
   return kind.removal!.leavesAccess!({
-    prior: withDefaults(kind, stored),
+    prior: withDefaults(kind, withExplicitSettingsOnly(kind, stored, data)),
     facts: found.facts,
     ownership: getStoredOwnership(data),
     loginUser,

@@ -11,7 +11,7 @@ export {
   getPathKey,
 } from "./claim.ts";
 export type { Claim } from "../../model/claim.ts";
-export { getKeyPath, type Key, pathKey, propertyKey } from "../../model/key.ts";
+export { getKeyPath, includesKey, type Key, pathKey, propertyKey } from "../../model/key.ts";
 export {
   claimEdit,
   claimLink,
@@ -58,6 +58,7 @@ export type {
   Problems,
   ReadFailureRequest,
   ReadRequest,
+  RemovalHooks,
   ResultRequest,
   SettingsDiff,
   StepDefinition,
