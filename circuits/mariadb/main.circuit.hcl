@@ -17,7 +17,7 @@ locals {
 }
 
 circuit "mariadb" {
-  # Removing a grant from the variables revokes it, but removing the module must not lock the applications out.
+  # Removing a user or a grant from the variables ends that access, but removing the module must not lock the applications out.
   on_remove = "keep"
 
   step "supported" {

@@ -35,6 +35,9 @@ locals {
 }
 
 circuit "postgresql" {
+  # Removing a role from the variables ends its login, but removing the module must not lock the applications out.
+  on_remove = "keep"
+
   step "supported" {
     assert {
       condition = true

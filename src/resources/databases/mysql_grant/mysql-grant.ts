@@ -23,17 +23,17 @@ import {
   type Operation,
   observedValues,
   type Planned,
-  reportReadFailure,
   reportUnknownNames,
   type Stored,
   warningAt,
 } from "../../framework/index.ts";
 import { claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
-import { refuseOnProblems } from "../shared/drop-hooks.ts";
+import { refuseOnProblems, reportServerFailure } from "../shared/drop-hooks.ts";
 import { getAccountHost, mysql, parseAccount, quoteAccount, quoteIdentifier } from "../shared/mysql.ts";
 import {
   expandPrivileges,
+  grantRemoval,
   reportUnknownPrivileges,
   subtractNames,
   warnOfColumnPrivileges,
@@ -99,7 +99,7 @@ export const mysqlGrantKind = defineStep({
       }),
     warnings: ({ settings, facts, isIgnored }) =>
       isIgnored("privileges") ? [] : findWarnings(settings, facts),
-    onFailure: reportReadFailure("grant"),
+    onFailure: reportServerFailure("grant"),
   },
   preconditions: ({ planned, known, facts, isIgnored }) => [
     ...(known === undefined
@@ -124,7 +124,7 @@ export const mysqlGrantKind = defineStep({
     const revoked = { ...prior, privileges: [], grant_option: false };
     return refuseOnProblems(checkOwnAccount(revoked, facts), changePrivileges(revoked, facts));
   },
-  removal: { forecast: true },
+  removal: grantRemoval,
   execution: {
     batch: independentBatch(
       "MySQL grants",

@@ -32,5 +32,9 @@ export const grantSettings = {
   ...privilegeSettings,
   privileges: { ...privilegeSettings.privileges, inheritsHostValue: true } as const,
   ...mysqlLogin,
-  on_remove: onRemove,
+  on_remove: {
+    ...onRemove,
+    description:
+      "The action on the host when the step is removed: `delete` or `keep`. By default, the privileges are revoked, even if they were adopted. A destroy keeps adopted privileges.",
+  },
 };

@@ -30,6 +30,8 @@ export interface UserFacts {
     readonly require_tls: boolean;
     readonly connection_limit: number;
   };
+  /** The account's MAX_CONNECTIONS_PER_HOUR, which can hold the mark of a removal. */
+  readonly hourlyLimit?: number;
   /** The account's password hash, from the column `authentication_string`. */
   readonly hash?: string;
   /**
@@ -53,6 +55,7 @@ const columns = [
   "HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host))",
   // A MariaDB account can have several authentication methods.
   selectByDialect({ mysql: "0", mariadb: `LOCATE('unix_socket', ${globalPriv}) > 0` }),
+  "max_connections",
 ];
 
 /**
@@ -87,11 +90,12 @@ SHOW SESSION STATUS LIKE 'Ssl_cipher';`,
     `SELECT ${columns.join(", ")} FROM mysql.user u WHERE User = ${quoteLiteral(subject.name)} AND Host = ${quoteLiteral(getAccountHost(subject))};`,
   parse([row], server, subject): UserFacts {
     if (row === undefined) return server;
-    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket] = parseColumns(row);
+    const [plugin = "", hash = "", locked, tls, limit, isCurrent, hasSocket, hourlyLimit] = parseColumns(row);
     const isBySocket = hasSocket === "1" && connectsToSocket(subject);
     return {
       ...server,
       user: { plugin, locked: locked === "1", require_tls: tls === "1", connection_limit: Number(limit) },
+      hourlyLimit: Number(hourlyLimit),
       hash: Buffer.from(hash, "hex").toString("latin1"),
       ...(isCurrent === "1" && { ownLogin: isBySocket ? "socket" : "password" }),
     };

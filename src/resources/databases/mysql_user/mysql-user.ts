@@ -15,6 +15,7 @@ import {
   type ApplyRequest,
   type Diagnostic,
   defineStep,
+  definiteValue,
   errorAt,
   findUnmetSettings,
   independentBatch,
@@ -27,6 +28,7 @@ import {
   type Stored,
   warningAt,
 } from "../../framework/index.ts";
+import { restoredLoginText } from "../shared/account-removal.ts";
 import { claimDropped, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/drop-hooks.ts";
@@ -42,6 +44,7 @@ import { isPasswordUnchanged } from "../shared/password.ts";
 import { createServerIdHooks, lockoutError, planServerDefaults } from "../shared/settings.ts";
 import { connectsToSocket, type MysqlUserQueryKey, type UserFacts, userFacts } from "./facts.ts";
 import { hashPassword, nativePlugin } from "./password-hash.ts";
+import { accountRemoval, buildMarkOption, isMarked, lockAccount } from "./removal.ts";
 import { type AccountSettings, accountSettings } from "./schema.ts";
 
 type PlannedMysqlAccount = Planned<AccountSettings>;
@@ -86,7 +89,8 @@ export const mysqlUserKind = defineStep({
   },
   read: {
     query: userFacts,
-    exists: ({ settings, facts }) => isDropped(settings) || facts.user !== undefined,
+    exists: ({ settings, facts, isImport }) =>
+      isDropped(settings) || (isMarked(facts) && !isImport ? "remains" : facts.user !== undefined),
     values: ({ settings, facts: { user } }) =>
       isDropped(settings)
         ? observeDropped(user !== undefined)
@@ -95,29 +99,34 @@ export const mysqlUserKind = defineStep({
     onFailure: reportUnlessDropped("account"),
   },
   preconditions: ({ planned, facts }) =>
-    isDropped(planned) ? checkDrop(facts) : checkAccount(planned, facts),
+    isDropped(planned) ? checkDrop(facts) : checkAccount(withRestoredLogin(planned, facts), facts),
   plan: {
     modify: planServerDefaults(accountSettings),
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions && !isDropped(planned) ? warnAboutPasswordLogging(planned, facts) : [],
-    sideEffects: ({ planned, facts }) =>
-      isDropped(planned) && facts.user ? { text: ["drops the account"] } : undefined,
+    sideEffects({ planned, facts }) {
+      if (isDropped(planned)) return facts.user && { text: ["drops the account"] };
+      return isMarked(facts) && planned.locked !== true ? { text: [restoredLoginText] } : undefined;
+    },
   },
   apply: (request) =>
     isDropped(request.desired) ? dropAccount(request.desired, request.facts) : createOrAlter(request),
-  delete: ({ prior, facts }) =>
-    isDropped(prior) ? [] : refuseOnProblems(checkDrop(facts), dropAccount(prior, facts)),
-  removal: {
-    leavesAccess: ({ prior, facts: { user, ownLogin } }) =>
-      user === undefined || user.locked || ownLogin
-        ? []
-        : [
-            `The database account stays and can still log in. It also hides an account with the same name and a wider host. Delete it with: DROP USER ${quoteAccount(prior.name, prior)};`,
-          ],
+  delete({ prior, facts, ownership }) {
+    if (isDropped(prior)) return [];
+    return prior.on_remove === "delete"
+      ? refuseOnProblems(checkDrop(facts), dropAccount(prior, facts))
+      : lockAccount({ prior, facts, ownership });
   },
+  removal: accountRemoval,
   import: { format: "NAME or NAME@HOST", parse: ({ id }) => parseAccount(id.slice(1)) },
   execution: { batch: independentBatch("MySQL users", ({ name }: Stored<AccountSettings>) => name) },
 });
+
+/** Unlocks an account that a removal has locked, unless the step sets `locked`. */
+const withRestoredLogin = <S extends Pick<PlannedMysqlAccount, "locked">>(
+  settings: S,
+  facts: UserFacts,
+): S => (isMarked(facts) ? { ...settings, locked: definiteValue(settings.locked) ?? false } : settings);
 
 const checkDrop = ({ user, ownLogin }: UserFacts): readonly Diagnostic[] =>
   user && ownLogin ? [lockoutError] : [];
@@ -237,19 +246,24 @@ EXECUTE IMMEDIATE IF(@permitted, 'SET SESSION sql_log_off = 1, slow_query_log = 
 const newAccountDefaults = { locked: false, require_tls: false, connection_limit: 0 };
 
 function createOrAlter({
-  desired,
+  desired: configured,
   facts,
   prior,
   changing,
 }: ApplyRequest<AccountSettings, UserFacts>): readonly Operation[] {
+  const desired = withRestoredLogin(configured, facts);
   const { user } = facts;
   const { password } = desired;
   const [name, plugin] = [quoteAccount(desired.name, desired), getDesiredPlugin(desired, facts)];
   const differing = findUnmetSettings(accountSettings, desired, user ?? newAccountDefaults);
+  const limits = [
+    ...(differing.includes("connection_limit") ? [`MAX_USER_CONNECTIONS ${desired.connection_limit}`] : []),
+    ...(isMarked(facts) ? [buildMarkOption(facts, false)] : []),
+  ];
   const clauses = [
     isNewPlugin(desired, facts) && buildIdentifiedClause(plugin, password, facts),
     differing.includes("require_tls") && `REQUIRE ${desired.require_tls ? "SSL" : "NONE"}`,
-    differing.includes("connection_limit") && `WITH MAX_USER_CONNECTIONS ${desired.connection_limit}`,
+    limits.length > 0 && `WITH ${limits.join(" ")}`,
     differing.includes("locked") && `ACCOUNT ${desired.locked ? "LOCK" : "UNLOCK"}`,
   ].filter(Boolean);
   const statements =

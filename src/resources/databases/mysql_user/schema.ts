@@ -41,5 +41,9 @@ export const accountSettings = {
   }),
   state: droppableState("the account with this `name` and `host` is dropped."),
   ...mysqlLogin,
-  on_remove: onRemoveKeepByDefault("the account is dropped"),
+  on_remove: {
+    ...onRemoveKeepByDefault("the account is dropped"),
+    description:
+      "The action on the host when the step is removed. By default, the account stays, and is locked if Conn3x created it and does not connect with it. Conn3x adds 2,000,000,000 to its `MAX_CONNECTIONS_PER_HOUR` as a mark, so that a later step unlocks it. Open sessions continue. With `keep`, the host is not changed. With `delete`, the account is dropped.",
+  },
 };

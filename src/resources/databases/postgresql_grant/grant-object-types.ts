@@ -167,3 +167,15 @@ export const targets = {
  * `on` setting.
  */
 export type GrantObjectTypeName = keyof typeof targets;
+
+/** Returns the privileges that PUBLIC has on a new server (see "Privileges" in the PostgreSQL manual). */
+export function listStockPrivileges(
+  { on, schema }: { readonly on: GrantObjectTypeName; readonly schema: string },
+  version: number,
+): readonly string[] {
+  if (on === "database") return ["CONNECT", "TEMPORARY"];
+  if (on === "all_functions") return ["EXECUTE"];
+  if (schema === "pg_catalog" || schema === "information_schema") return ["USAGE", "SELECT"];
+  if (on !== "schema" || schema !== "public") return [];
+  return version < 150_000 ? ["USAGE", "CREATE"] : ["USAGE"];
+}

@@ -21,22 +21,25 @@ import {
   errorAt,
   ignored,
   independentBatch,
+  isCreated,
   isSameSet,
   knownSettings,
   knownStrings,
   listPartNames,
   type ModifyRequest,
   type Operation,
+  ownObject,
   type PartialValues,
   type Planned,
-  reportReadFailure,
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
 import { executeSql } from "../shared/client.ts";
+import { reportServerFailure } from "../shared/drop-hooks.ts";
 import {
   type ColumnPrivilege,
   expandPrivileges,
+  grantRemoval,
   reportUnknownPrivileges,
   subtractNames,
   warnOfColumnPrivileges,
@@ -55,7 +58,12 @@ import {
 } from "../shared/psql.ts";
 import { createServerIdHooks, loginSettingNames } from "../shared/settings.ts";
 import { claimGrant } from "./claims.ts";
-import { type GrantObjectSelector, type GrantObjectTypeName, targets } from "./grant-object-types.ts";
+import {
+  type GrantObjectSelector,
+  type GrantObjectTypeName,
+  listStockPrivileges,
+  targets,
+} from "./grant-object-types.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 
 /**
@@ -128,7 +136,7 @@ export const postgresqlGrantKind = defineStep({
     values: ({ settings, facts }) => readValues(facts, settings),
     warnings: ({ settings, facts, isIgnored }) =>
       isIgnored("privileges") ? [] : findWarnings(settings, facts),
-    onFailure: reportReadFailure("grant"),
+    onFailure: reportServerFailure("grant"),
   },
   preconditions: ({ planned, facts }) => checkObjects(planned, facts),
   plan: {
@@ -139,13 +147,17 @@ export const postgresqlGrantKind = defineStep({
   },
   apply: ({ desired, facts }) => changePrivileges(withRecordedCreator(desired), facts),
   // The step never grants database-wide defaults, so removing it does not revoke them.
-  delete: ({ prior, facts, ownership }) =>
-    changePrivileges(
+  delete({ prior, facts, ownership }) {
+    const isAdopted = prior.on_remove !== "delete" && !isCreated(ownership, ownObject);
+    const stock = isAdopted && isPublic(prior) ? listStockPrivileges(prior, facts.version) : [];
+    const holdings = (facts.holdings ?? []).map((one) => ({ ...one, held: subtractNames(one.held, stock) }));
+    return changePrivileges(
       { ...withRecordedCreator(prior), privileges: [] },
-      { ...facts, inherited: [] },
+      { ...facts, holdings, inherited: [] },
       ["table", "sequence"].flatMap((type) => listPartNames(ownership.kept, type)),
-    ),
-  removal: { forecast: true },
+    );
+  },
+  removal: grantRemoval,
   execution: {
     batch: independentBatch(
       "PostgreSQL grants",

@@ -67,7 +67,11 @@ export const grantSettings = {
   }),
   ...privilegeSettings,
   ...postgresqlLogin,
-  on_remove: onRemove,
+  on_remove: {
+    ...onRemove,
+    description:
+      "The action on the host when the step is removed: `delete` or `keep`. By default, the privileges are revoked, even if they were adopted. An adopted grant to `PUBLIC` keeps the privileges that PostgreSQL gives to `PUBLIC` by default. A destroy keeps adopted privileges.",
+  },
 };
 
 export function checkGrant({ config, isSet }: ValidateRequest<GrantSettings>): readonly Diagnostic[] {

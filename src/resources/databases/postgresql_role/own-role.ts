@@ -28,7 +28,7 @@ export function checkOwnRole(
     return [lockoutError];
   const isLimited = role.superuser !== true;
   const turnsOff = (flag: "superuser" | "create_role" | "inherit") =>
-    planned[flag] === false && role[flag] === true;
+    planned[flag] === false && role[flag] !== false;
   const leavesGroup =
     Array.isArray(groups) &&
     groups.length === knownStrings(groups).length &&

@@ -29,7 +29,10 @@ test.each<[string, PlainObject, readonly string[], string]>([
   [
     "revokes a membership that is not listed",
     { member_of: [] },
-    existing.map((row) => row.replace("[]", '["postgres"]')),
+    [
+      ...existing.map((row) => row.replace("[]", '["postgres"]')),
+      '{"memberships": [{"group": "postgres", "grantor": null}]}',
+    ],
     'REVOKE "postgres" FROM "shop"',
   ],
   ["drops an absent role", { state: "absent" }, existing, 'DROP ROLE "shop";'],

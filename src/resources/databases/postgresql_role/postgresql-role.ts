@@ -17,7 +17,6 @@ import {
   findUnmetSettings,
   independentBatch,
   knownEntries,
-  knownSettings,
   knownStrings,
   nameImport,
   type Operation,
@@ -28,44 +27,20 @@ import {
   reportUnknownNames,
   type Stored,
 } from "../../framework/index.ts";
+import { restoredLoginText } from "../shared/account-removal.ts";
 import { claimDropped, claimExisting, claimOnServer } from "../shared/claims.ts";
 import { executeSql } from "../shared/client.ts";
 import { isDropped, observeDropped, refuseOnProblems, reportUnlessDropped } from "../shared/drop-hooks.ts";
 import { isPasswordUnchanged } from "../shared/password.ts";
 import { subtractNames } from "../shared/privileges.ts";
-import {
-  jsonObject,
-  type PostgresqlServerFacts,
-  postgresqlFacts,
-  postgresqlLock,
-  psql,
-  quoteIdentifier,
-  quoteLiteral,
-  selectJson,
-} from "../shared/psql.ts";
-import {
-  createServerIdHooks,
-  lockoutError,
-  loginSettingNames,
-  planServerDefaults,
-} from "../shared/settings.ts";
+import { inTransaction, postgresqlLock, psql, quoteIdentifier, quoteLiteral } from "../shared/psql.ts";
+import { createServerIdHooks, lockoutError, planServerDefaults } from "../shared/settings.ts";
+import { getRoleValues, type PostgresqlRoleQueryKey, type RoleFacts, roleFacts } from "./facts.ts";
+import { buildInheritStatements, buildRevokeStatement } from "./memberships.ts";
 import { checkOwnRole } from "./own-role.ts";
+import { buildMarkStatement, isMarked, revokeAccess, roleRemoval } from "./removal.ts";
 import { type RoleSettings, roleFlags, roleSettings } from "./schema.ts";
 import { hashPassword, isHashOf } from "./scram.ts";
-
-interface RoleFacts extends PostgresqlServerFacts {
-  /** The role's current settings, or undefined if the role does not exist. */
-  readonly role?: PartialValues<RoleSettings>;
-  /**
-   * The role's password hash, or an empty string if it has no password. It is undefined if Conn3x lacks permission to
-   * read `pg_authid`, which is common with managed database services.
-   */
-  readonly hash?: string;
-}
-
-const querySettings = ["name", ...loginSettingNames] as const;
-
-type PostgresqlRoleQueryKey = Pick<Stored<RoleSettings>, (typeof querySettings)[number]>;
 
 export const postgresqlRoleKind = defineStep({
   name: "postgresql_role",
@@ -94,15 +69,13 @@ export const postgresqlRoleKind = defineStep({
       ),
   },
   read: {
-    query: postgresqlFacts<RoleFacts, PostgresqlRoleQueryKey, Planned<RoleSettings>>(
-      (settings) => knownSettings(settings, querySettings),
-      buildRoleQuery,
-    ),
-    exists: ({ settings, facts }) => isDropped(settings) || facts.role !== undefined,
-    values: ({ settings, facts: { role } }) =>
+    query: roleFacts,
+    exists: ({ settings, facts, isImport }) =>
+      isDropped(settings) || (isMarked(facts) && !isImport ? "remains" : facts.role !== undefined),
+    values: ({ settings, facts }) =>
       isDropped(settings)
-        ? observeDropped(role !== undefined)
-        : observedValues(roleSettings, settings, role ?? {}),
+        ? observeDropped(facts.role !== undefined)
+        : observedValues(roleSettings, settings, getRoleValues(facts) ?? {}),
     secret: ({ facts }) => ({ fingerprint: facts.hash ?? "" }),
     onFailure: reportUnlessDropped("role"),
   },
@@ -110,13 +83,20 @@ export const postgresqlRoleKind = defineStep({
     isDropped(planned) ? checkDrop(planned, facts) : checkRole(planned, facts),
   plan: {
     modify: planServerDefaults(roleSettings),
-    sideEffects: ({ planned, facts }) =>
-      isDropped(planned) && facts.role ? { text: ["drops the role"] } : undefined,
+    sideEffects({ planned, facts }) {
+      if (isDropped(planned)) return facts.role && { text: ["drops the role"] };
+      return isMarked(facts) && planned.login !== false ? { text: [restoredLoginText] } : undefined;
+    },
   },
   apply: (request) =>
     isDropped(request.desired) ? dropRole(request.desired, request.facts) : createOrAlter(request),
-  delete: ({ prior, facts }) =>
-    isDropped(prior) ? [] : refuseOnProblems(checkDrop(prior, facts), dropRole(prior, facts)),
+  delete({ prior, facts, ownership }) {
+    if (isDropped(prior)) return [];
+    return prior.on_remove === "delete"
+      ? refuseOnProblems(checkDrop(prior, facts), dropRole(prior, facts))
+      : revokeAccess({ prior, facts, ownership });
+  },
+  removal: roleRemoval,
   import: nameImport,
   execution: { batch: independentBatch("PostgreSQL roles", ({ name }: Stored<RoleSettings>) => name) },
 });
@@ -124,30 +104,13 @@ export const postgresqlRoleKind = defineStep({
 const checkDrop = ({ name }: { readonly name: string }, { role, self }: RoleFacts): readonly Diagnostic[] =>
   role !== undefined && name === self ? [lockoutError] : [];
 
-const checkRole = (planned: Planned<RoleSettings>, { roles, self, role }: RoleFacts): Problems => [
-  ...reportUnknownNames("member_of", "role", knownStrings(planned.member_of), roles),
-  ...(planned.name === self ? checkOwnRole(planned, role ?? {}) : []),
+const checkRole = (planned: Planned<RoleSettings>, facts: RoleFacts): Problems => [
+  ...reportUnknownNames("member_of", "role", knownStrings(planned.member_of), facts.roles),
+  ...(planned.name === facts.self ? checkOwnRole(planned, getRoleValues(facts) ?? {}) : []),
 ];
 
 const dropRole = (settings: PostgresqlRoleQueryKey, { role }: RoleFacts): readonly Operation[] =>
   executeSql(psql, settings, "drop the role", role ? [`DROP ROLE ${quoteIdentifier(settings.name)};`] : []);
-
-function buildRoleQuery({ name }: PostgresqlRoleQueryKey): string {
-  const role = jsonObject({
-    ...Object.fromEntries(roleFlags.map(({ name, column }) => [name, column])),
-    connection_limit: "rolconnlimit",
-    valid_until: `coalesce(to_char(rolvaliduntil AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS"Z"'), rolvaliduntil::text, 'infinity')`,
-    member_of:
-      "ARRAY(SELECT DISTINCT pg_get_userbyid(roleid) FROM pg_auth_members WHERE member = r.oid ORDER BY 1)",
-    settings:
-      "(SELECT coalesce(jsonb_object_agg(option_name, option_value), '{}') FROM pg_options_to_table(rolconfig))",
-  });
-  return `${selectJson({ role }, `FROM pg_roles r WHERE rolname = ${quoteLiteral(name)}`)}
-SELECT has_table_privilege('pg_authid', 'SELECT') AS readable \\gset
-\\if :readable
-${selectJson({ hash: "coalesce(rolpassword, '')" }, `FROM pg_authid WHERE rolname = ${quoteLiteral(name)}`)}
-\\endif`;
-}
 
 /**
  * The default attributes of a new PostgreSQL role. They are left out of CREATE ROLE statements, because a non-superuser
@@ -163,14 +126,16 @@ const newRoleDefaults: PartialValues<RoleSettings> = {
 
 function createOrAlter({
   desired: configured,
-  facts: { role, hash },
+  facts,
   prior,
   changing,
 }: ApplyRequest<RoleSettings, RoleFacts>): readonly Operation[] {
   const { password } = configured;
-  const desired = role ? configured : { ...configured, login: configured.login ?? password !== null };
+  const { role, hash, memberships = [] } = facts;
+  const defaultLogin = role ? isMarked(facts) || null : password !== null;
+  const desired = { ...configured, login: configured.login ?? defaultLogin };
   const name = quoteIdentifier(desired.name);
-  const differing = findUnmetSettings(roleSettings, desired, role ?? newRoleDefaults);
+  const differing = findUnmetSettings(roleSettings, desired, getRoleValues(facts) ?? newRoleDefaults);
   const options = differing.flatMap((setting) => buildRoleOption(setting, desired));
   if (password !== null) {
     const isSet =
@@ -178,22 +143,21 @@ function createOrAlter({
       (hash === undefined ? isPasswordUnchanged(prior, changing) : isHashOf(hash, password));
     if (!isSet) options.push(`PASSWORD ${quoteLiteral(hashPassword(password))}`);
   }
+  const groups = knownStrings(differing.includes("member_of") ? desired.member_of : role?.member_of);
+  const kept = memberships.filter(({ group }) => groups.includes(group));
   const statements = [
     ...(role && options.length === 0
       ? []
       : [`${role ? "ALTER" : "CREATE"} ROLE ${name} ${options.join(" ")};`]),
-    ...(differing.includes("member_of")
-      ? buildMembershipStatements(name, knownStrings(desired.member_of), knownStrings(role?.member_of))
-      : []),
+    ...(isMarked(facts) ? [buildMarkStatement(desired.name, facts, false)] : []),
+    ...subtractNames(groups, knownStrings(role?.member_of)).map(
+      (group) => `GRANT ${quoteIdentifier(group)} TO ${name};`,
+    ),
+    ...memberships.filter((one) => !kept.includes(one)).map((one) => buildRevokeStatement(name, one)),
+    ...(differing.includes("inherit") ? buildInheritStatements(name, kept, desired.inherit === true) : []),
     ...(differing.includes("settings") ? buildSessionDefaultStatements(name, desired.settings) : []),
   ];
-  return statements.length === 0
-    ? []
-    : executeSql(psql, desired, `${role ? "alter" : "create"} the role`, [
-        "BEGIN;",
-        ...statements,
-        "COMMIT;",
-      ]);
+  return executeSql(psql, desired, `${role ? "alter" : "create"} the role`, inTransaction(statements));
 }
 
 /**
@@ -208,15 +172,6 @@ function buildRoleOption(setting: keyof RoleSettings, desired: Desired<RoleSetti
     .filter(({ name }) => name === setting)
     .map(({ name, keyword }) => (desired[name] ? keyword : `NO${keyword}`));
 }
-
-const buildMembershipStatements = (
-  role: string,
-  desired: readonly string[],
-  present: readonly string[],
-): readonly string[] => [
-  ...subtractNames(desired, present).map((group) => `GRANT ${quoteIdentifier(group)} TO ${role};`),
-  ...subtractNames(present, desired).map((group) => `REVOKE ${quoteIdentifier(group)} FROM ${role};`),
-];
 
 /**
  * Matches list-valued parameters such as `search_path` (GUC_LIST_QUOTE). A plain SET would store `'a, b'` as a single

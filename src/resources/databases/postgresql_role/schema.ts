@@ -70,7 +70,7 @@ export const roleSettings = {
   inherit: bool({
     ...serverDefaultFlags,
     description:
-      "Whether the role inherits the privileges of the roles in `member_of` without using `SET ROLE`.",
+      "Whether the role inherits the privileges of the roles in `member_of` without using `SET ROLE`. From PostgreSQL 16, it also sets the `INHERIT` option of each membership.",
   }),
   connection_limit: number({
     ...serverDefaultFlags,
@@ -89,8 +89,9 @@ export const roleSettings = {
   }),
   member_of: stringList({
     ...serverDefaultFlags,
+    explicitOnly: true,
     description:
-      "The complete list of roles that this role is a member of. Any other memberships are revoked.",
+      "The complete list of roles that this role is a member of. Any other memberships are revoked, whoever granted them.",
     equivalent: sameNames,
     check: (names) => names.map(validateIdentifier).find(Boolean),
   }),
@@ -106,5 +107,9 @@ export const roleSettings = {
   }),
   state: droppableState("the role is dropped. This fails if the role still owns any objects."),
   ...postgresqlLogin,
-  on_remove: onRemoveKeepByDefault("the role is dropped, which fails if it still owns any objects"),
+  on_remove: {
+    ...onRemoveKeepByDefault("the role is dropped"),
+    description:
+      "The action on the host when the step is removed. By default, the role stays and leaves the roles in `member_of`. If Conn3x created the role and does not connect with it, the role also loses its login and all other memberships. Its comment records that, so that a later step restores the login. Open sessions continue. With `keep`, the host is not changed. With `delete`, the role is dropped, which fails if it still owns any objects.",
+  },
 };

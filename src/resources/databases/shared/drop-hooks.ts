@@ -10,6 +10,7 @@ import {
   persistentErrorAt,
   presence,
   type ReadFailureRequest,
+  type Refusal,
   reportReadFailure,
   Unknown,
 } from "../../framework/index.ts";
@@ -29,6 +30,19 @@ export const isDropped = ({ state }: PresentOrAbsentSetting): boolean => state =
 /** Reports drift (`state = "present"`) if a database, account or role exists although it is configured as absent. */
 export const observeDropped = (exists: boolean) => (exists ? ({ state: "present" } as const) : {});
 
+/** Returns a hook that reports an error if the database server cannot be queried, with the next steps for a removal. */
+export const reportServerFailure =
+  (noun: string) =>
+  (request: Pick<ReadFailureRequest<unknown>, "failure" | "phase">): readonly Refusal[] =>
+    reportReadFailure(noun)(request).map((refusal) =>
+      request.phase === "delete"
+        ? {
+            ...refusal,
+            detail: `${refusal.detail}\n\nThe removal needs the database server. Start it and apply again. If the server no longer exists, forget the step with a "removed" block.`,
+          }
+        : refusal,
+    );
+
 /**
  * Returns a hook that reports an error if the database server cannot be queried. The error is skipped when destroying a
  * step with `state = "absent"`, because there is nothing to delete.
@@ -42,7 +56,7 @@ export const reportUnlessDropped =
       readonly settings: PresentOrAbsentSetting;
     },
   ) =>
-    request.phase === "delete" && isDropped(request.settings) ? [] : reportReadFailure(noun)(request);
+    request.phase === "delete" && isDropped(request.settings) ? [] : reportServerFailure(noun)(request);
 
 /**
  * Returns the operations unchanged if there are no problems. Otherwise, returns an error for each problem, which fails

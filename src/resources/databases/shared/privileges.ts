@@ -105,5 +105,12 @@ export function warnOfColumnPrivileges(
   ];
 }
 
+/** The removal hooks of a grant. A step that only denies privileges has nothing to revoke. */
+export const grantRemoval = {
+  forecast: true,
+  revokes: ({ prior }: { readonly prior: { readonly privileges: readonly string[] | null } }): boolean =>
+    knownStrings(prior.privileges).length > 0,
+};
+
 export const subtractNames = (names: readonly string[], others: readonly string[]): readonly string[] =>
   names.filter((name) => !others.includes(name));

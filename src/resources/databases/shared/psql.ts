@@ -43,6 +43,10 @@ ${buildConnectCommand(database)}
 ${query}
 \\endif`;
 
+/** Wraps statements in a transaction. An empty list stays empty. */
+export const inTransaction = (statements: readonly string[]): readonly string[] =>
+  statements.length === 0 ? [] : ["BEGIN;", ...statements, "COMMIT;"];
+
 /**
  * Returns the lock key that serialises PostgreSQL changes on a host. Concurrent changes to one catalogue row would fail
  * with "tuple concurrently updated".
@@ -95,6 +99,8 @@ export interface PostgresqlServerFacts extends DatabaseServerIdentity {
   readonly self: string;
   /** Whether that role is a superuser, to which connection limits do not apply. */
   readonly isSuperuser: boolean;
+  /** The version of the server as a number, such as 150004 for 15.4. */
+  readonly version: number;
   readonly roles: readonly string[];
   readonly databases: readonly string[];
 }
@@ -129,6 +135,7 @@ export const postgresqlFacts = <
     common: selectJson({
       self: "session_user",
       isSuperuser: "(SELECT rolsuper FROM pg_roles WHERE rolname = session_user)",
+      version: "current_setting('server_version_num')::int",
       roles: "ARRAY(SELECT rolname FROM pg_roles)",
       databases: "ARRAY(SELECT datname FROM pg_database)",
     }),
