@@ -76,3 +76,18 @@ run "revokes_access" {
   assert { condition = strcontains(read.alice.stderr, "password is required") }
   assert { condition = strcontains(read.bob.stderr, "no such user") && read.bob.stdout == "/home/bob\n" }
 }
+
+run "keeps_a_home_from_the_successor" {
+  variables {
+    people = {
+      alice = { keys = [run.keys.public.alice] }
+      carol = { keys = [run.keys.public.bob], groups = ["testers"] }
+    }
+  }
+
+  read "owners" {
+    query { run = "stat -c %U:%G /home/bob /home/carol" }
+  }
+
+  assert { condition = read.owners.stdout == "UNKNOWN:UNKNOWN\ncarol:carol\n" }
+}

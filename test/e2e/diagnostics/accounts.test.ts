@@ -13,6 +13,20 @@ describeLab("diagnostic codes of accounts", () => {
     settings: 'name = "plain"; state = "absent"',
     detail: "it is the primary group of plain",
   });
+  triggers("group", "account-needed-by-dpkg", {
+    settings: 'name = "crontab"; state = "absent"',
+    detail: "statoverride for crontab on /usr/bin/crontab",
+  });
+  triggers("user", "account-needed-by-dpkg", {
+    setUp: "useradd spooler; dpkg-statoverride --add root spooler 2755 /opt/spool",
+    settings: 'name = "spooler"; state = "absent"',
+    detail: "statoverride for spooler on /opt/spool",
+  });
+  triggers("user", "cron-file-needs-user", {
+    setUp: "useradd reports; printf '@daily reports true\\n0 1 * * * root true\\n' >/etc/cron.d/nightly",
+    settings: 'name = "reports"; state = "absent"',
+    detail: "/etc/cron.d/nightly has a job of reports",
+  });
   triggers("group", "login-access-removed", {
     setUp: "groupadd -U deploy admins",
     settings: 'name = "admins"; members = []',

@@ -1,4 +1,4 @@
-/** Checks which access ends when a `user` or `group` step is removed, and that declaring it again brings the access back. */
+/** Checks what the removal of a `user` or `group` step revokes, deletes and leaves, and that declaring it again restores access. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -37,7 +37,7 @@ describeLab("the access of removed accounts", () => {
     if (tools === "BusyBox") {
       beforeAll(() =>
         sh(`mkdir /hidden; cd /usr/sbin; mv user??? group??? chpasswd /usr/bin/gpasswd /usr/bin/chage /hidden
-for tool in awk sed stat grep timeout; do ln -s /bin/busybox /usr/local/bin/$tool; done; ln -sf busybox /bin/sh`),
+for tool in awk sed stat grep timeout xargs find ln; do ln -s /bin/busybox /usr/local/bin/$tool; done; ln -sf busybox /bin/sh`),
       );
       afterAll(() => sh("ln -sf dash /bin/sh; mv /hidden/* /usr/sbin; rm /usr/local/bin/*"));
     }
@@ -78,6 +78,52 @@ echo '# none' >~${service}/.ssh/authorized_keys`);
       }
     });
 
+    test("new accounts get no ID of a kept home, and a returning one gets its own", async () => {
+      const apply = createRunner();
+      const [leaver, service, ...newcomers] = ["leaver", "daemon", "one", "two", "svc"].map(
+        (name) => prefix + name,
+      );
+      const homes = `/home/${leaver} /srv/apps/${service}/home`;
+      const leavers = [
+        step("user", leaver!, 'on_remove = "delete"'),
+        step(
+          "user",
+          service!,
+          `system = true\n create_home = true\n home = "/srv/apps/${service}/home"\n on_remove = "delete"`,
+        ),
+      ];
+      const others = [
+        step("group", `${prefix}new`),
+        step("group", `${prefix}system`, "system = true"),
+        ...newcomers.map((name) => step("user", name, `system = ${name.endsWith("svc")}`)),
+      ];
+      await sh(`mkdir -p /srv/apps/${service}`);
+      await apply(leavers);
+      await apply(others);
+      expect(await sh(`stat -c %U:%G ${homes}`)).toBe("UNKNOWN:UNKNOWN\nUNKNOWN:UNKNOWN");
+      await apply([...others, ...leavers]);
+      expect(await sh(`stat -c %U:%G ${homes}`)).toBe(`${leaver}:${leaver}\n${service}:${service}`);
+    });
+
+    test("a deletion removes the user's own jobs, and names the other references", async () => {
+      const apply = createRunner();
+      const name = `${prefix}jobs`;
+      await apply([step("user", name)]);
+      await sh(`echo '@daily true' | crontab -u ${name} -; echo '@daily true' | crontab -u plain -
+mkdir -p /var/spool/cron/atjobs; install -o ${name} /dev/null /var/spool/cron/atjobs/a0001
+echo '0 1 * * * ${name} true' >/etc/cron.d/own; printf '@daily ${name} true\\n@daily root true\\n' >/etc/cron.d/both
+echo '%${name} ALL=/bin/true' >/etc/sudoers.d/jobs; printf '[Service]\\nUser=${name}\\n' >/etc/systemd/system/jobs.service
+printf '/x {\\n create 0640 ${name} adm\\n}\\n' >/srv/rotate; install -D /srv/rotate /etc/logrotate.d/jobs
+echo '0 1 * * * root echo ${name}' >/etc/cron.d/unrelated`);
+      const output = await apply([step("user", name, 'state = "absent"')]);
+      expect(output).toContain(`deletes the user's scheduled jobs in /var/spool/cron/crontabs/${name}`);
+      expect(output).toContain(
+        `leaves references to ${name} in /etc/cron.d/own, /etc/sudoers.d/jobs, /etc/systemd/system/jobs.service, /etc/logrotate.d/jobs,`,
+      );
+      expect(output).toContain(`/etc/cron.d/both has a job of ${name}`);
+      expect(await sh("find /var/spool/cron -type f")).toBe("/var/spool/cron/crontabs/plain");
+    });
+
     test("a group loses its listed members, unless another step declares them", async () => {
       const apply = createRunner();
       const [team, staying] = [`${prefix}team`, `${prefix}staying`];
@@ -114,6 +160,12 @@ echo '%ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops; : >/etc/doas.conf; echo
     await apply([step("group", "remote", 'members = ["deploy", "plain"]')]);
     expect(await apply([])).toContain("The user deploy stays in the group");
     expect(await sh("id -nG deploy; id -nG plain")).toMatch(/^deploy ops remote\nplain$/);
+  });
+
+  test("an account that dpkg needs is not deleted, even after other changes", async () => {
+    const steps = [step("group", "first"), step("group", "crontab", 'state = "absent"')];
+    expect(await createRunner()(steps, "apply -auto-approve", 1)).toContain("dpkg-statoverride --remove");
+    await sh("getent group crontab");
   });
 
   test("a run without root removes the step, and names the membership that stays", async () => {

@@ -26,6 +26,7 @@ import {
   dependingOn,
   errorAt,
   type FactQuery,
+  type FollowUpHooks,
   findGroupById,
   findUsersByPrimaryGroup,
   type Group,
@@ -66,6 +67,13 @@ import {
   refuseUnreadableAccount,
   selectAccountTools,
 } from "../shared/accounts/hooks.ts";
+import {
+  type AccountReferences,
+  buildReferencesQuery,
+  checkOverrides,
+  describeReferences,
+  parseReferences,
+} from "../shared/accounts/references.ts";
 import { renewAccountLogins } from "../shared/accounts/renew-logins.ts";
 import { type GroupSettings, groupSettings } from "./schema.ts";
 
@@ -74,6 +82,8 @@ export interface GroupFacts {
   readonly group: Group | undefined;
   /** It is only read for a removal that keeps the group. */
   readonly access?: GroupAccess;
+  /** The files that refer to the group. They are only read before a deletion. */
+  readonly references?: AccountReferences;
 }
 
 const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
@@ -84,6 +94,22 @@ const groupFacts: FactQuery<GroupFacts, string, Planned<GroupSettings>> = {
   parse(stdout, names) {
     const database = parseAccounts(parseSections(stdout));
     return names.map((name) => ({ state: "present", facts: { database, group: database.groups.get(name) } }));
+  },
+};
+
+const groupFollowUp: FollowUpHooks<GroupSettings, GroupFacts> = {
+  buildProbe({ settings, facts, purpose, isRemoval }) {
+    if (facts.group === undefined || purpose === "refresh" || purpose === "verify") return undefined;
+    const isDeleted = isRemoval ? settings.on_remove === "delete" : isDesiredAbsent(settings);
+    if (!isDeleted && !(isRemoval && settings.members !== null)) return undefined;
+    const query = isDeleted ? buildReferencesQuery({ group: settings.name }) : groupAccessQuery;
+    return { type: "script", script: buildSectionsScript(query) };
+  },
+  parse({ response, facts }) {
+    const sections = parseSections(response.stdout);
+    return sections.has("login")
+      ? { ...facts, access: parseGroupAccess(sections) }
+      : { ...facts, references: parseReferences(sections) };
   },
 };
 
@@ -116,16 +142,7 @@ export const groupKind = defineStep({
   },
   read: {
     query: groupFacts,
-    followUp: {
-      buildProbe: ({ settings, isRemoval }) =>
-        isRemoval && settings.on_remove !== "delete" && settings.members !== null
-          ? { type: "script", script: buildSectionsScript(groupAccessQuery) }
-          : undefined,
-      parse: ({ response, facts }) => ({
-        ...facts,
-        access: parseGroupAccess(parseSections(response.stdout)),
-      }),
-    },
+    followUp: groupFollowUp,
     exists: ({ settings, facts }) => facts.group !== undefined || isDesiredAbsent(settings),
     values: readValues,
     onFailure: refuseUnreadableAccount("group"),
@@ -233,9 +250,9 @@ function checkGroupPlan({ planned, facts, context }: CheckRequest<GroupSettings,
   // destroyed first, so the check would report a false positive.
   const primary =
     planned.on_remove === "delete" || context?.hasOtherChanges ? undefined : checkNotPrimary(planned, facts);
-  const gidConflict = checkGidIsFree(planned, facts, context);
+  const conflict = checkGidIsFree(planned, facts, context) ?? checkOverrides(planned.name, facts.references);
   return [
-    ...(gidConflict ? [markPersistent(gidConflict)] : []),
+    ...(conflict ? [markPersistent(conflict)] : []),
     ...(primary ? [primary] : []),
     ...(leaves
       ? [
@@ -266,8 +283,11 @@ function planRevocation({ prior, facts: { database, group, access }, ownership }
 const describeLeaving = (users: readonly string[]): readonly string[] =>
   users.length === 0 ? [] : [`removes ${users.join(", ")} from the group`];
 
-function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFacts): readonly string[] {
-  if (group === undefined || isDesiredAbsent(planned)) return [];
+function describeSideEffects(
+  planned: Planned<GroupSettings>,
+  { group, references }: GroupFacts,
+): readonly string[] {
+  if (group === undefined || isDesiredAbsent(planned)) return describeReferences(planned.name, references);
   const { leaving } = diffMembers(planned, group);
   return [
     ...describeLeaving(leaving),
@@ -279,7 +299,10 @@ function describeSideEffects(planned: Planned<GroupSettings>, { group }: GroupFa
 
 function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonly Operation[] {
   const { name } = desired;
-  const problem = checkGidIsFree(desired, facts) ?? checkNotPrimary(desired, facts);
+  const problem =
+    checkGidIsFree(desired, facts) ??
+    checkNotPrimary(desired, facts) ??
+    checkOverrides(name, facts.references);
   if (problem !== undefined) return [asRefusal(problem)];
   const { database, group } = facts;
   const tools = selectAccountTools(database);
@@ -292,7 +315,7 @@ function applyGroup(desired: Desired<GroupSettings>, facts: GroupFacts): readonl
   const gid = getChangedGid(desired, group);
   const isRenumbered = group !== undefined && gid !== undefined;
   const changes = buildAccountOperations(tools, `${group ? "change" : "create"} the group ${name}`, [
-    ...(group ? [] : [tools.addGroup(name, gid, desired.system === true, database)]),
+    ...(group ? [] : [tools.addGroup(name, gid, desired.system === true)]),
     ...(isRenumbered ? [tools.changeGroupId(group, gid, database)] : []),
     ...joining.map((user) => tools.setMember(name, user, true)),
     ...leaving.map((user) => tools.setMember(name, user, false)),

@@ -20,7 +20,7 @@ import {
   type User,
   walkFunctions,
 } from "../../framework/index.ts";
-import { createHome } from "../shared/accounts/account-files.ts";
+import { createHome, recordKeptHome } from "../shared/accounts/account-files.ts";
 import {
   type AccountScriptBuilder,
   buildAccountOperations,
@@ -58,7 +58,9 @@ export function applyUser(
             ...(removesHome ? [requireUnsharedHome(user, true)] : []),
             ...(endsProcesses ? [endProcesses(tools, user)] : []),
             lines([processFunctions, script`c3x_stop_manager ${user.uid} ${name}`]),
+            ...(removesHome || user.uid === 0 ? [] : [recordKeptHome(user)]),
             tools.deleteUser(user, removesHome, database),
+            ...(facts.references?.jobs.length ? [script`rm -f -- ${facts.references.jobs}`] : []),
           ]
         : [],
       removesHome || endsProcesses,
@@ -133,11 +135,11 @@ function buildPasswdOperations(
   if (facts.user === undefined) {
     const isSystem = desired.system === true;
     const createsHome = desired.create_home ?? !isSystem;
+    const homePath = script`"$c3x_new_home"`;
     return buildAccountOperations(tools, `create the user ${name}`, [
-      ...(fields.home === undefined
-        ? [script`${requirePrivate("owned", script`${tools.homeBase}/${name}`)} || exit`]
-        : []),
-      tools.addUser({ ...fields, name, isSystem, createsHome, groups }, facts.database),
+      script`c3x_new_home=${fields.home ?? script`${tools.homeBase}/${name}`}`,
+      ...(fields.home === undefined ? [script`${requirePrivate("owned", homePath)} || exit`] : []),
+      tools.addUser({ ...fields, name, isSystem, createsHome, groups, homePath }),
     ]);
   }
   if (!hasAnyField(fields)) return [];

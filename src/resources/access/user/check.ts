@@ -22,6 +22,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { isDeletedByRun } from "../shared/accounts/hooks.ts";
+import { checkOverrides, describeReferences } from "../shared/accounts/references.ts";
 import {
   diffUserFields,
   diffUserGroups,
@@ -40,7 +41,7 @@ import { refusesLogins } from "./revocation.ts";
 import { formatExpiryDay, hasPassed, parseExpiryDay, type UserSettings } from "./schema.ts";
 
 /**
- * Returns an error if the user is not a local account, the UID is in use, or running processes block the change.
+ * Returns an error if the user is not a local account, the UID is in use, or dpkg or running processes block the change.
  *
  * @param context set during a plan, when the UID may still belong to an account that the run deletes
  */
@@ -67,6 +68,8 @@ export function findUserProblem(
         `The user ${holder.name} already has the UID ${holder.uid} on the host. Choose a different UID, or change the UID of ${holder.name} in an earlier step.`,
       ),
     );
+  const needed = isDesiredAbsent(planned) ? checkOverrides(planned.name, facts.references) : undefined;
+  if (needed !== undefined) return needed;
   if (process === undefined || !isBlockedByProcesses(planned, facts)) return undefined;
   if (isDesiredAbsent(planned) && planned.end_processes) return undefined;
   const attribute = isDesiredAbsent(planned) ? "name" : fields.uid === undefined ? "home" : "uid";
@@ -109,12 +112,21 @@ export function checkUserPlan({ planned, facts, context }: CheckRequest<UserSett
   return [
     ...(isRemoval ? downgradePersistentErrors(problems, true) : problems),
     ...warnAboutMissingShell(planned, facts, context),
+    ...(facts.references?.sharedCronFiles ?? []).map((file) => sharedCronWarning(planned.name, file)),
     ...(context && context.login?.user === planned.name
       ? warnAboutLoginLockout(planned, facts, context)
       : []),
     ...(context?.login && deletesSshdUser(planned, facts) ? [sshdUserWarning] : []),
   ];
 }
+
+const sharedCronWarning = (name: string, file: string): Diagnostic =>
+  warningAt(
+    "name",
+    "cron-file-needs-user",
+    "Deleted user has a job in a shared cron file",
+    `${file} has a job of ${name}. Without that user, cron ignores the whole file after its next restart, including the jobs of other users. Remove the job from the file, unless this run already does.`,
+  );
 
 const ownSessionError = (name: string): Diagnostic =>
   errorAt(
@@ -209,6 +221,7 @@ export function describeSideEffects(
   if (user === undefined) return [];
   if (isDesiredAbsent(planned)) {
     const others = [
+      ...describeReferences(user.name, facts.references),
       ...(facts.hasFormerHome ? [`keeps ${conventionalHome(user.name)}`] : []),
       ...(planned.end_processes && facts.process
         ? [`ends the user's processes, such as ${facts.process}`]

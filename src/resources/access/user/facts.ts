@@ -11,6 +11,7 @@ import {
   definiteValue,
   type FactQuery,
   type FollowUpHooks,
+  findUsersByPrimaryGroup,
   isDesiredAbsent,
   isPlanRead,
   knownStrings,
@@ -19,6 +20,7 @@ import {
   parseSections,
   raw,
   type Script,
+  type Sections,
   script,
   tidy,
   type User,
@@ -26,6 +28,11 @@ import {
 import { ownsHome } from "../shared/accounts/account-files.ts";
 import { type GroupAccess, groupAccessQuery, parseGroupAccess } from "../shared/accounts/group-access.ts";
 import { type AgeingLimits, ageingFields } from "../shared/accounts/password-ageing.ts";
+import {
+  type AccountReferences,
+  buildReferencesQuery,
+  parseReferences,
+} from "../shared/accounts/references.ts";
 import credentialsLibrary from "./credentials.sh";
 import { isBlockedByProcesses } from "./differences.ts";
 import processesLibrary from "./processes.sh";
@@ -84,6 +91,8 @@ export interface UserFacts {
     readonly hasKeys: boolean;
   };
   readonly access?: GroupAccess;
+  /** The files that refer to the user or its private group. They are only read before a deletion. */
+  readonly references?: AccountReferences;
 }
 
 export type UserQueryKey = {
@@ -168,62 +177,51 @@ function parseShadow(line: string): readonly [string, ShadowEntry] {
   ];
 }
 
-const formerHomeMarker = "former home\n";
-
 function buildHomeQuery(user: User): Script {
   const { name, home, uid } = user;
   const usual = conventionalHome(name);
-  return script`if [ ! -e ${home} ]; then echo missing; else ${ownsHome(user)} || echo foreign; fi
+  return script`if [ ! -e ${home} ]; then c3x_section missing; else ${ownsHome(user)} || c3x_section foreign; fi
 # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
-[ ${usual} -ef ${home} ] || [ "$(stat -c %u ${usual} 2>/dev/null)" != ${uid} ] || printf %s ${formerHomeMarker}`;
+[ ${usual} -ef ${home} ] || [ "$(stat -c %u ${usual} 2>/dev/null)" != ${uid} ] || c3x_section former`;
 }
 
 /** Defines the shell functions that find and end the processes of a user. */
 export const processFunctions = raw(processesLibrary);
 
-/** Looks for a running process that belongs to the user. */
-const processFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
-  buildProbe({ facts, settings, purpose, isRemoval = false }) {
-    if (facts.user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
-    if (!isRemoval && !isBlockedByProcesses(settings, facts)) return undefined;
-    return {
-      type: "script",
-      script: script`${buildHomeQuery(facts.user)}
-${processFunctions}
-for process in $(c3x_list_processes ${facts.user.uid} ${isDesiredAbsent(settings) && settings.end_processes === true ? "all" : ""}); do
+/** Returns a script that prints the section `process` if the user has a running process that blocks the change. */
+const buildProcessQuery = ({ name, uid }: User, isDeleted: boolean, endsAll: boolean): Script =>
+  script`${processFunctions}
+for process in $(c3x_list_processes ${uid} ${endsAll ? "all" : ""}); do
   ${
-    isRemoval || isDesiredAbsent(settings)
+    isDeleted
       ? script`# shellcheck disable=SC2105 # The enclosing template has the loop.
-[ ! -e /var/lib/systemd/linger/${facts.user.name} ] || ! c3x_is_manager_process "$process" || continue`
+[ ! -e /var/lib/systemd/linger/${name} ] || ! c3x_is_manager_process "$process" || continue`
       : []
   }
-  if read -r name <"/proc/$process/comm"; then printf '%s (%s)' "$process" "$name"; break; fi
-done`,
-    };
-  },
-  parse({ response: { stdout }, facts }) {
-    const text = stdout.toString("utf8");
-    const homeStatus = (["missing", "foreign"] as const).find((word) => text.startsWith(`${word}\n`));
-    const rest = text.slice(homeStatus ? homeStatus.length + 1 : 0);
-    const hasFormerHome = rest.startsWith(formerHomeMarker);
-    const process = rest.slice(hasFormerHome ? formerHomeMarker.length : 0).replace(/\p{Cc}/gu, "?");
-    return {
-      ...facts,
-      ...(homeStatus && { homeStatus }),
-      ...(hasFormerHome && { hasFormerHome }),
-      ...(process !== "" && { process }),
-    };
-  },
-};
+  if read -r name <"/proc/$process/comm"; then c3x_section process "$process ($name)"; break; fi
+done`;
 
-const noPamMarker = "no PAM\n";
+/** Returns a script that finds the references to a user, and to its private group if that is deleted with it. */
+function buildUserReferencesQuery({ name, uid }: User, database: AccountDatabase): Script {
+  const group = database.groups.get(name);
+  const users = group && [
+    ...group.members,
+    ...findUsersByPrimaryGroup(database, group.gid).map((one) => one.name),
+  ];
+  const isUidShared = [...database.users.values()].some((one) => one.uid === uid && one.name !== name);
+  return buildReferencesQuery({
+    user: name,
+    uid: isUidShared ? undefined : uid,
+    group: users?.every((one) => one === name) ? name : undefined,
+  });
+}
 
 /**
- * A script that prints "no PAM" if sshd does not use PAM. It tests for `usepam yes`, because `sshd -T` omits the option
- * entirely if sshd was built without PAM.
+ * A script that prints the section `no-pam` if sshd does not use PAM. It tests for `usepam yes`, because `sshd -T` omits the
+ * option entirely if sshd was built without PAM.
  */
 const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
-  case $settings in *'usepam yes'*) ;; *) printf %s ${noPamMarker} ;; esac
+  case $settings in *'usepam yes'*) ;; *) c3x_section no-pam ;; esac
 fi`;
 
 /** Returns a script that reads the facts for the removal of a step that keeps its account. No hash leaves the host. */
@@ -234,8 +232,7 @@ const buildAccessQuery = ({ name, home }: User): Script =>
     script`c3x_print_credentials ${name} ${home}`,
   );
 
-function parseAccess(stdout: Buffer): Pick<UserFacts, "access" | "credentials"> {
-  const sections = parseSections(stdout);
+function parseAccess(sections: Sections): Pick<UserFacts, "access" | "credentials"> {
   const expiry = sections.get("expiry") ?? "";
   return {
     access: parseGroupAccess(sections),
@@ -248,24 +245,38 @@ function parseAccess(stdout: Buffer): Pick<UserFacts, "access" | "credentials"> 
   };
 }
 
-/** Queries the user's running processes, whether sshd uses PAM if the plan locks the password, or the credentials of a kept account. */
+/** Queries what a removal revokes, what blocks or refers to a changed account, or whether sshd uses PAM if the plan locks the password. */
 export const userFollowUp: FollowUpHooks<UserSettings, UserFacts> = {
-  buildProbe(request) {
-    const { facts, settings, purpose, isRemoval } = request;
-    if (isRemoval && facts.user !== undefined && settings.on_remove !== "delete")
-      return { type: "script", script: buildAccessQuery(facts.user) };
+  buildProbe({ facts, settings, purpose, isRemoval = false }) {
+    const { user, database, shadow } = facts;
+    if (user === undefined || purpose === "refresh" || purpose === "verify") return undefined;
+    if (isRemoval && settings.on_remove !== "delete")
+      return { type: "script", script: buildAccessQuery(user) };
+    // The plan checks a deletion with the settings of an absent user.
     if (purpose === "plan_removal") return undefined;
-    const locks = isPlanRead(purpose) && settings.locked === true && facts.shadow?.isLocked === false;
-    // Only one of the two queries needs to run. The PAM check only matters for the SSH user, and that user always has
-    // running processes, which would block the change anyway.
-    return processFollowUp.buildProbe(request) ?? (locks ? { type: "script", script: pamQuery } : undefined);
+    const isDeleted = isRemoval || isDesiredAbsent(settings);
+    const endsAll = isDesiredAbsent(settings) && settings.end_processes === true;
+    const parts = [
+      ...(isDeleted || isBlockedByProcesses(settings, facts)
+        ? [buildHomeQuery(user), buildProcessQuery(user, isDeleted, endsAll)]
+        : []),
+      ...(isDeleted ? [buildUserReferencesQuery(user, database)] : []),
+      ...(isPlanRead(purpose) && settings.locked === true && shadow?.isLocked === false ? [pamQuery] : []),
+    ];
+    return parts.length === 0 ? undefined : { type: "script", script: buildSectionsScript(...parts) };
   },
   parse({ response, facts }) {
-    const text = response.stdout.toString("utf8");
-    // Only a response with sections starts with a boundary.
-    if (text.startsWith("@")) return { ...facts, ...parseAccess(response.stdout) };
-    return text === noPamMarker
-      ? { ...facts, sshdLacksPam: true }
-      : processFollowUp.parse({ response, facts });
+    const sections = parseSections(response.stdout);
+    if (sections.has("login")) return { ...facts, ...parseAccess(sections) };
+    const homeStatus = (["missing", "foreign"] as const).find((word) => sections.has(word));
+    const process = sections.get("process")?.replace(/\p{Cc}/gu, "?");
+    return {
+      ...facts,
+      ...(homeStatus && { homeStatus }),
+      ...(process && { process }),
+      hasFormerHome: sections.has("former"),
+      sshdLacksPam: sections.has("no-pam"),
+      references: parseReferences(sections),
+    };
   },
 };

@@ -86,7 +86,9 @@ export const userSettings = {
     check: checkAccountName,
   }),
   state: {
-    ...presence("the account is deleted, and settings such as `shell` and `groups` are ignored."),
+    ...presence(
+      "the account is deleted with its crontab and its at jobs, and settings such as `shell` and `groups` are ignored.",
+    ),
     inheritsHostValue: true,
   } as const,
   uid: number({
@@ -94,7 +96,7 @@ export const userSettings = {
     ...observedOptional,
     computed: true,
     description:
-      "The numeric user ID (UID). If omitted, the host assigns one. The UID cannot be changed while the user has running processes. When it changes, files outside the home directory keep the old UID.",
+      "The numeric user ID (UID). If omitted, the host assigns one that does not own the kept home directory of another account. The UID cannot be changed while the user has running processes. When it changes, files outside the home directory keep the old UID.",
     check: checkAccountId,
   }),
   group: string({

@@ -9,7 +9,6 @@ import {
   cloneFile,
   enterEntryFunction,
   enterParentDirectory,
-  findGroupById,
   findUsersByPrimaryGroup,
   forEachPinnedEntry,
   lines,
@@ -24,6 +23,7 @@ import {
 } from "../../../framework/index.ts";
 import accountFilesLibrary from "./account-files.sh";
 import type { AccountScriptBuilder, NewUser, PasswdFields } from "./account-script-builder.ts";
+import chooseIdsLibrary from "./choose-ids.sh";
 import { ageingFields } from "./password-ageing.ts";
 
 const prologue = lines([cloneFile, raw(accountFilesLibrary)]);
@@ -39,8 +39,8 @@ const editAccountFile = (
  * Returns a script that appends an entry to an account file. It replaces any entry with the same name that an
  * interrupted run left behind.
  */
-const addEntry = (file: string, name: string, rest: string): Script =>
-  editAccountFile(file, name, `${name}:${rest}`, "$1 != name { print } END { print value }");
+const addEntry = (file: string, name: string, rest: string | Script): Script =>
+  editAccountFile(file, name, script`${name}:${rest}`, "$1 != name { print } END { print value }");
 
 const removeEntry = (file: string, name: string): Script => editAccountFile(file, name, "", "$1 != name");
 
@@ -73,43 +73,32 @@ const setMember: AccountScriptBuilder["setMember"] = (group, user, isMember) =>
 
 const deleteGroup = (name: string): Script => editGroupFiles((file) => removeEntry(file, name));
 
-const addGroup = (name: string, gid: number): Script =>
-  lines([addEntry("gshadow", name, "!::"), addEntry("group", name, `x:${gid}:`)]);
+const addGroup = (name: string, gid: number | Script): Script =>
+  lines([addEntry("gshadow", name, "!::"), addEntry("group", name, script`x:${gid}:`)]);
 
-/**
- * Returns the lowest ID that is not in use as a UID or GID. As in BusyBox's adduser, the search starts at 100 for
- * system accounts and at 1000 otherwise.
- */
-function findFreeId({ users, groups }: AccountDatabase, isSystem: boolean): number {
-  const taken = new Set([
-    ...[...users.values()].map(({ uid }) => uid),
-    ...[...groups.values()].map(({ gid }) => gid),
-  ]);
-  let id = isSystem ? 100 : 1000;
-  while (taken.has(id)) id++;
-  return id;
-}
+/** Returns a script that sets `$c3x_uid`, `$c3x_gid` and `$c3x_has_kept` for a new user or, without `user`, a new group. */
+export const chooseIds = (isSystem: boolean, user?: NewUser): Script => script`${raw(chooseIdsLibrary)}
+c3x_choose_ids ${isSystem ? "SYS_" : ""} ${user?.homePath ?? ""} ${user?.uid ?? ""}`;
+
+/** Returns a script that lets {@link chooseIds} find the home directory of a user that is deleted. */
+export const recordKeptHome = ({ uid, home }: User): Script => script`${raw(chooseIdsLibrary)}
+c3x_record_home ${uid} ${normalizeSlashes(home)}`;
 
 /**
  * Returns a script that creates a user. The passwd entry follows the home directory and the other entries, so that the
  * user only exists once they are in place.
  */
-function addUser(user: NewUser, database: AccountDatabase): Script {
-  const {
-    name,
-    isSystem,
-    uid = findFreeId(database, isSystem),
-    comment = "",
-    home = `/home/${name}`,
-    shell = "/bin/sh",
-  } = user;
-  const gid = user.gid ?? (findGroupById(database, uid) ? findFreeId(database, isSystem) : uid);
+function addUser(user: NewUser): Script {
+  const { name, comment = "", home = `/home/${name}`, shell = "/bin/sh" } = user;
+  const owner = script`"$c3x_uid":${user.gid ?? script`"$c3x_gid"`}`;
   return lines([
-    ...(user.createsHome ? [createHome(home, `${uid}:${gid}`)] : []),
-    ...(user.gid === undefined ? [addGroup(name, gid)] : []),
+    chooseIds(user.isSystem, user),
+    script`c3x_new_owner=${owner}`,
+    ...(user.createsHome ? [createHome(home, script`"$c3x_new_owner"`)] : []),
+    ...(user.gid === undefined ? [addGroup(name, script`"$c3x_gid"`)] : []),
     addEntry("shadow", name, "*::0:99999:7:::"),
     setMustChange(name, false),
-    addEntry("passwd", name, `x:${uid}:${gid}:${comment}:${home}:${shell}`),
+    addEntry("passwd", name, script`x:"$c3x_new_owner":${`${comment}:${home}:${shell}`}`),
     ...user.groups.map((group) => setMember(group, name, true)),
   ]);
 }
@@ -241,7 +230,10 @@ export const accountFileTools: AccountScriptBuilder = {
     setField("shadow", name, 4 + ageingFields.indexOf(field), days < 0 ? "" : days),
   setMustChange,
   setMember,
-  addGroup: (name, gid, isSystem, database) => addGroup(name, gid ?? findFreeId(database, isSystem)),
+  addGroup: (name, gid, isSystem) =>
+    gid === undefined
+      ? lines([chooseIds(isSystem), addGroup(name, script`"$c3x_gid"`)])
+      : addGroup(name, gid),
   changeGroupId: (group, gid, database) =>
     lines([
       ...findUsersByPrimaryGroup(database, group.gid).map(({ name }) => setField("passwd", name, 4, gid)),

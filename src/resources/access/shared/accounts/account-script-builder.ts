@@ -30,6 +30,8 @@ export interface NewUser extends PasswdFields {
   readonly name: string;
   readonly isSystem: boolean;
   readonly createsHome: boolean;
+  /** A shell word for the path of the home directory, whether or not it is configured. */
+  readonly homePath: Script;
   /** The names of the supplementary groups. */
   readonly groups: readonly string[];
 }
@@ -44,7 +46,7 @@ export interface AccountScriptBuilder {
    * Returns a script that creates an unlocked user without a password (`*`). If `gid` is unset, it also creates a group
    * with the user's name.
    */
-  addUser(user: NewUser, database: AccountDatabase): Script;
+  addUser(user: NewUser): Script;
   changeUser(user: User, fields: PasswdFields, movesHome: boolean): Script;
   deleteUser(user: User, removesHome: boolean, database: AccountDatabase): Script;
   /** Returns a script that sets a user's password hash in /etc/shadow without exposing the hash in the process list. */
@@ -60,7 +62,7 @@ export interface AccountScriptBuilder {
   /** Returns a script that forces a password change at the next login, or else records today as the last change. */
   setMustChange(name: string, mustChange: boolean): Script;
   setMember(group: string, user: string, isMember: boolean): Script;
-  addGroup(name: string, gid: number | undefined, isSystem: boolean, database: AccountDatabase): Script;
+  addGroup(name: string, gid: number | undefined, isSystem: boolean): Script;
   changeGroupId(group: Group, gid: number, database: AccountDatabase): Script;
   deleteGroup(name: string): Script;
 }

@@ -1,9 +1,16 @@
 /** @module Manages users and groups with useradd(8) and the other shadow-utils programs. */
 
 import { posix } from "node:path";
-import { lines, printMountsFunction, type Script, script } from "../../../framework/index.ts";
-import { createHome, lastChangeDay, ownsHome, removeHome, requirePrivateHome } from "./account-files.ts";
-import type { AccountScriptBuilder, PasswdFields } from "./account-script-builder.ts";
+import { lines, printMountsFunction, raw, type Script, script } from "../../../framework/index.ts";
+import {
+  chooseIds,
+  createHome,
+  lastChangeDay,
+  ownsHome,
+  removeHome,
+  requirePrivateHome,
+} from "./account-files.ts";
+import type { AccountScriptBuilder, NewUser, PasswdFields } from "./account-script-builder.ts";
 
 const flag = (name: string, isSet: boolean): readonly string[] => (isSet ? [name] : []);
 
@@ -68,27 +75,36 @@ const undoAddUser = (name: string, gid: number | undefined): Script =>
     ? script`userdel -- ${name} || :`
     : script`{ userdel -- ${name} && { getent group ${gid} >/dev/null || groupadd -g ${gid} -- ${name}; }; } || :`;
 
-export const shadowUtils: AccountScriptBuilder = {
-  prologue: script``,
-  homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
-  addUser({ name, isSystem, createsHome, groups, ...fields }) {
-    const flags = [
-      ...flag("-r", isSystem),
-      ...flag("-U", fields.gid === undefined),
-      ...option("-G", groups.join(",") || undefined),
-      ...toUserOptions(fields),
-    ];
-    const add = (homeFlag: string) => script`useradd ${homeFlag} ${flags} -p '*' -- ${name}`;
-    if (!createsHome) return add("-M");
-    const undo = undoAddUser(name, fields.gid);
-    // useradd(8) exits with 12 if it cannot create the home directory.
-    const addWithHome = script`${add("-m")} || { c3x_status=$?; [ "$c3x_status" != 12 ] || ${undo}; exit "$c3x_status"; }`;
-    if (fields.home === undefined) return addWithHome;
-    return script`if [ ! -e ${fields.home} ] && ${isPrivate(fields.home)}; then ${addWithHome}; else
+function addUser(user: NewUser): Script {
+  const { name, isSystem, createsHome, groups, ...fields } = user;
+  const flags = [
+    ...flag("-r", isSystem),
+    ...flag("-U", fields.gid === undefined),
+    ...option("-G", groups.join(",") || undefined),
+    ...toUserOptions(fields),
+  ];
+  // useradd has no option for the GID of the group that it creates, so the range is narrowed to one GID.
+  const range = raw(isSystem ? "SYS_GID" : "GID");
+  const uid = fields.uid === undefined ? script` -u "$c3x_uid"` : script``;
+  const gid =
+    fields.gid === undefined ? script` -K ${range}_MIN="$c3x_gid" -K ${range}_MAX="$c3x_gid"` : script``;
+  const add = (homeFlag: string) =>
+    script`useradd ${homeFlag} ${flags} \${c3x_has_kept:+${uid}${gid}} -p '*' -- ${name}`;
+  if (!createsHome) return add("-M");
+  const undo = undoAddUser(name, fields.gid);
+  // useradd(8) exits with 12 if it cannot create the home directory.
+  const addWithHome = script`${add("-m")} || { c3x_status=$?; [ "$c3x_status" != 12 ] || ${undo}; exit "$c3x_status"; }`;
+  if (fields.home === undefined) return addWithHome;
+  return script`if [ ! -e ${fields.home} ] && ${isPrivate(fields.home)}; then ${addWithHome}; else
 ${add("-M")}
 ${createHome(fields.home, script`"$(id -u -- ${name}):$(id -g -- ${name})"`)} || { ${undo}; exit 1; }
 fi`;
-  },
+}
+
+export const shadowUtils: AccountScriptBuilder = {
+  prologue: script``,
+  homeBase: script`"$(useradd -D | sed -n 's/^HOME=//p')"`,
+  addUser: (user) => lines([chooseIds(user.isSystem, user), addUser(user)]),
   changeUser({ name, home }, fields, movesHome) {
     const changesOwner = fields.uid !== undefined || fields.gid !== undefined;
     const usermod = script`usermod ${[...toUserOptions(fields), ...flag("-m", movesHome)]} -- ${name}`;
@@ -119,7 +135,10 @@ fi`;
   // Unlike usermod -G, gpasswd also works for users from a directory service.
   setMember: (group, user, isMember) => script`gpasswd ${isMember ? "-a" : "-d"} ${user} ${group} >/dev/null`,
   addGroup: (name, gid, isSystem) =>
-    script`groupadd ${[...flag("-r", isSystem), ...option("-g", gid), "--", name]}`,
+    gid === undefined
+      ? script`${chooseIds(isSystem)}
+groupadd \${c3x_has_kept:+-g "$c3x_gid"} ${[...flag("-r", isSystem), "--", name]}`
+      : script`groupadd ${[...flag("-r", isSystem), ...option("-g", gid), "--", name]}`,
   changeGroupId: ({ name }, gid) => script`groupmod -g ${gid} -- ${name}`,
   deleteGroup: (name) => script`groupdel -- ${name}`,
 };
