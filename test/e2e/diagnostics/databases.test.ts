@@ -81,6 +81,18 @@ describeLab("diagnostic codes of databases", () => {
       settings: 'user = "shopper"; database = "shop_a"; privileges = ["SELECT"]',
       detail: "matches any character",
     });
+    triggers("mysql_grant", "indirect-database-access", {
+      setUp: mysql(
+        "CREATE USER aide@localhost; CREATE ROLE staff; GRANT SELECT ON wiki.* TO staff; GRANT staff TO aide@localhost",
+      ),
+      settings: 'user = "aide"; database = "wiki"; privileges = []',
+      detail: "SELECT through staff",
+    });
+    triggers("mysql_grant", "removal-widens-access", {
+      setUp: mysql("CREATE USER capped@localhost; GRANT DROP ON `va%`.* TO capped@localhost"),
+      earlier: 'user = "capped"; database = "vault"; privileges = ["SELECT"]',
+      detail: "would give the account DROP",
+    });
     triggers("mysql_grant", "database-lockout", {
       settings: 'user = "root"; database = "*"; privileges = ["SELECT"]',
       detail: "revoke privileges from the account that Conn3x uses",
@@ -134,6 +146,10 @@ describeLab("diagnostic codes of databases", () => {
       setUp: psql("CREATE ROLE clerk; CREATE TABLE prices (net int); GRANT SELECT (net) ON prices TO clerk"),
       settings: 'role = "clerk"; database = "postgres"; on = "table"; object = "prices"; privileges = []',
       detail: "SELECT (net) ON prices",
+    });
+    triggers("postgresql_grant", "indirect-database-access", {
+      settings: 'role = "pg_monitor"; database = "postgres"; on = "database"; privileges = []',
+      detail: "CONNECT, TEMPORARY through PUBLIC",
     });
     triggers("postgresql_grant", "unknown-privilege", {
       settings: 'role = "pg_monitor"; database = "postgres"; on = "database"; privileges = ["SELECT"]',

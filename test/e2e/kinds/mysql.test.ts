@@ -119,6 +119,34 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     expect(await listVisible()).toBe("shop_a\n");
   });
 
+  test("every refresh names the roles through which an account has further privileges", async () => {
+    await sql(`CREATE USER aide@localhost; CREATE ROLE team, unit; GRANT team TO unit; GRANT unit TO aide@localhost;
+      CREATE DATABASE desk; CREATE TABLE desk.t (a INT); GRANT SELECT, UPDATE ON \`de%\`.* TO team; GRANT DROP ON other.* TO team;
+      GRANT RELOAD, TRIGGER ON *.* TO unit; GRANT INSERT ON desk.t TO PUBLIC`);
+    await host().must("mysql -uaide -e 'SET ROLE unit; UPDATE desk.t SET a = 1'");
+    const stored = await apply("mysql_grant", { user: "aide", database: "desk", privileges: ["SELECT"] });
+    expect((await driver("mysql_grant").read(stored)).diagnostics).toMatchObject([
+      {
+        detail: expect.stringContaining(
+          "revoke: INSERT through PUBLIC; TRIGGER through unit; UPDATE through team.",
+        ),
+      },
+    ]);
+    await sql("REVOKE unit FROM aide@localhost; REVOKE INSERT ON desk.t FROM PUBLIC");
+    expect((await driver("mysql_grant").read(stored)).diagnostics).toEqual([]);
+  });
+
+  test("a removal does not uncover a grant on a pattern that has more privileges", async () => {
+    await sql(
+      "CREATE USER capped@localhost; CREATE DATABASE vault; CREATE TABLE vault.t (a INT); GRANT ALL ON `va%`.* TO capped@localhost",
+    );
+    const stored = await made("mysql_grant", { user: "capped", database: "vault", privileges: ["SELECT"] });
+    expect((await driver("mysql_grant").apply(stored, undefined)).diagnostics).toMatchObject([
+      { code: "removal-widens-access" },
+    ]);
+    await host().must("! mysql -ucapped -e 'DELETE FROM vault.t'");
+  });
+
   test("a grant does not revoke the privileges that its own login needs", async () => {
     await sql("CREATE USER keeper@localhost; GRANT ALL ON mysql.* TO keeper@localhost WITH GRANT OPTION");
     const root = { user: "root", database: "*", privileges: ["ALL"], grant_option: true };

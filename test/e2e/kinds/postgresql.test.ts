@@ -20,7 +20,7 @@ import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
 describeLab("PostgreSQL", () => {
-  const { lab, host, made, settled, again, driver, planProblems } = createKindFixture();
+  const { lab, host, apply, made, settled, again, driver, planProblems } = createKindFixture();
   const sql = async (text: string, database?: string) => (await host().must(psql(text, database))).trim();
   const logIn = (user: string, password: string) =>
     host().must(
@@ -114,6 +114,26 @@ describeLab("PostgreSQL", () => {
       await sql("DROP SCHEMA office CASCADE; DROP ROLE clerk");
     },
   );
+
+  test("every refresh names the roles through which a grantee has further privileges", async () => {
+    await sql(`CREATE ROLE team; CREATE ROLE unit IN ROLE team; CREATE ROLE aide IN ROLE unit; CREATE SCHEMA desk;
+      CREATE TABLE desk.t (); GRANT SELECT, UPDATE ON desk.t TO team; GRANT INSERT ON desk.t TO PUBLIC`);
+    const target = { role: "aide", database: "postgres" };
+    const grant = { ...target, schema: "desk", on: "all_tables", privileges: ["SELECT"] };
+    const stored = await apply("postgresql_grant", grant);
+    const expectPaths = async (paths: string) =>
+      expect((await driver("postgresql_grant").read(stored)).diagnostics).toMatchObject([
+        { severity: "warning", detail: expect.stringContaining(`revoke: ${paths}.`) },
+      ]);
+    await expectPaths("INSERT through PUBLIC; UPDATE through team");
+    await sql("REVOKE unit FROM aide; REVOKE INSERT ON desk.t FROM PUBLIC; GRANT pg_write_all_data TO aide");
+    await expectPaths("DELETE, INSERT, UPDATE through pg_write_all_data");
+    await sql("REVOKE pg_write_all_data FROM aide");
+    expect((await driver("postgresql_grant").read(stored)).diagnostics).toEqual([]);
+    // PUBLIC still has its stock privileges CONNECT and TEMPORARY.
+    await settled("postgresql_grant", { ...target, on: "database", privileges: ["CREATE"] });
+    await sql("DROP SCHEMA desk CASCADE; DROP OWNED BY aide; DROP ROLE aide, unit, team");
+  });
 
   test("drops an absent database, but does not drop it again when the step is removed", async () => {
     await sql("CREATE DATABASE former");

@@ -6,8 +6,14 @@
 import { groupBy, knownSettings, type Planned, type Stored } from "../../framework/index.ts";
 import { defineSqlQuery } from "../shared/client.ts";
 import { getAccountHost, groupRowsByTag, mysql, parseColumns, quoteLiteral } from "../shared/mysql.ts";
-import { type ColumnPrivilege, subtractNames } from "../shared/privileges.ts";
+import { type ColumnPrivilege, type IndirectPrivilege, subtractNames } from "../shared/privileges.ts";
 import { loginSettingNames } from "../shared/settings.ts";
+import {
+  indirectGrantsQuery,
+  matchesDatabase,
+  parseIndirectGrants,
+  type ServerPrivilege,
+} from "./indirect-grants.ts";
 import type { GrantSettings } from "./schema.ts";
 
 export interface GrantFacts {
@@ -25,6 +31,10 @@ export interface GrantFacts {
   readonly hasGrantOption: boolean;
   /** The account's privileges on individual columns. They are only read for a grant on a table. */
   readonly columns: readonly ColumnPrivilege[];
+  /** The privileges that the account has on the same object, or on tables in it, through a role or PUBLIC. */
+  readonly indirect: readonly IndirectPrivilege[];
+  /** The account's grants on patterns that match the database. The server ignores them while the step's grant exists. */
+  readonly hidden: readonly ServerPrivilege[];
   /** The account's grants on the same database name with other escaping, such as `my\_app` for `my_app`. */
   readonly otherSpellings: readonly { readonly database: string; readonly held: readonly string[] }[];
 }
@@ -86,9 +96,18 @@ function buildSpellingQuery(granteeCondition: string, database: string, escaped 
   return `SELECT ${tag}, TABLE_SCHEMA, PRIVILEGE_TYPE, IS_GRANTABLE FROM information_schema.SCHEMA_PRIVILEGES WHERE ${conditions.join(" AND ")};`;
 }
 
+const formatGrantee = (grant: MysqlGrantQueryKey): string => `'${grant.user}'@'${getAccountHost(grant)}'`;
+
+/** Checks whether a privilege applies to the object of a grant, or to a table in its database. */
+const overlaps = ({ database, table }: ServerPrivilege, grant: MysqlGrantQueryKey): boolean =>
+  database === "" ||
+  (table === ""
+    ? grant.database !== "*" && matchesDatabase(database, grant.database.replace(/\\([_%])/g, "$1"))
+    : database === grant.database && ["*", table].includes(grant.table));
+
 function buildGrantQuery(grant: MysqlGrantQueryKey): string {
   const level = getGrantLevel(grant);
-  const granteeCondition = `HEX(GRANTEE) = HEX(${quoteLiteral(`'${grant.user}'@'${getAccountHost(grant)}'`)})`;
+  const granteeCondition = `HEX(GRANTEE) = HEX(${quoteLiteral(formatGrantee(grant))})`;
   const conditions = [
     granteeCondition,
     ...(level === "USER" ? [] : [buildNameCondition("TABLE_SCHEMA", grant.database)]),
@@ -112,7 +131,8 @@ export const grantFacts = defineSqlQuery(mysql, {
   subject: (settings: Planned<GrantSettings>) => knownSettings(settings, querySettings),
   common: `SELECT 'account', CONCAT(User, '@', Host) FROM mysql.user; SHOW PRIVILEGES;
 SELECT 'self', CURRENT_USER(), Select_priv FROM mysql.user WHERE HEX(CURRENT_USER()) = HEX(CONCAT(User, '@', Host));
-SHOW VARIABLES LIKE 'partial_revokes';`,
+SHOW VARIABLES LIKE 'partial_revokes';
+${indirectGrantsQuery}`,
   parseCommon: (rows) => ({
     accounts: groupRowsByTag(rows)("account").flat(),
     self: groupRowsByTag(rows)("self").map(([account, select]) => ({
@@ -121,13 +141,14 @@ SHOW VARIABLES LIKE 'partial_revokes';`,
     }))[0],
     // With this variable, MySQL reads every database name literally, including its backslashes.
     hasWildcards: groupRowsByTag(rows)("partial_revokes")[0]?.[0] !== "ON",
+    listPrivileges: parseIndirectGrants(rows),
     known: subtractNames(
       rows.map((row) => parseColumns(row)[0]!.toUpperCase()),
-      ["ACCOUNT", "SELF", "PARTIAL_REVOKES", "GRANT OPTION", "PROXY", "USAGE"],
+      ["ACCOUNT", "SELF", "MEMBER", "INDIRECT", "PARTIAL_REVOKES", "GRANT OPTION", "PROXY", "USAGE"],
     ),
   }),
   each: buildGrantQuery,
-  parse(rows, { accounts, self, hasWildcards, known }, grant): GrantFacts {
+  parse(rows, { accounts, self, hasWildcards, known, listPrivileges }, grant): GrantFacts {
     const tagged = groupRowsByTag(rows);
     // The rows of the grant itself have no tag, and are the only ones with two columns.
     const unescaped = rows.map(parseColumns).filter((row) => row.length === 2);
@@ -141,10 +162,25 @@ SHOW VARIABLES LIKE 'partial_revokes';`,
     const possible = { USER: known, SCHEMA: databasePrivileges, TABLE: tablePrivileges }[
       getGrantLevel(grant)
     ];
+    const [grantee, spelling] = [formatGrantee(grant), usesEscapes ? escaped : grant.database];
+    const related = listPrivileges(grantee).filter(
+      (one) => overlaps(one, grant) && possible.includes(one.privilege),
+    );
+    const hidesPatterns = hasWildcards && getGrantLevel(grant) === "SCHEMA";
     return {
       accounts,
       self,
-      spelling: usesEscapes ? escaped : grant.database,
+      spelling,
+      indirect: related
+        .filter((one) => one.grantee !== grantee)
+        .map(({ privilege, grantee }) => ({ privilege, source: grantee.replace(/^'(.*)'@''$/, "$1") })),
+      hidden: related.filter(
+        (one) =>
+          hidesPatterns &&
+          one.grantee === grantee &&
+          one.table === "" &&
+          !["", spelling].includes(one.database),
+      ),
       hasWildcardGrant: escaped !== undefined && unescaped.length > 0,
       all: possible.filter((name) => known.includes(name)),
       held: subtractNames(

@@ -37,6 +37,7 @@ import {
   reportUnknownPrivileges,
   subtractNames,
   warnOfColumnPrivileges,
+  warnOfIndirectPrivileges,
 } from "../shared/privileges.ts";
 import { createServerIdHooks, type DatabaseServerIdentity, lockoutErrorAt } from "../shared/settings.ts";
 import { type GrantFacts, getGrantLevel, grantFacts, grantIdentity } from "./facts.ts";
@@ -120,9 +121,11 @@ export const mysqlGrantKind = defineStep({
     check: ({ known, prior, facts }) => (known && prior === undefined ? findWarnings(known, facts) : []),
   },
   apply: ({ desired, facts }) => changePrivileges(desired, facts),
-  delete: ({ prior, facts }) => {
+  delete: ({ prior, facts, ownership }) => {
     const revoked = { ...prior, privileges: [], grant_option: false };
-    return refuseOnProblems(checkOwnAccount(revoked, facts), changePrivileges(revoked, facts));
+    const mayWiden = prior.on_remove === "delete" || ownership.keepsAccess;
+    const problems = [...checkOwnAccount(revoked, facts), ...(mayWiden ? [] : checkHiddenGrants(facts))];
+    return refuseOnProblems(problems, changePrivileges(revoked, facts));
   },
   removal: grantRemoval,
   execution: {
@@ -176,6 +179,14 @@ function checkOwnAccount(grant: Desired<GrantSettings>, facts: GrantFacts): read
     : [];
 }
 
+/** Returns an error if the server would use a grant with more privileges once the step's grant is gone. */
+function checkHiddenGrants({ hidden, held }: GrantFacts): readonly Diagnostic[] {
+  const wider = hidden.find(({ privilege }) => held.length > 0 && !held.includes(privilege));
+  if (wider === undefined) return [];
+  const detail = `The account also has a grant on ${excerpt(quoteIdentifier(wider.database))}.*, which the server ignores for this database while the step's grant exists. The removal would give the account ${wider.privilege}. Revoke that grant first, or apply the step with on_remove = "keep" or "delete" before you remove it.`;
+  return [errorAt("database", "removal-widens-access", "Removal would widen the account's access", detail)];
+}
+
 const warnOfWildcards = (database: string): Diagnostic =>
   warningAt(
     "database",
@@ -192,6 +203,7 @@ function findWarnings(
   return [
     // Revoking a privilege on a table also revokes it on the columns.
     ...warnOfColumnPrivileges(facts.columns, [...desired, ...facts.held]),
+    ...warnOfIndirectPrivileges(facts.indirect, desired),
     ...(facts.hasWildcardGrant ? knownStrings([grant.database]).map(warnOfWildcards) : []),
     // The server uses only the first grant that matches a database, so one with fewer privileges also matters.
     ...facts.otherSpellings

@@ -40,9 +40,11 @@ import {
   type ColumnPrivilege,
   expandPrivileges,
   grantRemoval,
+  type IndirectPrivilege,
   reportUnknownPrivileges,
   subtractNames,
   warnOfColumnPrivileges,
+  warnOfIndirectPrivileges,
 } from "../shared/privileges.ts";
 import {
   buildConnectCommand,
@@ -64,6 +66,7 @@ import {
   listStockPrivileges,
   targets,
 } from "./grant-object-types.ts";
+import { buildIndirectQuery } from "./indirect-privileges.ts";
 import { checkGrant, type GrantSettings, grantSettings } from "./schema.ts";
 
 /**
@@ -80,6 +83,8 @@ interface GrantFacts extends PostgresqlServerFacts {
   readonly parts?: readonly string[];
   /** The role's privileges on individual columns, except those that it also holds on the whole table. */
   readonly columns?: readonly ColumnPrivilege[];
+  /** The privileges that the role has through PUBLIC, a group or a grantor other than the owner. */
+  readonly indirect?: readonly IndirectPrivilege[];
   /** The role's default privileges for the whole database. PostgreSQL adds them to the defaults of each schema. */
   readonly inherited?: readonly string[];
   /** The owner of the database. It is set for default privileges. */
@@ -226,6 +231,7 @@ function buildGrantQuery(grant: GrantIdentity): string {
     grant.database,
     selectJson({
       holdings: `ARRAY(SELECT DISTINCT ${holding} ${buildFromClause(grant)} ORDER BY 1)`,
+      indirect: `ARRAY(${buildIndirectQuery(grant, granteeOid(grant))})`,
       ...(parts && { parts: `ARRAY(${parts(grant, granteeOid(grant))})` }),
       ...(columns && {
         columns: `ARRAY(SELECT ${jsonObject({ privilege: "privilege", table: "relation", column: "attname" })} FROM (${columns(grant, granteeOid(grant))}) granted ORDER BY relation, attname, privilege)`,
@@ -258,10 +264,26 @@ const getDesiredPrivileges = (
   { all = [] }: GrantFacts,
 ) => expandPrivileges(privileges, all, { TEMP: "TEMPORARY" });
 
-const findWarnings = (
-  grant: Pick<Planned<GrantSettings>, "privileges">,
+/** The stock privileges of PUBLIC only count if the step takes them away, by revoking them or by allowing nothing. */
+function findWarnings(
+  grant: Pick<Stored<GrantSettings>, "privileges" | "on" | "schema">,
   facts: GrantFacts,
-): readonly Diagnostic[] => warnOfColumnPrivileges(facts.columns ?? [], getDesiredPrivileges(grant, facts));
+): readonly Diagnostic[] {
+  const desired = getDesiredPrivileges(grant, facts);
+  const stock = listStockPrivileges(
+    { ...grant, on: grant.on === "future_functions" ? "all_functions" : grant.on },
+    facts.version,
+  );
+  const held = (facts.holdings ?? []).flatMap(({ held }) => held);
+  const tolerated = desired.length === 0 ? [] : subtractNames(stock, held);
+  const indirect = (facts.indirect ?? []).filter(
+    ({ source, privilege }) => source !== "PUBLIC" || !tolerated.includes(privilege),
+  );
+  return [
+    ...warnOfColumnPrivileges(facts.columns ?? [], desired),
+    ...warnOfIndirectPrivileges(indirect, desired),
+  ];
+}
 
 /** Returns the database-wide default privileges that new objects would receive although the step does not list them. */
 const findUnwantedDefaults = (

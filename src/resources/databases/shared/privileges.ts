@@ -7,6 +7,7 @@ import {
   type Diagnostic,
   errorAt,
   excerpt,
+  groupBy,
   isSameSet,
   knownStrings,
   type MaybeUnknown,
@@ -23,7 +24,7 @@ export const privilegeSettings = {
     required: true,
     observed: true,
     description:
-      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them. Privileges on individual columns are not managed. A step for a table warns about those that exceed this list.',
+      'The complete list of privileges to grant, such as `["SELECT", "INSERT"]` or `["ALL"]`. Any other privileges on the same object are revoked, so `[]` revokes all of them. Privileges on individual columns are not managed. A step for a table warns about those that exceed this list. Every plan also warns about further privileges that the grantee has through `PUBLIC` or another role.',
     equivalent: (a, b) => isSameSet(a.map(normalisePrivilege), b.map(normalisePrivilege)),
     // Privileges are inserted into SQL without quoting, so they must be plain words.
     check: (privileges) =>
@@ -102,6 +103,30 @@ export function warnOfColumnPrivileges(
   const detail = `The grantee also has these privileges on individual columns: ${extra.slice(0, maxListedColumns).join(", ")}${rest}. Conn3x does not manage column privileges. If they are not intended, remove them with REVOKE on the server.`;
   return [
     warningAt("privileges", "undeclared-column-privileges", "Undeclared privileges on columns", detail),
+  ];
+}
+
+/** A privilege that a grantee has without a grant that the step manages. */
+export interface IndirectPrivilege {
+  readonly privilege: string;
+  /** The name of the role that passes the privilege on, or `PUBLIC`. */
+  readonly source: string;
+}
+
+/** Returns a warning that names each role through which the grantee has privileges that the step does not list. */
+export function warnOfIndirectPrivileges(
+  indirect: readonly IndirectPrivilege[],
+  desired: readonly string[],
+): readonly Diagnostic[] {
+  const extra = indirect.filter(({ privilege }) => !desired.includes(privilege));
+  if (extra.length === 0) return [];
+  const paths = [...groupBy(extra, ({ source }) => source)].map(
+    ([source, all]) =>
+      `${[...new Set(all.map(({ privilege }) => excerpt(privilege)))].sort().join(", ")} through ${excerpt(source)}`,
+  );
+  const detail = `The grantee has privileges that this step does not list and cannot revoke: ${paths.sort().join("; ")}. To end that access, revoke the membership, or revoke the privileges from that role or from PUBLIC. If it is intended, add them to "privileges".`;
+  return [
+    warningAt("privileges", "indirect-database-access", "Grantee has access through another role", detail),
   ];
 }
 
