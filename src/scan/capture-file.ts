@@ -166,14 +166,18 @@ function toLocales(text: string): readonly FileStep[] | undefined {
     : undefined;
 }
 
+/** Checks whether a file has the sudo rules of cloud-init's users, which are often the emergency login. */
+export const isCloudInitRule = (path: string): boolean => /^\/etc\/sudoers\.d\/.*cloud-init/.test(path);
+
 /** Returns a step of the kind that is meant for the file, if that kind writes exactly the same file. */
 function toSpecificKind(file: SurveyedFile, bytes: Buffer): FileStep | undefined {
   const { path } = file;
   if (bytes.at(-1) !== 0x0a) return undefined;
   const content = { content: bytes, path };
   const rule = /^\/etc\/sudoers\.d\/([\w-]+)$/.exec(path)?.[1];
+  const on_remove = isCloudInitRule(path) ? "keep" : undefined;
   if (rule !== undefined && hasDefaultOwnership(file, 0o440))
-    return { kind: "sudoers", name: `sudo ${rule}`, settings: { name: rule, content } };
+    return { kind: "sudoers", name: `sudo ${rule}`, settings: { name: rule, content, on_remove } };
   const parsed = parseUnitPath(path);
   if (parsed === undefined || !hasDefaultOwnership(file, 0o644)) return undefined;
   const { unit, dropIn } = parsed;

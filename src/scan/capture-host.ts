@@ -14,7 +14,7 @@ import {
   type Result,
   select,
 } from "./capture.ts";
-import { captureFile, unreadReason } from "./capture-file.ts";
+import { captureFile, isCloudInitRule, unreadReason } from "./capture-file.ts";
 import { captureFirewall } from "./capture-firewall.ts";
 import { captureAlternative, capturePackages } from "./capture-packages.ts";
 import type { SecretLocator } from "./locate-secrets.ts";
@@ -259,7 +259,25 @@ function captureNewUserSettings(user: SurveyedUser, hasGroupStep: boolean, hides
   };
 }
 
+/**
+ * Returns a test for the keys that cloud-init has installed. With `disable_root`, root has a copy of each with a command that
+ * names the default user. Of any other user with a sudo rule from cloud-init, all keys count.
+ */
+function findCloudInitKeys(survey: Survey): (user: string, key: string) => boolean {
+  const rules = select(survey, "file").filter(({ path }) => isCloudInitRule(path));
+  const users = new Set(rules.flatMap(({ content }) => String(content ?? "").match(/^[^#\s]+/gm) ?? []));
+  const marked = new Set<string>();
+  for (const { user, key, options } of select(survey, "key")) {
+    const name = /Please login as the user \\"([^\\]+)/.exec(options)?.[1];
+    if (name === undefined) continue;
+    users.delete(name);
+    for (const owner of [user, name]) marked.add(`${owner} ${key.split(" ")[1]}`);
+  }
+  return (user, key) => users.has(user) || marked.has(`${user} ${key.split(" ")[1]}`);
+}
+
 function captureKeys(survey: Survey): readonly Result[] {
+  const isFromCloudInit = findCloudInitKeys(survey);
   const lines = groupBy(
     select(survey, "key"),
     ({ user, path, key }) => `${user} ${path} ${key.split(/\s+/, 2).join(" ")}`,
@@ -278,7 +296,13 @@ function captureKeys(survey: Survey): readonly Result[] {
       id,
       name: `key ${user} ${comment}`,
       section: { phase: "access" },
-      settings: { user, path, key, options: options || undefined },
+      settings: {
+        user,
+        path,
+        key,
+        options: options || undefined,
+        on_remove: isFromCloudInit(user, key) ? "keep" : undefined,
+      },
     };
   });
 }

@@ -62,6 +62,43 @@ function generate(surveys: Readonly<Record<string, Survey>>) {
   return { texts, secrets, circuit: texts.main!.replace(/\s+/g, " ") };
 }
 
+test("keeps the keys and sudo rules of cloud-init when their steps are removed", () => {
+  const key = (user: string, name: string, options = "") =>
+    ({
+      type: "key",
+      user,
+      file: "/keys",
+      path: undefined,
+      key: `ssh-ed25519 ${name} ${name}`,
+      options,
+    }) as const;
+  const { texts } = generate({
+    a: survey([
+      file("/etc/sudoers.d/90-cloud-init-users", "debian ALL=(ALL) ALL\nops ALL=(ALL) ALL\n", {
+        mode: 0o440,
+      }),
+      file("/etc/sudoers.d/ann", "ann ALL=(ALL) ALL\n", { mode: 0o440 }),
+      key(
+        "root",
+        "rescue",
+        String.raw`command="echo 'Please login as the user \"debian\" rather than root.'"`,
+      ),
+      key("root", "ann"),
+      key("debian", "rescue"),
+      key("debian", "ann"),
+      key("ops", "spare"),
+      key("ann", "ann"),
+    ]),
+  });
+  const kept = texts.main!.split('step "').filter((step) => /on_remove += "keep"/.test(step));
+  expect(kept.map((step) => step.split('"')[0]).sort()).toEqual([
+    "key_debian_rescue",
+    "key_ops_spare",
+    "key_root_rescue",
+    "sudo_90_cloud_init_users",
+  ]);
+});
+
 test("writes no step that would change a host with remains, repeated keys or an unmounted share", () => {
   const key = {
     type: "key",

@@ -19,6 +19,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "Put this step before a `directory` step with `recurse` for the same path. Otherwise, the extracted files get their owner only in the next apply, and a `mode` can make the two steps undo each other.",
   ],
   authorized_key: [
+    "The search for other accounts that a revoked key opens covers the accounts in `/etc/passwd` that have a home directory, and key files of up to 256 KiB that Conn3x can read safely.",
     "Keys are revoked in every `AuthorizedKeysFile` that `sshd -T` reports. Without root privileges, Conn3x checks only `authorized_keys` and `authorized_keys2`.",
     "Conn3x does not check `AuthorizedKeysCommand`, certificates, or key files that are configured only in a `Match Address`, `Match Host` or `Match LocalPort` block.",
     'A key file that all users share, such as `/etc/ssh/admin_keys`, is changed only by a step that names it in `path`. Without `path`, a key in that file makes `state = "absent"` fail, and causes a warning with `exclusive`.',

@@ -68,7 +68,12 @@ import { decodePlanned, privateDataForCreate } from "../stored/planned-private-d
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
 import { describeExistingObject } from "./existing-object.ts";
-import { getRunContext, getSideEffects, type PlanCheckResult } from "./plan-check-result.ts";
+import {
+  checkRelatedToStep,
+  getRunContext,
+  getSideEffects,
+  type PlanCheckResult,
+} from "./plan-check-result.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
 export interface PlanCheckInput extends PlannedValuesAndAction {
@@ -116,13 +121,14 @@ type ExpectedOperations = readonly Operation[] | undefined;
 export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckResult> {
   const step = await inspectStep(checked);
   const { context, kind, object, found } = step;
+  const related = await checkRelatedToStep(step, object, found, step.isNew ? undefined : step.stored);
   const operations = isObservable(kind.schema)
     ? await forecastOperations(context, kind, step.change, found)
     : undefined;
   const reach = getDeclaredReach(kind, object, step.prior, getFacts(found));
   const details = describeChange(step);
   return {
-    ...findProblems(step, operations, reach),
+    ...findProblems(step, operations, reach, related),
     ...details,
     forecast: await getForecast(step, operations, details.besides?.pendingPaths),
     ...predictAttributes(step),
@@ -179,6 +185,7 @@ function findProblems(
   step: InspectedStep,
   operations: ExpectedOperations,
   reach: Reach | undefined,
+  related: readonly Diagnostic[],
 ): Pick<PlanCheckResult, "diagnostics" | "deferredErrors"> {
   const { kind, session, object, found, hasOthers, run } = step;
   // Disk space is only needed for an upload.
@@ -189,6 +196,7 @@ function findProblems(
   const problems = [
     ...(step.machineWarning ? [step.machineWarning] : []),
     ...own,
+    ...related,
     ...needs.flatMap(([need, facts]) => reportUnmetRequirement(need, facts, hasOthers, run.plannedClaims)),
   ].map((one) => withPermissionAdvice(session.login, one));
   const diagnostics = selectPlanDiagnostics(

@@ -103,6 +103,29 @@ export function getRunContext(
 }
 
 /**
+ * Runs a kind's `plan.checkRelated` hook. An apply does not repeat it, because it only reports warnings.
+ * @throws HostError if the host cannot be queried
+ */
+export async function checkRelatedToStep(
+  {
+    context,
+    session,
+    kind,
+  }: { readonly context: ProviderContext; readonly session: ReadOnlySession; readonly kind: StepKind },
+  object: PlainObject,
+  found: ReadResult<unknown>,
+  prior?: PlainObject,
+): Promise<readonly Diagnostic[]> {
+  if (found.state !== "present" || context.walk.applyPhase === "yes") return [];
+  const look = kind.plan?.checkRelated?.({
+    ...toPlanRequest(kind, object),
+    facts: found.facts,
+    prior: prior && withDefaults(kind, prior),
+  });
+  return look === undefined ? [] : checkRelatedObject(context, session, look);
+}
+
+/**
  * Runs a plan-time check on a related object, such as the service that a handler restarts.
  * @throws HostError if the host cannot be queried
  */

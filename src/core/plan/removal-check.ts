@@ -35,6 +35,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { describeKeptAccess, describeRemoval } from "./describe-removal.ts";
 import {
   checkRelatedObject,
+  checkRelatedToStep,
   emptyCheckResult,
   getRunContext,
   getSideEffects,
@@ -196,9 +197,10 @@ async function checkAbsentState(
       ...getRunContext(context, session),
     },
   });
+  const related = await checkRelatedToStep({ context, session, kind }, gone, found);
   return {
     diagnostics: downgradePersistentErrors(
-      checked.map((one) => withPermissionAdvice(session.login, one)),
+      [...checked, ...related].map((one) => withPermissionAdvice(session.login, one)),
       mayFollow,
     ),
     ...getSideEffects(kind, found, gone, removals),

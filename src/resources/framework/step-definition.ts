@@ -376,6 +376,14 @@ export interface PlanHooks<S, F, A, N extends string = never> {
    */
   readonly check?: (request: CheckRequest<S, F | A>) => Problems;
   /**
+   * Returns a check that reads other objects, after the step's own object has been read. For a removal, it receives the
+   * result of `removal.asSettings` and no `prior`.
+   * @internal
+   */
+  readonly checkRelated?: (
+    request: Pick<CheckRequest<S, F>, "planned" | "facts" | "prior">,
+  ) => HostCheck | undefined;
+  /**
    * Returns the side effects to show in the plan, such as other packages that an installation removes. Return empty
    * lists if there are none.
    */

@@ -89,6 +89,11 @@ describeLab("diagnostic codes of OpenSSH", () => {
     settings: `${key}; exclusive = true`,
     detail: "Another step",
   });
+  triggers("authorized_key", "key-authorized-elsewhere", {
+    setUp: `useradd -m stayer; mkdir ~stayer/.ssh; echo '${second}' >~stayer/.ssh/authorized_keys`,
+    settings: `user = "plain"; key = "${second}"; state = "absent"`,
+    detail: "still authorized for stayer",
+  });
   triggers("authorized_key", "login-access-removed", {
     settings: `user = "deploy"; key = "${first}"; exclusive = true`,
     detail: "as deploy",

@@ -96,6 +96,32 @@ setfacl -Rm u:kim:rX .; setfacl -m d:u:kim:rX .`);
     );
   });
 
+  test("a plan that revokes a key names the other accounts that the key still opens", async () => {
+    await sh(`for name in lee max odd big; do useradd -m $name; install -d -m 700 -o $name /home/$name/.ssh; done
+for file in ~kim/.ssh/authorized_keys ~lee/.ssh/authorized_keys ~max/.ssh/authorized_keys2; do echo '${key}' >$file; done
+su odd -c 'cd ~/.ssh; mkfifo authorized_keys; ln -s /dev/zero authorized_keys2'
+su big -c 'truncate -s 10G ~/.ssh/authorized_keys; ln -s /root/leaver.pub ~/.ssh/authorized_keys2'`);
+    const other = await sh("ssh-keygen -qt ed25519 -N '' -f /root/other; cat /root/other.pub");
+    const run = openCircuit();
+    const keyStep = (user: string, more = {}) => step(user, "authorized_key", { user, key, ...more });
+    async function listNamed(steps: string): Promise<string> {
+      const { status, output } = await run(steps, "plan");
+      expect(status, output).toBe(0);
+      return [...new Set(output.match(/\w+(?=\s\(\/home)/g))].join(" ");
+    }
+    const [kim, lee] = [keyStep("kim"), keyStep("lee")];
+    const absent = { state: "absent" };
+    expect(await listNamed(keyStep("kim", { key: other, exclusive: "true" }))).toBe("lee max");
+    expect.soft(await listNamed(keyStep("kim", absent) + keyStep("lee", absent))).toBe("max");
+    expect((await run(kim + lee)).status).toBe(0);
+    expect(await listNamed(keyStep("kim", { key: `${key}\n${other}` }) + lee)).toBe("");
+    expect(await listNamed(lee)).toBe("lee max");
+    expect(await listNamed(keyStep("kim", { key: other }) + lee)).toBe("lee max");
+    expect.soft(await listNamed(keyStep("kim", { key: other }) + keyStep("lee", { key: other }))).toBe("max");
+    expect.soft(await listNamed("")).toBe("max");
+    expect(await listNamed(keyStep("max", absent))).toBe("");
+  });
+
   test.each(["authorized_key", "sudoers"])(
     "the %s that Conn3x uses stays, and on_remove releases it",
     async (kind) => {

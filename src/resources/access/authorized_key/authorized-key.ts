@@ -76,6 +76,7 @@ import {
 } from "./facts.ts";
 import { selectRemovableKeys, withCreatedKeys, withoutKeptKeys } from "./key-tracking.ts";
 import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
+import { checkRemainingAccess } from "./remaining-access.ts";
 import { describeReplacedLines } from "./replaced-lines.ts";
 import { rootKeyFilesFollowUp, warnAboutSharedPath } from "./root-key-file-warning.ts";
 import type { AuthorizedKeyStepValues } from "./schema.ts";
@@ -86,7 +87,7 @@ import { warnAboutLoginKey, warnAboutOtherSteps } from "./warnings.ts";
 export const authorizedKeyKind = defineStep({
   name: "authorized_key",
   description:
-    "Manages the SSH public keys that are authorized for a user account. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in. Removing the step revokes its keys, including those that existed before. `destroy` keeps the keys that existed before.",
+    "Manages the SSH public keys that are authorized for a user account. Other lines in the `authorized_keys` file are left unchanged. The plan warns if it would remove the key that Conn3x uses to log in, and names the other accounts that a revoked key still opens. Removing the step revokes its keys, including those that existed before. `destroy` keeps the keys that existed before.",
   example: `step "alice_key" {
   authorized_key {
     user = "alice"
@@ -127,6 +128,8 @@ export const authorizedKeyKind = defineStep({
   },
   plan: {
     check: checkPlan,
+    checkRelated: (request) =>
+      hasKnownKeySettings(request.planned) ? checkRemainingAccess(request) : undefined,
     sideEffects: ({ planned, facts, changes }) => describeRemovedKeys(facts, planned, changes),
   },
   apply: applyKeys,

@@ -97,7 +97,7 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
         ...primaryFile,
         facts: {
           ...primaryFile.facts,
-          others: parseOtherKeyFiles(record, primaryFile.facts),
+          others: parseKeyFiles(record, primaryFile.facts.account),
           ownerNames: record.lines("owner"),
           isIgnored: record.has("ignored"),
           unsafePaths: record.has("lax") || record.has("ignored") ? [] : parseUnsafePaths(record),
@@ -135,7 +135,11 @@ function explainHiddenFile(failure: ReadResult<never>, record: Sections): ReadRe
   return { ...failure, why: `was not read for security reasons, because ${problem}. ${advice}` };
 }
 
-const parseOtherKeyFiles = (record: Sections, { account }: OpensshFileFacts): readonly AdditionalKeyFile[] =>
+/** Parses the output of the shell function `c3x_print_key_files`. */
+export const parseKeyFiles = (
+  record: Sections,
+  account?: OpensshFileFacts["account"],
+): readonly AdditionalKeyFile[] =>
   record.all("other").map((text, i) => {
     const path = text.slice(text.indexOf(" ") + 1);
     const found: ReadResult<OpensshFileFacts> = record.has(`other ${i}`)

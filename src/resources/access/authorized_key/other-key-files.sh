@@ -34,8 +34,9 @@ c3x_read_key_patterns() {
 # directories, and "lax" means that StrictModes is off. Call c3x_print_home_file first.
 c3x_print_other_key_files() {
   [ -n "$c3x_entry" ] || return 0
-  c3x_key_user=$1 c3x_number=0 c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys
-  c3x_read_key_patterns "$1"
+  c3x_ignored=y c3x_own=${c3x_home%/}/.ssh/authorized_keys
+  c3x_print_key_files "$1"
+  [ -z "$c3x_ignored" ] || c3x_section ignored
   [ -z "$c3x_lax" ] || c3x_section lax
   # sshd checks the directories of the resolved path, so those before a symbolic link do not count.
   set -- "$c3x_own"
@@ -45,6 +46,14 @@ c3x_print_other_key_files() {
   [ ! -f "$1" ] || c3x_section modes "$c3x_modes"
   # The file, or else the nearest directory, usually belongs to the user.
   [ "${c3x_modes%% *}" = "${c3x_entry%%:*}" ] || c3x_print_key_owner "$c3x_own" "${c3x_entry%%:*}"
+}
+
+# c3x_print_key_files USER
+# Prints the sections "other" and "other N" for each key file of USER except $c3x_own, and clears $c3x_ignored if sshd reads
+# that file. If $c3x_printed is set, it lists the shared files that are not printed again.
+c3x_print_key_files() {
+  c3x_key_user=$1 c3x_number=0
+  c3x_read_key_patterns "$1"
   set -f
   # shellcheck disable=SC2086 # The value is a list of patterns.
   set -- ${c3x_patterns:-.ssh/authorized_keys .ssh/authorized_keys2}
@@ -69,10 +78,25 @@ c3x_print_other_key_files() {
       if [ "$c3x_keys" = "$c3x_own" ]; then c3x_ignored=; continue; fi
       # shellcheck disable=SC3013 # Every supported shell has -ef, and POSIX.1-2024 includes it.
       if [ "$c3x_keys" -ef "$c3x_own" ] && [ "$(readlink -f "$c3x_keys")" = "$(readlink -f "$c3x_own")" ]; then c3x_ignored=; continue; fi
+      case $c3x_scope${c3x_printed-} in shared*":$c3x_keys:"*) continue ;; shared:*) c3x_printed=$c3x_printed$c3x_keys: ;; esac
       c3x_section other "$c3x_scope $c3x_keys"
       [ ! -e "$c3x_keys" ] || c3x_print_text_file "$c3x_keys" y "other $c3x_number"
       c3x_number=$((c3x_number + 1))
     done
   done
-  [ -z "$c3x_ignored" ] || c3x_section ignored
+}
+
+# c3x_print_all_key_files
+# Prints a record with one section "account" for each local account, and then one record with the key files of each. Their
+# users control the files, so the size of each is limited. A file that the accounts share is printed once.
+c3x_print_all_key_files() {
+  c3x_passwd=$(cat /etc/passwd) c3x_text_limit=262144 c3x_printed=: c3x_own=''
+  printf '%s\n' "$c3x_passwd" | while read -r _; do c3x_section account; done
+  c3x_resolve_accounts
+  printf '%s\n' "$c3x_passwd" | while IFS=: read -r c3x_account _ c3x_entry _ _ c3x_home _; do
+    c3x_section ''
+    [ -d "$c3x_home" ] || continue
+    c3x_section user "$c3x_account"
+    c3x_print_key_files "$c3x_account" </dev/null
+  done
 }
