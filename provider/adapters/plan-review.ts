@@ -71,7 +71,9 @@ export function withPlanReview(provider: Provider): Provider {
     return [
       ...conflicts,
       ...warnAboutDataLoss(change),
-      ...hazards.filter(({ severity }) => !isDeposed || severity === "error"),
+      ...hazards.filter(({ severity, code }) =>
+        isApplying && code === "authority-stays-trusted" ? false : !isDeposed || severity === "error",
+      ),
       ...checkWeakening(change),
       ...checkKeptObject(request, response.decision),
     ];

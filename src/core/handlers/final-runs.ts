@@ -120,7 +120,7 @@ export function findFinalRunEvidence(
   return { isFinal: true, obstacle: { cause: "unmet_need", reason: need.reason, isCertain: false } };
 }
 
-const causesWithoutRun: Partial<Record<ChangeReasonKind, string>> = {
+export const causesWithoutRun: Partial<Record<ChangeReasonKind, string>> = {
   destroy: "a destroy runs no handlers",
   host_removed: "its host is removed",
 };

@@ -20,6 +20,7 @@ import {
   removesStep,
   skipFinalRun,
 } from "./final-runs.ts";
+import { createMissedCommandCheck, type MissedRemoval } from "./missed-commands.ts";
 
 /**
  * Withdraws the final runs of deleted handlers, because these engines delete a handler before the steps that notify it.
@@ -56,33 +57,37 @@ export function withdrawFinalRuns(
  * its own change and the removal that notifies it have been seen.
  */
 export function createMissedHandlerCheck(): (change: Change) => readonly Diagnostic[] {
-  const removed = new Set<unknown>();
+  const removed = new Map<unknown, Change>();
   const waiting = new Map<unknown, Change[]>();
   const reported = new Set<string | undefined>();
+  const checkCommands = createMissedCommandCheck();
   const report = (handler: Change): readonly Diagnostic[] => {
-    if (reported.has(getServiceOnHost(handler))) return [];
+    if (!missesFinalRun(handler) || reported.has(getServiceOnHost(handler))) return [];
     reported.add(getServiceOnHost(handler));
     const remedy =
       'If the service stays on the host, run "conn3x apply" instead, or perform the action yourself after the apply.';
     return [missedHandlerWarning(handler, remedy)];
   };
-  return (change) => {
+  const pairUp = (change: Change): readonly MissedRemoval[] => {
     if (removesStep(change)) {
-      removed.add(getOwnerRevision(change.before));
-      return waiting.get(getOwnerRevision(change.before))?.flatMap(report) ?? [];
+      removed.set(getOwnerRevision(change.before), change);
+      return waiting.get(getOwnerRevision(change.before))?.map((handler) => [handler, change]) ?? [];
     }
-    if (
-      !endsHandler(change) ||
-      decideHandlerRun(change).outcome !== "skipped" ||
-      isSuppressed(change.after) ||
-      !getFinalRunNeed(change)
-    )
-      return [];
-    const triggers = listTriggers(change.before);
+    const triggers = endsHandler(change) ? listTriggers(change.before) : [];
     for (const revision of triggers) waiting.set(revision, [...(waiting.get(revision) ?? []), change]);
-    return isMarkedAsPending(change.before) || triggers.some((one) => removed.has(one)) ? report(change) : [];
+    return triggers.filter((one) => removed.has(one)).map((one) => [change, removed.get(one)!]);
+  };
+  return (change) => {
+    const pairs = pairUp(change);
+    const pending = endsHandler(change) && isMarkedAsPending(change.before) ? report(change) : [];
+    return [...pending, ...pairs.flatMap(([handler]) => report(handler)), ...checkCommands(change, pairs)];
   };
 }
+
+const missesFinalRun = (handler: Change): boolean =>
+  decideHandlerRun(handler).outcome === "skipped" &&
+  !isSuppressed(handler.after) &&
+  getFinalRunNeed(handler) !== undefined;
 
 function getRestart(change: Change) {
   const kind = kinds.get(change.type);

@@ -8,6 +8,7 @@ import { findStepBelow, unmountRefusedError } from "../covers/unmount-in-place.t
 import { confirmForecasts } from "../forecast/confirm-forecasts.ts";
 import { diffEditsInSequence } from "../forecast/edit-sequence.ts";
 import { findRunEvidence } from "../handlers/find-run-evidence.ts";
+import { reportMissedCommands } from "../handlers/missed-commands.ts";
 import { withdrawFinalRuns } from "../handlers/missed-handlers.ts";
 import { removesObject } from "../objects/object-removal.ts";
 import { type Change, isCompared } from "./change.ts";
@@ -31,7 +32,7 @@ export type PlanView = "complete" | "external" | "final" | PartialView;
 export interface PlanReview {
   /** The errors for instances that cannot both be up to date. If there are any, no other check runs. */
   readonly conflicts: readonly Diagnostic[];
-  /** The problems that the embedded engine would have prevented, but that the caller can only report. */
+  /** The problems that the caller can only report, such as a handler that misses a removal. */
   readonly hazards: readonly Diagnostic[];
   /** The verdicts for the changes that the rest of the plan affects. */
   readonly verdicts: ReadonlyMap<Change, Verdict>;
@@ -54,7 +55,8 @@ export function reviewPlan(changes: readonly Change[], view: PlanView): PlanRevi
   const conflicts = view === "final" ? [] : findConflicts(compared);
   if (hasErrors(conflicts)) return { conflicts, hazards: [], verdicts: new Map() };
   const verdicts = addForecasts(changes, view);
-  return { conflicts, hazards: view === "complete" ? [] : withdrawFinalRuns(changes, verdicts), verdicts };
+  const withdrawn = view === "complete" ? [] : withdrawFinalRuns(changes, verdicts);
+  return { conflicts, hazards: [...withdrawn, ...reportMissedCommands(changes, verdicts)], verdicts };
 }
 
 /** Adds what follows from the order of the apply: idle changes, certain failures and the diffs of shared files. */

@@ -47,7 +47,7 @@ export async function reviewInstances(
   const foreign = neighbours.map((one): Change => ({ ...toChange(one, planning), outside: "foreign" }));
   const changes = foreign.length === 0 ? own : sortAsConfigured([...own, ...foreign], planning);
   const review = reviewPlan(changes.concat(findUnselectedObjects(planning, own)), "complete");
-  problems.reportAll(review.conflicts);
+  problems.reportAll([...review.conflicts, ...review.hazards]);
   const verdicts = new Map<string, Verdict>();
   const decided = planned.map((instance, i) => {
     const verdict = review.verdicts.get(own[i]!);

@@ -83,6 +83,12 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
    * @internal
    */
   readonly finalRun?: (request: ValidateRequest<NoInfer<S>>) => HandlerNeed | undefined;
+  /**
+   * For a kind without `finalRun`, returns a key that is equal for handlers with the same effect. The plan then reports a
+   * removal that the handler misses (rule C22). Returns undefined if that is harmless. Messages never show the key.
+   * @internal
+   */
+  readonly effectKey?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string | undefined;
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 
