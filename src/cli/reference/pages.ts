@@ -13,7 +13,7 @@ import { ephemeralResourceTypes } from "../../secrets/index.ts";
 import { isConfigurable } from "../../values/schema/schema.ts";
 import { commandSet } from "../commands.ts";
 import { ansibleModulesPage } from "./ansible-modules-page.ts";
-import { getCommandPagePath, renderCommandPage } from "./command-page.ts";
+import { getCommandPagePath, renderCommandPages } from "./command-page.ts";
 import { errorsPage } from "./errors-page.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
 import {
@@ -21,7 +21,7 @@ import {
   formatKindTitle,
   getKindPagePath,
   isFacts,
-  renderKindPage,
+  renderKindPages,
 } from "./resource-type-page.ts";
 import { rulePages } from "./rule-pages.ts";
 import { attributesTable, blockSections, settingsTable } from "./settings-tables.ts";
@@ -49,11 +49,8 @@ export function referencePages(): ReadonlyMap<string, string> {
     ["ephemeral.md", ephemeralPage()],
     ["functions.md", functionsPage()],
     ["ansible-modules.md", ansibleModulesPage()],
-    ...all.map((kind): [string, string] => [getKindPagePath(kind), renderKindPage(kind)]),
-    ...commands.map((command): [string, string] => [
-      getCommandPagePath(command),
-      renderCommandPage(command, globals),
-    ]),
+    ...renderKindPages(all),
+    ...renderCommandPages(commands, globals),
   ];
   return new Map(pages.map(([path, text]) => [path, notice + text]));
 }
@@ -71,7 +68,7 @@ function indexPage(all: readonly KindReference[]): string {
           firstSentence(kind.schema.description),
         ]),
     ),
-    "Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
+    "[Shared settings and attributes](settings.md) describes those that many kinds have, such as `on_remove` and `revision`. Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Ephemeral resources](ephemeral.md) read secrets from Vault, OpenBao and encrypted files. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
     "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. See [Diagnostic codes](diagnostics.md) for the codes that identify errors and warnings in `-json` output. For the causes of common errors and their fixes, see [Errors and warnings explained](errors.md).",
@@ -85,7 +82,7 @@ function indexPage(all: readonly KindReference[]): string {
       ]),
     ),
     "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply` and `destroy` exit with code 1 if a host could not be read. With `-drift-only`, `plan` and `apply` exit with code 4 if a host needs a review. `apply`, `destroy` and `procedure` exit with code 4 if they have left out the changes of [a frozen host](freeze.md).",
-    "You can write options with one or two dashes, so `-json` and `--json` are equivalent.",
+    "[Shared options](options.md) describes the options that several commands accept. You can write options with one or two dashes, so `-json` and `--json` are equivalent.",
   );
 }
 

@@ -7,10 +7,15 @@ import { createProvider } from "../../core/create-provider.ts";
 import { validateConfiguration } from "../../engine/inspect/validate.ts";
 import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { formatText } from "../../lang/hcl/format/format.ts";
-import { kinds } from "../../resources/index.ts";
+import { documentedKinds, kinds } from "../../resources/index.ts";
+import { generatedSettings } from "../../revision/generated-settings.ts";
+import { filterVisibleOptions } from "../command-line/option.ts";
+import { commandSet } from "../commands.ts";
+import { getCommandPagePath } from "./command-page.ts";
 import { kindLimits } from "./kind-limits.ts";
 import { referencePages } from "./pages.ts";
 import { constructCircuits } from "./ready-made-circuit-typings.ts";
+import { getKindPagePath } from "./resource-type-page.ts";
 import { constructKinds } from "./step-kind-typings.ts";
 
 const root = join(import.meta.dirname, "../../../docs/reference");
@@ -94,6 +99,26 @@ test("the ready-made circuits in conn3x/constructs are up to date (npm run docs)
 test("the limits of every kind appear on its page", () => {
   for (const name of Object.keys(kindLimits))
     expect(pages.get(`steps/${name}.md`), name).toContain("## Limits");
+});
+
+test("the pages of a kind and a command describe or link each of its settings and options", () => {
+  const expectDocumented = (path: string, name: string, description: string): void => {
+    const text = pages.get(path) ?? "";
+    const [, target] = new RegExp(`\\[\`${name}\`\\]\\(\\.\\./(\\w+\\.md)#${name}\\)`).exec(text) ?? [];
+    const section = pages
+      .get(target ?? "")
+      ?.split("\n## ")
+      .find((part) => part.startsWith(`\`${name}\``));
+    expect(section ?? text.replaceAll("\\|", "|"), `${name} in ${path}`).toContain(description);
+  };
+  for (const kind of documentedKinds().filter((one) => getKindPagePath(one).includes("/")))
+    for (const [name, { description }] of Object.entries(kind.schema.attributes))
+      if (!generatedSettings.includes(name)) expectDocumented(getKindPagePath(kind), name, description);
+  for (const command of commandSet.commands)
+    for (const { name, description } of filterVisibleOptions(command.options))
+      expectDocumented(getCommandPagePath(command), `-${name}`, description);
+  expect(pages.get("steps/link.md")).toContain("(../settings.md#on_remove)");
+  expect(pages.get("commands/plan.md")).toContain("(../options.md#-limit)");
 });
 
 test("every link points to an existing page", () => {

@@ -6,7 +6,13 @@ import { maintenanceRecordType } from "../../revision/handlers/maintenance-actio
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { kindLimits } from "./kind-limits.ts";
 import { code, codeBlock, page } from "./markdown.ts";
-import { attributesTable, settingsTable } from "./settings-tables.ts";
+import { formatRows, listAttributes, listSettings, type SchemaRow } from "./settings-tables.ts";
+import {
+  findSharedEntries,
+  formatSharedLinks,
+  type ReferenceEntry,
+  type SharedEntries,
+} from "./shared-entries.ts";
 
 /**
  * Checks whether a resource type is `conn3x_facts`, which gathers host facts. Users never declare it as a step. It is
@@ -71,44 +77,81 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
   return { block: select(false), resourceOnly: select(true) };
 }
 
-export function renderKindPage(kind: KindReference): string {
+/** Returns the path and the content of each kind's page, and of the page with the settings that many kinds share. */
+export function renderKindPages(kinds: readonly KindReference[]): readonly [string, string][] {
+  const shared = findSharedEntries(
+    kinds.map((kind) => [
+      kind.role === "action" ? `the ${code(getHandlerBlockName(kind.name))} handler` : code(kind.name),
+      [...listSettings(kind.schema), ...listAttributes(kind.schema)]
+        // A page must show everything that its kind needs, including whether the object is to be present.
+        .filter(
+          ({ name, isRequired }) => !isRequired && name !== "state" && !generatedSettings.includes(name),
+        )
+        .map(toEntry),
+    ]),
+    6,
+  );
+  const sharedPage = page(
+    "# Shared settings and attributes",
+    "These settings and read-only attributes have the same meaning in many [kinds](README.md#steps-and-handlers). The page of each kind links to those that it has. If that page describes a name itself, its description applies instead.",
+    "Set `when` in the enclosing [`step` block](language/step.md). The [`ssh`](ssh.md) block configures the connection to the host, and the [`drift`](drift.md) block controls how changes made outside Conn3x are handled. The [`check` and `verify`](language/handler.md) blocks of a handler run before and after its action.",
+    ...shared.sections,
+  );
+  return [
+    ["settings.md", sharedPage],
+    ...kinds.map((kind): [string, string] => [getKindPagePath(kind), renderKindPage(kind, shared)]),
+  ];
+}
+
+const toEntry = ({ name, type, description }: SchemaRow): ReferenceEntry => ({
+  name,
+  text: `(${type}) ${description}`,
+});
+
+/** The page that describes each nested block, relative to `docs/reference`. */
+const blockPages = Object.entries({
+  ssh: "ssh.md",
+  drift: "drift.md",
+  check: "language/handler.md",
+  verify: "language/handler.md",
+});
+
+function renderKindPage(kind: KindReference, shared: SharedEntries): string {
   const { schema, example } = kind;
   const { block, resourceOnly } = splitSettings(kind);
   const root = isFacts(kind) || isMaintenanceRecord(kind) ? "" : "../";
   const limits = kind.role === "step" ? kindLimits[kind.name] : undefined;
-  const shared = [
-    ...(kind.role === "step" && !isFacts(kind)
-      ? [`Set \`when\` in the enclosing [\`step\` block](${root}language/step.md).`]
-      : []),
-    ...("ssh" in schema.blocks
-      ? [`The [\`ssh\`](${root}ssh.md) block configures the connection to the host.`]
-      : []),
-    ...("verify" in schema.blocks
-      ? [
-          `The [\`check\` and \`verify\`](${root}language/handler.md) blocks of the handler run before and after the action.`,
-        ]
-      : []),
-    ...("drift" in schema.blocks
-      ? [`The [\`drift\`](${root}drift.md) block controls how changes made outside Conn3x are handled.`]
-      : []),
+  const isShared = (row: SchemaRow): boolean => !row.isRequired && shared.has(toEntry(row));
+  const describeRows = (title: string, label: string, rows: readonly SchemaRow[]): readonly string[] => [
+    formatRows(
+      title,
+      rows.filter((row) => !isShared(row)),
+    ),
+    formatSharedLinks(
+      label,
+      rows.filter(isShared).map(({ name }) => name),
+      `${root}settings.md`,
+    ),
   ];
+  const blocks = blockPages
+    .filter(([name]) => name in schema.blocks)
+    .map(([name, path]) => `[${code(name)}](${root}${path})`);
   return page(
     `# ${formatKindTitle(kind)}`,
     schema.description,
     example === undefined ? "" : codeBlock("hcl", example),
     "## Settings",
-    settingsTable(block),
-    shared.join(" "),
+    ...describeRows("Setting", "Shared settings", listSettings(block)),
+    blocks.length === 0 ? "" : `Blocks: ${blocks.join(", ")}.`,
     ...(limits === undefined ? [] : ["## Limits", limits.map((limit) => `- ${limit}`).join("\n")]),
     "## Read-only attributes",
-    attributesTable(schema),
+    ...describeRows("Attribute", "Shared attributes", listAttributes(schema)),
     describeCompiledResource(kind),
-    ...(Object.keys(resourceOnly.attributes).length === 0
-      ? []
-      : [
-          "The resource also has the following settings, which Conn3x fills in:",
-          settingsTable(resourceOnly),
-        ]),
+    ...describeRows(
+      "Setting that Conn3x fills in",
+      "Shared settings that Conn3x fills in",
+      listSettings(resourceOnly),
+    ),
   );
 }
 

@@ -6,17 +6,51 @@ import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../va
 import { code, table } from "./markdown.ts";
 
 /** Renders the table of a block's configurable settings. */
-export function settingsTable(schema: BlockSchema): string {
-  const settings = Object.entries(schema.attributes).filter(([, attribute]) => isConfigurable(attribute));
-  return table(
-    ["Setting", "Type", "Description"],
-    settings.map(([name, attribute]) => [
+export const settingsTable = (schema: BlockSchema): string => formatRows("Setting", listSettings(schema));
+
+/** Renders the table of a block's read-only attributes. */
+export const attributesTable = (schema: BlockSchema): string =>
+  formatRows("Attribute", listAttributes(schema));
+
+/** A setting or read-only attribute, as the reference shows it. */
+export interface SchemaRow {
+  readonly name: string;
+  readonly type: string;
+  readonly isRequired: boolean;
+  readonly description: string;
+}
+
+export const formatRows = (title: string, rows: readonly SchemaRow[]): string =>
+  table(
+    [title, "Type", "Description"],
+    rows.map(({ name, type, isRequired, description }) => [
       code(name),
-      `${formatSettingType(attribute)}${attribute.required ? ", required" : ""}`,
-      [attribute.description, ...notes(schema, name, attribute)].join(" "),
+      isRequired ? `${type}, required` : type,
+      description,
     ]),
   );
-}
+
+export const listSettings = (schema: BlockSchema): readonly SchemaRow[] =>
+  Object.entries(schema.attributes)
+    .filter(([, attribute]) => isConfigurable(attribute))
+    .map(([name, attribute]) => ({
+      name,
+      type: formatSettingType(attribute),
+      isRequired: attribute.required === true,
+      description: [attribute.description, ...notes(schema, name, attribute)].join(" "),
+    }));
+
+export const listAttributes = (schema: BlockSchema): readonly SchemaRow[] =>
+  Object.entries(schema.attributes)
+    .filter(([, attribute]) => !isConfigurable(attribute))
+    .map(([name, attribute]) => ({
+      name,
+      type: formatSettingType(attribute),
+      isRequired: false,
+      description: attribute.concealed
+        ? `${attribute.description} OpenTofu and Terraform always treat it as sensitive.`
+        : attribute.description,
+    }));
 
 /** Renders a section for each nested block of a schema. */
 export const blockSections = (schema: BlockSchema): readonly string[] =>
@@ -25,21 +59,6 @@ export const blockSections = (schema: BlockSchema): readonly string[] =>
     `${block.description}${block.repeated ? " This block can be repeated." : ""}`,
     settingsTable(block),
   ]);
-
-/** Renders the table of a block's read-only attributes. */
-export function attributesTable(schema: BlockSchema): string {
-  const found = Object.entries(schema.attributes).filter(([, attribute]) => !isConfigurable(attribute));
-  return table(
-    ["Attribute", "Type", "Description"],
-    found.map(([name, attribute]) => [
-      code(name),
-      formatSettingType(attribute),
-      attribute.concealed
-        ? `${attribute.description} OpenTofu and Terraform always treat it as sensitive.`
-        : attribute.description,
-    ]),
-  );
-}
 
 /** Returns the type of a setting as the help and the reference show it. */
 export const formatSettingType = ({ type }: AttributeSchema): string =>
