@@ -28,10 +28,8 @@ export interface CodeUse {
   readonly declaration: string | undefined;
   /** The literal's value, or the source text of any other expression. */
   readonly code: string;
-  readonly summaries: readonly string[];
 }
 
 export function parseSources(pattern?: RegExp): readonly ParsedSource[];
 export function findDiagnosticCodes(allSources?: readonly ParsedSource[]): readonly CodeUse[];
 export function codesModule(uses: readonly CodeUse[]): string;
-export function diagnosticsPage(uses: readonly CodeUse[], links: ReadonlyMap<string, string>): string;

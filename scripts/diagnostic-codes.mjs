@@ -1,4 +1,4 @@
-/** Finds the diagnostic codes in the sources, for docs/reference/diagnostics.md and for the tests of the codes. */
+/** Finds the diagnostic codes in the sources, for `conn3x explain` and for the tests of the codes. */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseAst } from "vitest/node";
@@ -56,7 +56,7 @@ function branches(node) {
   return node.operator === "??" ? [node.left, node.right].flatMap(branches) : [node];
 }
 
-/** Returns the `[code, summary]` expressions of a file's calls and object literals. */
+/** Returns the expressions that give a code in a file's calls and object literals. */
 function codeExpressions(source, positionsByFile, sharedPositions) {
   const positions = new Map(positionsByFile.get(source.path));
   const memberPosition = (name) => positions.get(name) ?? sharedPositions.get(name);
@@ -76,7 +76,7 @@ function codeExpressions(source, positionsByFile, sharedPositions) {
       const value = (name) => node.properties.find(({ key }) => key?.name === name)?.value;
       // An object can also take its summary from another diagnostic: `{ ...other, code: "new-code" }`.
       const hasSummary = value("summary") || node.properties.some(({ type }) => type === "SpreadElement");
-      return value("code") && hasSummary ? [[value("code"), value("summary")]] : [];
+      return value("code") && hasSummary ? [value("code")] : [];
     }
     if (node.type !== "CallExpression" && node.type !== "NewExpression") return [];
     const [{ name, property }] = branches(node.callee);
@@ -84,7 +84,7 @@ function codeExpressions(source, positionsByFile, sharedPositions) {
     // A detail always follows the summary. Calls with fewer arguments are to other functions of the same name.
     if (position === undefined || node.arguments.length < position + (property === undefined ? 2 : 3))
       return [];
-    return [node.arguments.slice(position, position + 2)];
+    return [node.arguments[position]];
   });
 }
 
@@ -113,25 +113,6 @@ function isPassedOn(node) {
   return declaration === undefined || codePositions({ nodes: [declaration] }).size > 0;
 }
 
-/** Returns the text of a string or template, with an ellipsis for each interpolated value. */
-function literalText(node) {
-  if (node.type === "TemplateLiteral") return node.quasis.map(({ value }) => value.cooked).join("…");
-  return typeof node.value === "string" ? node.value : undefined;
-}
-
-/** Returns the expressions of a summary. A parameter stands for the arguments with which its function is called. */
-function summaryExpressions(node, source, sources) {
-  const helper = node.type === "Identifier" ? findDeclaration(node) : undefined;
-  const position = helper?.params?.findIndex(({ name }) => name === node.name) ?? -1;
-  const name = position === -1 ? undefined : functionName(helper);
-  if (name === undefined) return alternatives(node);
-  const importsHelper = ({ type, imported }) => type === "ImportSpecifier" && imported.name === name;
-  return sources
-    .filter((other) => other === source || other.nodes.some(importsHelper))
-    .flatMap(({ nodes }) => nodes.filter(({ callee }) => callee?.name === name))
-    .flatMap((call) => call.arguments.slice(position, position + 1).flatMap(alternatives));
-}
-
 /** Returns the name of the top-level function or constant that contains a node. */
 export function topLevelName(node) {
   if (node.parent.type !== "Program") return topLevelName(node.parent);
@@ -147,86 +128,32 @@ export function findDiagnosticCodes(allSources = parseSources(mayHaveCodes)) {
   const positionsByFile = new Map(sources.map((source) => [source.path, codePositions(source)]));
   const sharedPositions = new Map([...positionsByFile.values()].flatMap((positions) => [...positions]));
   return sources.flatMap((source) =>
-    codeExpressions(source, positionsByFile, sharedPositions).flatMap(([code, summary]) => {
-      const codes = alternatives(code);
-      if (codes.every(isPassedOn)) return [];
-      const summaries =
-        summary === undefined ? [] : summaryExpressions(summary, source, sources).map(literalText);
-      return codes.flatMap((node, i) => {
-        if (isPassedOn(node)) return [];
-        const own = codes.length === summaries.length ? [summaries[i]] : summaries;
-        return {
+    codeExpressions(source, positionsByFile, sharedPositions).flatMap((code) =>
+      alternatives(code)
+        .filter((node) => !isPassedOn(node))
+        .map((node) => ({
           path: source.path,
           declaration: topLevelName(code),
           code: node.type === "Literal" ? String(node.value) : source.text.slice(node.start, node.end),
-          summaries: own.filter((text) => text !== undefined),
-        };
-      });
-    }),
+        })),
+    ),
   );
 }
 
 /** The codes of diagnostics whose text comes from another program or from a file. */
-const externalCodes = {
-  "analyzer-finding": "A finding of an analyzer. Its summary ends with the ID of the rule.",
-  "command-warning": "A command on a host succeeded and printed a warning.",
-  "engine-diagnostic": "An error or warning of OpenTofu, Terraform or another provider.",
-  "plugin-diagnostic": "A plug-in program reported a problem with the settings of a step.",
-  "plugin-error": "A plug-in program reported that a request failed.",
-};
+const externalCodes = [
+  "analyzer-finding",
+  "command-warning",
+  "engine-diagnostic",
+  "plugin-diagnostic",
+  "plugin-error",
+];
 
 /** Renders the list of valid codes for `conn3x explain` from the result of `findDiagnosticCodes`. */
 export function codesModule(uses) {
-  const codes = [...new Set([...uses.map(({ code }) => code), ...Object.keys(externalCodes)])].sort();
+  const codes = [...new Set([...uses.map(({ code }) => code), ...externalCodes])].sort();
   return `// Generated by \`npm run docs\` from the source code. Do not edit.
 export const diagnosticCodes: readonly string[] = [
 ${codes.map((code) => `  "${code}",\n`).join("")}];
-`;
-}
-
-/**
- * Renders docs/reference/diagnostics.md from the result of `findDiagnosticCodes`.
- *
- * @param links the link target of each code that has an explanation
- */
-export function diagnosticsPage(uses, links) {
-  const cell = (code) => (links.has(code) ? `[\`${code}\`](${links.get(code)})` : `\`${code}\``);
-  const own = uses.filter(({ code }) => !Object.hasOwn(externalCodes, code));
-  const rows = [...new Set(own.map(({ code }) => code))].sort().map((code) => {
-    const summaries = new Set(own.filter((use) => use.code === code).flatMap((use) => use.summaries));
-    return `| ${cell(code)} | ${[...summaries]
-      .sort()
-      .join("; ")
-      .replace(/[|<*_]/g, "\\$&")} |`;
-  });
-  return `<!-- Generated by \`npm run docs\` from the source code. Do not edit. -->
-
-# Diagnostic codes
-
-Every error and warning has a code, which \`-json\` output contains as the member \`code\`. The linked codes have
-[a longer explanation](errors.md), which \`conn3x explain CODE\` also prints. Only those codes are [stable](../compatibility.md).
-
-\`\`\`sh
-conn3x validate -json | jq '.diagnostics[] | select(.code == "dependency-cycle")'
-\`\`\`
-
-The diagnostics of the Conn3x provider keep their codes with \`-engine\`. When you run \`tofu\` or \`terraform\` directly, the output has no
-codes, because the provider protocol has no field for them.
-
-## Diagnostics from other sources
-
-| Code | Source |
-| --- | --- |
-${Object.entries(externalCodes)
-  .map(([code, meaning]) => `| ${cell(code)} | ${meaning} |`)
-  .join("\n")}
-
-## Diagnostics of Conn3x
-
-An ellipsis stands for a name or value.
-
-| Code | Summaries |
-| --- | --- |
-${rows.join("\n")}
 `;
 }

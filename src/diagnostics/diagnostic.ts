@@ -15,7 +15,7 @@ export interface Diagnostic {
   readonly severity: Severity;
   /**
    * The identifier of the problem in lower-case kebab case, such as `unknown-kernel-parameter`. It is stable only if
-   * `conn3x explain` has an explanation for it. docs/reference/diagnostics.md lists all codes.
+   * `conn3x explain` has an explanation for it.
    */
   readonly code: string;
   /** A one-line title for the problem, without a final period. */

@@ -71,7 +71,7 @@ function indexPage(all: readonly KindReference[]): string {
     "[Shared settings and attributes](settings.md) describes those that many kinds have, such as `on_remove` and `revision`. Every step can have a [`drift`](drift.md) block and an [`ssh`](ssh.md) block. The `ssh` block of a circuit has the same settings. [The circuit language](language.md) describes the rest of the syntax.",
     "[`host.facts`](facts.md) contains information that Conn3x gathers from each host. You can reference it without adding a step.",
     "[Data sources](data.md) read files, command output and facts from hosts. [Ephemeral resources](ephemeral.md) read secrets from Vault, OpenBao and encrypted files. [Provider functions](functions.md) load hosts from Ansible inventories and `ssh_config` files.",
-    "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. See [Diagnostic codes](diagnostics.md) for the codes that identify errors and warnings in `-json` output. For the causes of common errors and their fixes, see [Errors and warnings explained](errors.md).",
+    "See [Rules](rules.md) for the checks that `conn3x lint` and the built-in analyzers perform. For the causes of common errors and their fixes, see [Errors and warnings explained](errors.md).",
     "[Ansible modules](ansible-modules.md) lists the steps that each module is translated into.",
     "## Commands",
     table(

@@ -21,7 +21,7 @@ import { constructKinds } from "./step-kind-typings.ts";
 const root = join(import.meta.dirname, "../../../docs/reference");
 const pages = referencePages();
 
-const handwrittenPages = [
+const writtenPages = [
   "analyzers.md",
   "ansible.md",
   "ansible-roles.md",
@@ -77,10 +77,7 @@ const listCommittedPages = (): string[] =>
   );
 
 test("the committed reference pages are up to date (npm run docs)", () => {
-  // The list of diagnostics is generated from the source text, and test/integration/repo/diagnostic-codes.test.ts checks it.
-  expect(listCommittedPages().sort()).toEqual(
-    [...pages.keys(), "diagnostics.md", ...handwrittenPages].sort(),
-  );
+  expect(listCommittedPages().sort()).toEqual([...pages.keys(), ...writtenPages].sort());
   for (const [path, text] of pages) expect(readFileSync(join(root, path), "utf8"), path).toBe(text);
 });
 

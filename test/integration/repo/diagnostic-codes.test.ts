@@ -7,13 +7,11 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import {
   codesModule,
-  diagnosticsPage,
   findDiagnosticCodes,
   parseSources,
   type SyntaxNode,
 } from "../../../scripts/diagnostic-codes.mjs";
 import { findCases, findKindCodes } from "../../../scripts/kind-codes.mjs";
-import { explanationLinks } from "../../../src/cli/reference/errors-page.ts";
 import { dataSources, kinds } from "../../../src/resources/index.ts";
 
 const root = join(import.meta.dirname, "../../..");
@@ -26,20 +24,6 @@ describe("diagnostic codes", () => {
 
   test("are literals of at least two lower-case words joined by hyphens", () => {
     expect(uses.filter(({ code }) => !/^[a-z][a-z0-9]*(-[a-z0-9]+)+$/.test(code))).toEqual([]);
-  });
-
-  test("have the summaries that are passed to a helper function", () => {
-    const blocked = uses.filter(({ code }) => code === "file-change-blocked");
-    expect(blocked.flatMap(({ summaries }) => summaries)).toContain("Cannot use the private key");
-  });
-
-  // Users match on codes. If the difference removes a code, that is a breaking change and belongs in the changelog.
-  test("match the published list, which npm run docs regenerates", () => {
-    const published = readFileSync(
-      new URL("../../../docs/reference/diagnostics.md", import.meta.url),
-      "utf8",
-    );
-    expect(diagnosticsPage(uses, explanationLinks())).toBe(published);
   });
 
   test("match the list of conn3x explain, which npm run docs regenerates", () => {

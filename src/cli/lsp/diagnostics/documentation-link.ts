@@ -5,13 +5,11 @@ import { readyMadeDirectory } from "../../../compiler/index.ts";
 import { explainedCodes } from "../../explain/explained-codes.ts";
 import type { Problem } from "./problem.ts";
 
-/** Returns the URL of the rule's page, the code's explanation, or else the table of all codes. */
-export function getDocumentationLink({ code, message }: Problem): string {
+/** Returns the URL of the rule's page or the code's explanation, or undefined if the problem has neither. */
+export function getDocumentationLink({ code, message }: Problem): string | undefined {
   const link = (page: string): string =>
     pathToFileURL(join(readyMadeDirectory("."), "../docs/reference", page)).href;
   const rule = code === "analyzer-finding" ? /([a-z-]+)\]$/m.exec(message)?.[1] : undefined;
   if (rule !== undefined) return link(`rules/${rule}.md`);
-  return explainedCodes.some((one) => one === code)
-    ? `${link("errors.md")}#${code}`
-    : `${link("diagnostics.md")}#diagnostics-of-conn3x`;
+  return explainedCodes.some((one) => one === code) ? `${link("errors.md")}#${code}` : undefined;
 }

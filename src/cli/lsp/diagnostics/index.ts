@@ -53,14 +53,17 @@ const severities = {
   information: DiagnosticSeverity.Information,
 };
 
-const toDiagnostic = (file: SourceFile, problem: Problem): Diagnostic => ({
-  range: toRange({ file, start: problem.start, end: problem.end }),
-  severity: severities[problem.severity],
-  code: problem.code,
-  codeDescription: { href: getDocumentationLink(problem) },
-  source: "conn3x",
-  message: problem.message,
-});
+function toDiagnostic(file: SourceFile, problem: Problem): Diagnostic {
+  const href = getDocumentationLink(problem);
+  return {
+    range: toRange({ file, start: problem.start, end: problem.end }),
+    severity: severities[problem.severity],
+    code: problem.code,
+    ...(href !== undefined && { codeDescription: { href } }),
+    source: "conn3x",
+    message: problem.message,
+  };
+}
 
 /** Like `conn3x fmt`, this leaves generated files and files with syntax errors alone. */
 function format({ file, syntaxErrors }: Document): TextEdit[] {
