@@ -16,7 +16,7 @@ export interface SharedEntries {
 
 /**
  * Finds the entries that have the same name and text on at least `minimumPages` pages. If several texts of one name are
- * shared, its section starts with the most common one, and names the pages to which each of the others applies.
+ * shared, its section names the pages to which each one applies, and ends with the most common one.
  *
  * @param pages the title of each page in Markdown, with the page's entries
  */
@@ -34,15 +34,16 @@ export function findSharedEntries(
     }
   const has = (entry: ReferenceEntry): boolean =>
     (uses.get(toKey(entry))?.titles.length ?? 0) >= minimumPages;
-  const shared = [...uses.values()].filter(has).sort((a, b) => b.titles.length - a.titles.length);
-  const sections = [...new Set(shared.map(({ name }) => name))]
-    .sort()
-    .flatMap((name) => [
+  const shared = [...uses.values()].filter(has).sort((a, b) => a.titles.length - b.titles.length);
+  const sections = [...new Set(shared.map(({ name }) => name))].sort().flatMap((name) => {
+    const variants = shared.filter((use) => use.name === name);
+    const usual = variants.pop()!;
+    return [
       `## ${code(name)}`,
-      ...shared
-        .filter((use) => use.name === name)
-        .map(({ text, titles }, i) => (i === 0 ? text : `For ${titles.join(", ")}:\n${text}`)),
-    ]);
+      ...variants.map(({ text, titles }) => `For ${titles.join(", ")}:\n${text}`),
+      variants.length === 0 ? usual.text : `Otherwise:\n${usual.text}`,
+    ];
+  });
   return { has, sections };
 }
 
