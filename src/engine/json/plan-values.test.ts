@@ -1,4 +1,4 @@
-/** Tests value decoding with handwritten known, unknown and sensitive trees from a JSON plan. */
+/** Tests value decoding with synthetic known, unknown and sensitive trees from a JSON plan. */
 import { expect, test } from "vitest";
 import { parseJson } from "../../values/json/json-text.ts";
 import { unmarkDeep, withMark } from "../../values/marks.ts";

@@ -1,6 +1,6 @@
 /**
  * Tests the package managers other than apt by running the real scripts in real shells against fake tools. The output
- * of the fakes was written by hand from the manual pages and documented formats (rpm(8) query formats, dnf repoquery,
+ * of the fakes is derived from the manual pages and documented formats (rpm(8) query formats, dnf repoquery,
  * zypper search, apk policy and its database, pacman -Q and -Si).
  */
 import { spawnSync } from "node:child_process";

@@ -3,7 +3,7 @@
  *
  * The fixtures were captured from apt 2.6.1, dnf 4.14.0, zypper 1.14.42 and pacman 6.0.2, in root directories with the
  * same packages. x-lib 1.0 is installed, and x-use1 and the other x-use packages depend on it. x-new requires x-lib
- * 2.0, and x-rival conflicts with x-use1. The output of yum 3 and apk is handwritten, based on yum(8) and the messages
+ * 2.0, and x-rival conflicts with x-use1. The output of yum 3 and apk is synthetic, based on yum(8) and the messages
  * of apk-tools.
  */
 import { spawnSync } from "node:child_process";

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseGroup } from "./group.ts";
 
-test("parses a handwritten Red Hat administrative file with a family, a service and a missing follower", () => {
+test("parses a synthetic Red Hat administrative file with a family, a service and a missing follower", () => {
   const head = ["manual", "/usr/sbin/sendmail", "mta-mailq", "/usr/bin/mailq", ""];
   const candidates = ["/opt/postfix", "@mail@60 postfix", "/opt/mailq", "/opt/esmtp", "-30", ""];
   expect(parseGroup([...head, ...candidates])).toEqual({

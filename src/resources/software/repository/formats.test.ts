@@ -1,4 +1,4 @@
-/** The expected files are handwritten from the manual pages. This is the only test of the apk format. */
+/** The expected files are derived from the manual pages. This is the only test of the apk format. */
 import { expect, test } from "vitest";
 import { formats } from "./formats.ts";
 
