@@ -1,4 +1,4 @@
-/** @module Evaluates figures against their budgets, and formats them for the terminal and docs/benchmarks.md. */
+/** @module Evaluates figures against their budgets, and formats them for the terminal and the documentation. */
 import type { Figure } from "./figure.ts";
 import { limits } from "./limits.ts";
 import { median } from "./measure.ts";
@@ -51,7 +51,9 @@ function formatBound({ reference, unit }: Figure, bound: number, isExceeded: boo
   );
 }
 
-const columns: readonly (readonly [heading: string, cell: (figure: Figure) => string | undefined])[] = [
+type Column = readonly [heading: string, cell: (figure: Figure) => string | undefined];
+
+const resultColumns: readonly Column[] = [
   ["Measurement", ({ name }) => name],
   ["Earlier build", ({ previous, unit }) => previous && formatMedian(previous, unit)],
   ["Conn3x", ({ values, unit }) => formatMedian(values, unit)],
@@ -60,12 +62,12 @@ const columns: readonly (readonly [heading: string, cell: (figure: Figure) => st
     ({ reference, unit }) => reference && `${reference.name}: ${formatMedian(reference.values, unit)}`,
   ],
   ["Ratio", ({ values, reference }) => reference && medianRatio(values, reference.values).toFixed(2)],
-  ["Budget", formatBudget],
-  ["Limit", formatLimit],
 ];
 
+const allColumns: readonly Column[] = [...resultColumns, ["Budget", formatBudget], ["Limit", formatLimit]];
+
 /** Formats figures as a Markdown table. Columns without any value are omitted. */
-export function formatFigureTable(figures: readonly Figure[]): string {
+export function formatFigureTable(figures: readonly Figure[], columns = allColumns): string {
   const used = columns.filter(([, cell]) => figures.some((figure) => cell(figure) !== undefined));
   const rows = [
     used.map(([heading]) => heading),
@@ -75,19 +77,35 @@ export function formatFigureTable(figures: readonly Figure[]): string {
   return rows.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 
+/** Returns the page with the table of a benchmark. `budget` only detects regressions, so it is not in the manual. */
+export const getFigurePagePath = (name: string): string =>
+  name === "budget" ? "test/bench/README.md" : "docs/benchmarks.md";
+
 /**
- * Returns the text of docs/benchmarks.md with the table of one benchmark regenerated.
- * @throws Error if the page lacks the two comments that enclose the table
+ * Returns the text of a page with new content between the two comments that enclose a benchmark's table.
+ * @throws Error if the page lacks these comments
  */
-export function withFigureTable(page: string, name: string, { date, figures }: SavedFigures): string {
+export function withGeneratedText(page: string, name: string, text: string): string {
   const [opening, closing] = [`<!-- generated: ${name} -->\n`, "<!-- end of generated table -->\n"];
   const start = page.indexOf(opening);
   const end = page.indexOf(closing, start);
-  if (start < 0 || end < 0) throw new Error(`docs/benchmarks.md has no table for the benchmark "${name}".`);
+  if (start < 0 || end < 0) throw new Error(`The page has no table for the benchmark "${name}".`);
+  return `${page.slice(0, start + opening.length)}\n${text}\n${page.slice(end)}`;
+}
+
+/** Returns the text of a page with the table of one benchmark regenerated. The manual omits budgets and limits. */
+export function withFigureTable(page: string, name: string, { date, figures }: SavedFigures): string {
   // A run with `--only` keeps the other rows, which may have another number of rounds.
   const counts = [...new Set(figures.map(({ values }) => values.length))].sort((a, b) => a - b);
   const rounds = counts.join(" or ");
   const origin = rounds === "1" ? "from a single round" : `the medians of ${rounds} rounds`;
-  const table = `\n${formatFigureTable(figures)}\n\nThese figures are ${origin}. They were last updated on ${date}.\n\n`;
-  return page.slice(0, start + opening.length) + table + page.slice(end);
+  const table = formatFigureTable(
+    figures,
+    getFigurePagePath(name).startsWith("docs/") ? resultColumns : allColumns,
+  );
+  return withGeneratedText(
+    page,
+    name,
+    `${table}\n\nThese figures are ${origin} of \`npm run bench -- ${name}\` on ${date}.\n`,
+  );
 }

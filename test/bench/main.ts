@@ -1,5 +1,5 @@
 /**
- * @module The entry point of `npm run bench -- NAME`. docs/benchmarks.md describes each benchmark. Without a name, it
+ * @module The entry point of `npm run bench -- NAME`. README.md describes each benchmark. Without a name, it
  * runs all benchmarks that have budgets.
  */
 import { benchmarks } from "./benchmarks.ts";

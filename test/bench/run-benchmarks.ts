@@ -1,11 +1,17 @@
-/** @module Runs benchmarks that have budgets, prints their figures, and optionally updates docs/benchmarks.md. */
+/** @module Runs benchmarks that have budgets, prints their figures, and optionally updates their tables. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { checkoutDirectory } from "../support/lab/names.ts";
 import { benchmarks } from "./benchmarks.ts";
 import type { BenchOptions, Figure } from "./figure.ts";
-import { exceedsLimit, formatFigureTable, type SavedFigures, withFigureTable } from "./figure-table.ts";
+import {
+  exceedsLimit,
+  formatFigureTable,
+  getFigurePagePath,
+  type SavedFigures,
+  withFigureTable,
+} from "./figure-table.ts";
 
 const commandLineOptions = {
   rounds: { type: "string", default: "5" },
@@ -17,7 +23,7 @@ const commandLineOptions = {
 
 /**
  * Runs the named benchmarks, and sets a failing exit status if a figure exceeds its limit or, without one, its budget.
- * @param args the command-line options, which docs/benchmarks.md describes
+ * @param args the command-line options, which README.md describes
  * @throws Error if an option is invalid, if no case is selected, or if a run fails
  */
 export async function runBenchmarks(names: readonly string[], args: string[]): Promise<void> {
@@ -55,6 +61,6 @@ function save(name: string, measured: readonly Figure[], isPartial: boolean): vo
   mkdirSync(directory, { recursive: true });
   const lines = result.figures.map((figure) => JSON.stringify(figure)).join(",\n");
   writeFileSync(file, `{"date":"${result.date}","figures":[\n${lines}\n]}\n`);
-  const page = join(checkoutDirectory(), "docs/benchmarks.md");
+  const page = join(checkoutDirectory(), getFigurePagePath(name));
   writeFileSync(page, withFigureTable(readFileSync(page, "utf8"), name, result));
 }

@@ -2,26 +2,32 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { exceedsBudget, exceedsLimit, type SavedFigures, withFigureTable } from "../bench/figure-table.ts";
+import {
+  exceedsBudget,
+  exceedsLimit,
+  getFigurePagePath,
+  type SavedFigures,
+  withFigureTable,
+} from "../bench/figure-table.ts";
 import { limits } from "../bench/limits.ts";
 import { type Results, withResults } from "../bench/peers/results.ts";
-import { drawChart, withSummaryTable } from "../bench/peers/summary.ts";
+import { withSummaryTable } from "../bench/peers/summary.ts";
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, "../..", path), "utf8");
 const results = JSON.parse(read("test/bench/peers/results.json")) as Results;
 
 test("the tables in docs/benchmarks.md match the raw results", () => {
   const page = read("docs/benchmarks.md");
-  expect(page).toContain("\n## Results\n");
   expect(page).toBe(withResults(page, results));
 });
 
 test.each(readdirSync(join(import.meta.dirname, "../bench/results")))(
-  "the table for %s in docs/benchmarks.md matches the raw results",
+  "the table for %s matches the raw results",
   (file) => {
-    const page = read("docs/benchmarks.md");
+    const name = file.replace(/\.json$/, "");
+    const page = read(getFigurePagePath(name));
     const saved = JSON.parse(read(`test/bench/results/${file}`)) as SavedFigures;
-    expect(page).toBe(withFigureTable(page, file.replace(/\.json$/, ""), saved));
+    expect(page).toBe(withFigureTable(page, name, saved));
   },
 );
 
@@ -35,13 +41,6 @@ test("each missed budget has a limit that is at most a fifth above its figure", 
   expect(new Set(figures.filter(isClose).map(({ name }) => name))).toEqual(new Set(limits.keys()));
 });
 
-test.each(["docs/benchmarks.md", "docs/concepts/comparison.md"])(
-  "the summary in %s matches the raw results",
-  (path) => {
-    expect(read(path)).toBe(withSummaryTable(read(path), results));
-  },
-);
-
-test("the chart matches the raw results", () => {
-  expect(read("docs/benchmarks.svg")).toBe(drawChart(results));
+test("the summary in the README matches the raw results", () => {
+  expect(read("README.md")).toBe(withSummaryTable(read("README.md"), results));
 });

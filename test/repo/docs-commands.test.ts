@@ -62,13 +62,8 @@ const others = [
   "-tags",
   "-skip-tags",
   "-extra-vars",
-  // The options of `npm run release` and `npm run bench`.
+  // An option of `npm run release`.
   "-allow-unsupported-node",
-  "-rounds",
-  "-only",
-  "-hosts",
-  "-previous",
-  "-write",
 ];
 
 describe.each(pages)("%s", (page) => {

@@ -11,12 +11,12 @@ import { conn3x } from "./conn3x.ts";
 import { installPeer, peerNames } from "./install.ts";
 import { formatResults, type Results, withResults } from "./results.ts";
 import { type ScenarioName, scenarios } from "./scenarios.ts";
-import { drawChart, withSummaryTable } from "./summary.ts";
+import { withSummaryTable } from "./summary.ts";
 
 const inCheckout = (path: string): string => join(checkoutDirectory(), path);
 const laterScenarios = Object.keys(scenarios).slice(1) as ScenarioName[];
 
-/** The setups of the summary in docs/benchmarks.md. Ansible would need hours for all combinations. */
+/** The setups of the summary in the README. Ansible would need hours for all combinations. */
 const defaultSetups: readonly SizedSetup[] = [
   { size: 8, delay: 0, scenarios: ["no-op"] },
   { size: 1, delay: 50, scenarios: ["no-op"] },
@@ -80,7 +80,5 @@ export async function peersBench(args: string[]): Promise<void> {
   const update = (page: string, edit: typeof withResults) =>
     writeFileSync(inCheckout(page), edit(readFileSync(inCheckout(page), "utf8"), results));
   update("docs/benchmarks.md", withResults);
-  update("docs/benchmarks.md", withSummaryTable);
-  update("docs/concepts/comparison.md", withSummaryTable);
-  writeFileSync(inCheckout("docs/benchmarks.svg"), drawChart(results));
+  update("README.md", withSummaryTable);
 }

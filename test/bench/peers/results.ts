@@ -1,4 +1,5 @@
 /** @module The raw benchmark results and the tables generated from them. */
+import { withGeneratedText } from "../figure-table.ts";
 import { median } from "../measure.ts";
 import type { Sample } from "./comparison.ts";
 import type { Cost } from "./cost.ts";
@@ -63,14 +64,12 @@ export function formatResults({ date, machine, versions, samples }: Results): st
       .filter((row) => row.scenario === name)
       .map((row) => columns.map(([, cell]) => cell(row)));
     const head = [columns.map(([heading]) => heading), columns.map(() => "--:")];
-    return body.length === 0 ? [] : [`### ${title}`, [...head, ...body].map(line).join("\n")];
+    return body.length === 0 ? [] : [`#### ${title}`, [...head, ...body].map(line).join("\n")];
   });
   const list = versions.map((version) => `- ${version}`).join("\n");
-  return `${[`These results were measured on ${date} on a machine with ${machine}. The following versions were used:`, list, ...tables].join("\n\n")}\n`;
+  return `${[`\`npm run bench -- peers\` measured these results on ${date} on a machine with ${machine}. The following versions were used:`, list, ...tables].join("\n\n")}\n`;
 }
-
-const heading = "## Results\n\n";
 
 /** Returns the text of `docs/benchmarks.md` with its results section regenerated. */
 export const withResults = (page: string, results: Results): string =>
-  page.split(heading)[0] + heading + formatResults(results);
+  withGeneratedText(page, "peers", formatResults(results));
