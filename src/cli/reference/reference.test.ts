@@ -28,8 +28,6 @@ const writtenPages = [
   "backends.md",
   "change-records.md",
   "engines.md",
-  "fleet-storage.md",
-  "fleet-trust.md",
   "history.md",
   "host-files.md",
   "hosts.md",
@@ -59,7 +57,6 @@ const writtenPages = [
   "opentofu-settings.md",
   "plugins.md",
   "removal.md",
-  "schedules.md",
   "tests.md",
   "language-server.md",
   "survey.md",
@@ -68,7 +65,6 @@ const writtenPages = [
   "unmanaged.md",
   "kind-api.md",
   "untrusted.md",
-  "workers.md",
 ];
 
 const listCommittedPages = (): string[] =>
