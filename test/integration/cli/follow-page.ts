@@ -7,6 +7,8 @@ import { dirname, join } from "node:path";
 import { expect } from "vitest";
 
 export interface PageEnvironment {
+  /** The second-level heading of the only section to execute. By default, the whole page is executed. */
+  readonly section?: string | undefined;
   readonly directory: string;
   /**
    * Replaces the hosts and paths on the page with the test's hosts and paths. It is applied to files, commands and
@@ -22,9 +24,12 @@ export interface PageEnvironment {
 /** Executes the page at the given path, relative to `docs`, and returns the number of commands that were run. */
 export async function followPage(
   page: string,
-  { directory, ours, run, programs }: PageEnvironment,
+  { section, directory, ours, run, programs }: PageEnvironment,
 ): Promise<number> {
-  const text = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
+  const whole = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
+  const text =
+    section === undefined ? whole : whole.split(/^## /m).find((part) => part.startsWith(`${section}\n`));
+  if (text === undefined) throw new Error(`${page} has no section "${section}".`);
   let commands = 0;
   for (const [, info = "", block = ""] of text.matchAll(/^```(.+)\n([\s\S]*?)^```$/gm)) {
     const [language, name] = info.split(" ");

@@ -50,6 +50,8 @@ function readBlocks(guide: string, info: string): readonly string[] {
 
 interface Guide {
   readonly name: string;
+  /** The page and the heading, if the guide is only one section of a page. */
+  readonly part?: { readonly page: string; readonly section: string };
   /** The expected exit status of each command. */
   readonly statuses: readonly number[];
   /** Creates the files that the guide assumes, in the configuration directory and under the host's root. */
@@ -85,6 +87,7 @@ const guides: readonly Guide[] = [
   },
   {
     name: "lost-state",
+    part: { page: "state", section: "Back up and recover the state" },
     statuses: [0, 0, 0, 0, 0, 0, 0],
     prepare: (_, hostRoot) => mkdirSync(join(hostRoot, "etc/shop"), { recursive: true }),
   },
@@ -106,7 +109,7 @@ const guides: readonly Guide[] = [
         write(join(directory, name), readBlocks("jinja-templates", `jinja ${name}`)[0]!);
     },
   },
-  { name: "workspaces", statuses: [0, 0, 0, 0, 0, 0] },
+  { name: "workspaces", part: { page: "state", section: "Use workspaces" }, statuses: [0, 0, 0, 0, 0, 0] },
   { name: "modules", statuses: [0, 0, 0, 0] },
 ];
 
@@ -127,7 +130,8 @@ test.each(guides)("the commands in the guide $name print the documented output",
   );
   guide.prepare?.(directory, hostRoot);
   const statuses: number[] = [];
-  await followPage(`guides/${guide.name}.md`, {
+  await followPage(`guides/${guide.part?.page ?? guide.name}.md`, {
+    section: guide.part?.section,
     directory,
     ours: (text) =>
       text

@@ -58,7 +58,8 @@ test("the guide encrypts an existing project, rotates its key and decrypts it ag
   expect(findClearText()).toContain("terraform.tfstate");
   const outputs: string[] = [];
   const exposed: number[] = [];
-  await followPage("guides/encrypt-state.md", {
+  await followPage("guides/state.md", {
+    section: "Encrypt the state",
     directory,
     ours: (text) => text,
     async run(args) {
