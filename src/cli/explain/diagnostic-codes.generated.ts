@@ -2,6 +2,8 @@
 export const diagnosticCodes: readonly string[] = [
   "absent-package-required",
   "access-not-verified",
+  "access-removal-ambiguous",
+  "access-will-be-revoked",
   "account-keeps-access",
   "account-without-password",
   "acl-entry-not-removable",
@@ -113,6 +115,7 @@ export const diagnosticCodes: readonly string[] = [
   "database-lockout",
   "debconf-password-required",
   "debconf-password-unexpected",
+  "declared-access-revocation",
   "declared-entry-may-be-deleted",
   "declared-object-deletion",
   "declared-object-may-be-deleted",
