@@ -85,10 +85,10 @@ export interface ActionDefinition<S> extends CommonDefinition<S> {
   readonly finalRun?: (request: ValidateRequest<NoInfer<S>>) => HandlerNeed | undefined;
   /**
    * For a kind without `finalRun`, returns a key that is equal for handlers with the same effect. The plan then reports a
-   * removal that the handler misses (rule C22). Returns undefined if that is harmless. Messages never show the key.
+   * removal that the handler misses (rule C22). Messages never show the key.
    * @internal
    */
-  readonly effectKey?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string | undefined;
+  readonly effectKey?: (request: Pick<RunRequest<NoInfer<S>>, "settings">) => string;
   readonly display?: DisplayHooks<NoInfer<S>>;
 }
 

@@ -15,7 +15,7 @@ const user = (step: string, name: string, more = "") =>
 const absent = 'state = "absent"\n end_processes = true';
 
 describeLab("offboarding", () => {
-  test("warns only about kept accounts that give access, and the advice deletes a busy account", async () => {
+  test("revokes the access of a removed account without a warning, and deletes a busy account", async () => {
     const steps = [
       user("bob", "bob", 'groups = ["sudo"]\n password_hash = "$6$salt$hash"'),
       user("daemon", "shop", "system = true"),
@@ -38,10 +38,9 @@ systemd-run -q -u hopper -p ExitType=cgroup --uid bob perl -e 'local $SIG{TERM} 
 systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv"; setuid $uid; sleep'`);
 
     replaceSteps("");
-    expect((await run("plan")).match(/The account stays.*?\)/g)).toEqual([
-      "The account stays on the host and can still log in with its password. (bob)",
-      "The account stays on the host and can still use sudo. (bob)",
-    ]);
+    const planned = await run("plan");
+    expect(planned).toMatch(/user bob .*access will be revoked/);
+    expect(planned).not.toContain("The account stays");
 
     replaceSteps(user("login", "deploy", absent));
     expect(await run("plan", 1)).toContain("cannot end the processes of that user");
@@ -55,7 +54,7 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     expect(await sh("systemctl is-active hopper jailed; :")).not.toMatch(/^active/m);
   });
 
-  test("plain OpenTofu names each kept account, and does not warn about a replaced file", async () => {
+  test("plain OpenTofu names each account that loses its access, and does not warn about a replaced file", async () => {
     const accounts =
       'step "admins" {\nfor_each = var.names\nuser {\nname = each.key\ngroups = ["sudo"]\n}\n}\n';
     const note =
@@ -80,8 +79,8 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     await run("compile");
     await listWarnings('-var=names=["ann", "ben"]');
     expect(await listWarnings("-var=names=[]", '-replace=conn3x_file.test__note["web1"]')).toEqual([
-      expect.stringContaining('Removal of conn3x_user "ann" does not revoke access'),
-      expect.stringContaining('Removal of conn3x_user "ben" does not revoke access'),
+      expect.stringMatching(/^Access will be revoked.*"ann"/),
+      expect.stringMatching(/^Access will be revoked.*"ben"/),
     ]);
     expect(await sh("cat /root/note")).toBe("x");
   });

@@ -69,34 +69,38 @@ done`),
       expect(await listSudoers(0)).toBe("ben\n");
     });
 
-    test("keeps the access of a host that a resource no longer provides, or refuses with advice that works", async () => {
-      await adopt("ann", "ben");
-      const project = createProject(runner);
-      const configure = (count: number, more = "") =>
-        project.configure(
-          `hosts = { for name, one in terraform_data.machine : name => one.input }${renderLogin(lab.lab)}`,
-          {
-            steps: otherStep + ruleStep("ann", "ann", more),
-            resources: `resource "terraform_data" "machine" {
+    // The embedded engine does not run resources of other providers.
+    test.runIf(runner.engine)(
+      "keeps the access of a host that a resource no longer provides, or refuses with advice that works",
+      async () => {
+        await adopt("ann", "ben");
+        const project = createProject(runner);
+        const configure = (count: number, more = "") =>
+          project.configure(
+            `hosts = { for name, one in terraform_data.machine : name => one.input }${renderLogin(lab.lab)}`,
+            {
+              steps: otherStep + ruleStep("ann", "ann", more),
+              resources: `resource "terraform_data" "machine" {
             for_each = { ${lab.hosts.slice(0, count).map(({ name, address }) => `${name} = "${address}"`)} }
             input    = each.value
           }`,
-          },
-        );
-      await configure(2);
-      await project.converge();
-      await configure(1);
-      if (runner.isPlain) {
-        const { status, output } = await project.run(["apply", "-auto-approve"]);
-        expect(status, output).toBe(1);
-        expect(output).toContain("Cannot determine whether to revoke access");
-        await configure(2, 'on_remove = "keep"');
+            },
+          );
+        await configure(2);
         await project.converge();
-        await configure(1, 'on_remove = "keep"');
-      }
-      await project.converge();
-      expect(await listSudoers(1)).toBe("ann ben\n");
-    });
+        await configure(1);
+        if (runner.isPlain) {
+          const { status, output } = await project.run(["apply", "-auto-approve"]);
+          expect(status, output).toBe(1);
+          expect(output).toContain("Cannot determine whether to revoke access");
+          await configure(2, 'on_remove = "keep"');
+          await project.converge();
+          await configure(1, 'on_remove = "keep"');
+        }
+        await project.converge();
+        expect(await listSudoers(1)).toBe("ann ben\n");
+      },
+    );
   });
 
   test.each(listRunners("embedded", "cli"))(

@@ -10,8 +10,6 @@ const flags = { hostEffect: false } as const;
 /** A `before` action of a `maintenance` block runs when its instance is deleted (rule C16). */
 const use = { delete: ["maintenance"] };
 const rotation = "A new value does not run the handler.";
-/** The handlers of `conn3x//logrotate` and `conn3x//postgresql` have nothing to do once their module is gone. */
-const needlessAfterRemoval = /^logrotate --debug |FROM pg_settings WHERE pending_restart'/;
 
 export const commandActionKind = defineAction({
   name: "command",
@@ -41,6 +39,6 @@ handler "rebuild" {
   plan: { modify: runAgainOnTriggers },
   run: ({ settings, isSet }) => [runCommand(configuredCommand(settings, isSet))],
   effectKey: ({ settings: { run, argv, script, cwd, environment } }) =>
-    needlessAfterRemoval.test(run ?? "") ? undefined : JSON.stringify([run, argv, script, cwd, environment]),
+    JSON.stringify([run, argv, script, cwd, environment]),
   display: { title: commandTitle },
 });
