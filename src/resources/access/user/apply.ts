@@ -35,6 +35,31 @@ import { requireUnsharedHome } from "./home-check.ts";
 import { diffPassword, type PasswordChange, type UserHistory } from "./password-change.ts";
 import { disabledDays, parseExpiryDay, type UserSettings } from "./schema.ts";
 
+function deleteUser(
+  desired: Desired<UserSettings>,
+  facts: UserFacts,
+  tools: AccountScriptBuilder,
+): readonly Operation[] {
+  const { database, user, references } = facts;
+  if (user === undefined) return [];
+  const removesHome = desired.remove_home === true;
+  const endsProcesses = desired.end_processes === true;
+  const deletion = buildAccountOperations(
+    tools,
+    `delete the user ${user.name}`,
+    [
+      ...(removesHome ? [requireUnsharedHome(user, true)] : []),
+      ...(endsProcesses ? [endProcesses(tools, user)] : []),
+      lines([processFunctions, script`c3x_stop_manager ${user.uid} ${user.name}`]),
+      ...(removesHome || user.uid === 0 ? [] : [recordKeptHome(user)]),
+      tools.deleteUser(user, removesHome, database),
+      ...(references?.jobs.length ? [script`rm -f -- ${references.jobs}`] : []),
+    ],
+    removesHome || endsProcesses,
+  );
+  return deletesSshdUser(desired, facts) ? [...deletion, renewAccountLogins()] : deletion;
+}
+
 /** Returns the operations that create, change or delete the user. */
 export function applyUser(
   desired: Desired<UserSettings>,
@@ -47,26 +72,7 @@ export function applyUser(
   if (problem !== undefined) return [asRefusal(problem)];
   const { database, user, shadow } = facts;
   const tools = selectAccountTools(database);
-  if (isDesiredAbsent(desired)) {
-    const removesHome = desired.remove_home === true;
-    const endsProcesses = desired.end_processes === true;
-    const deletion = buildAccountOperations(
-      tools,
-      `delete the user ${name}`,
-      user
-        ? [
-            ...(removesHome ? [requireUnsharedHome(user, true)] : []),
-            ...(endsProcesses ? [endProcesses(tools, user)] : []),
-            lines([processFunctions, script`c3x_stop_manager ${user.uid} ${name}`]),
-            ...(removesHome || user.uid === 0 ? [] : [recordKeptHome(user)]),
-            tools.deleteUser(user, removesHome, database),
-            ...(facts.references?.jobs.length ? [script`rm -f -- ${facts.references.jobs}`] : []),
-          ]
-        : [],
-      removesHome || endsProcesses,
-    );
-    return deletesSshdUser(desired, facts) ? [...deletion, renewAccountLogins()] : deletion;
-  }
+  if (isDesiredAbsent(desired)) return deleteUser(desired, facts, tools);
   const { joining, leaving } = diffUserGroups(
     desired,
     facts,
