@@ -26,6 +26,8 @@ export interface KindContract {
    * The reason why the first apply after an import rewrites the object. If unset, that apply must not change the host.
    */
   readonly rewrittenAfterImport?: string;
+  /** Whether the object grants access, so that removing its step revokes it even after an import. */
+  readonly revokesImported?: true;
   /**
    * The settings of the first case that the host does not record, and that the user must add to the result of
    * `-generate-config-out`. If unset, the generated configuration must plan no changes.

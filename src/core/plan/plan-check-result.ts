@@ -132,8 +132,9 @@ export async function checkRelatedToStep(
 export async function checkRelatedObject(
   { facts, plannedChanges }: Pick<ProviderContext, "facts" | "plannedChanges">,
   session: ReadOnlySession,
-  { kind, object, evaluate }: HostCheck,
+  { kind, object, evaluate, claims }: HostCheck,
 ): Promise<readonly Diagnostic[]> {
+  if (claims) plannedChanges.on(getHostIdentity(session)).changes.addClaims(() => claims);
   const found = await facts.read(session, kind, object, "plan_check");
   // Instances are planned concurrently, so the other instances have recorded their claims by the time the read
   // returns.

@@ -53,9 +53,9 @@ export interface LifecycleCase {
   readonly vanish?: (root: string) => string;
   /**
    * Whether the managed object is left on the host by default when the resource is destroyed, even though Conn3x
-   * created it.
+   * created it. A `disabled` object stays, but a refresh reports it as missing.
    */
-  readonly staysWhenRemoved?: boolean;
+  readonly staysWhenRemoved?: boolean | "disabled";
   /**
    * Whether a refresh skips contacting the host for this resource type, as it does for actions such as a service
    * restart (rule C10).

@@ -96,7 +96,7 @@ function defineFullLifecycleTest(fixture: ContractTestFixture): void {
 
     const removed = await driver().apply(changed, undefined);
     expect(removed.diagnostics).toEqual([]);
-    expect(isNull((await driver().read(changed)).state)).toBe(!row.staysWhenRemoved);
+    expect(isNull((await driver().read(changed)).state)).toBe(row.staysWhenRemoved !== true);
     expect(await isProven()).toBe(false);
   });
 
@@ -149,7 +149,7 @@ function defineDriftRecordTest(fixture: ContractTestFixture): void {
 }
 
 function defineExternalChangeTests(fixture: ContractTestFixture): void {
-  const { row, stage, root, settings, isProven, provable, isRevoked, driver, created } = fixture;
+  const { row, stage, root, settings, isProven, provable, driver, created } = fixture;
 
   const { vanish } = row;
   test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
@@ -161,16 +161,17 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
   });
 
   test.skipIf(row.staysWhenRemoved)(
-    "keeps an adopted object when its step is removed, unless it grants access or on_remove is delete",
+    "keeps an adopted object when its step is removed, unless on_remove is delete",
     async () => {
       const initial = await created();
       const adopted = await created();
       expect((await driver().apply(adopted, undefined)).diagnostics).toEqual([]);
-      expect(await isProven()).toBe(provable && !isRevoked(adopted));
-      if (isRevoked(adopted)) await created();
+      expect(await isProven()).toBe(provable);
       const deletable = await driver().apply(adopted, { ...settings(), on_remove: "delete" });
       expect(getAttribute(deletable.state, "revision")).toBe(getAttribute(adopted.state, "revision"));
       await driver().apply(deletable, undefined);
+      // Access stays for as long as another instance declares it.
+      if (fixture.isRevoked(initial)) await driver().apply(initial, undefined);
       expect(isNull((await driver().read(initial)).state)).toBe(true);
     },
   );

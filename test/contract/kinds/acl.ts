@@ -29,6 +29,7 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
+  revokesImported: true,
   labLife: [
     {
       prepare,

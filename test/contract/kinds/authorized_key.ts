@@ -37,6 +37,7 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
+  revokesImported: true,
   importedAs: `plain/${one}`,
   labLife: [
     {

@@ -15,6 +15,7 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
+  revokesImported: true,
   labLife: [
     {
       settings: () => ({ name: "ops", gid: 2000, members: ["plain"] }),

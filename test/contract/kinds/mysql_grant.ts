@@ -14,6 +14,7 @@ export const contract: KindContract = {
     [{ privileges: ["SELECT (a)"] }, "privileges"],
     [{ database: "*", table: "pages" }, "table"],
   ],
+  revokesImported: true,
   importedAs: "holder/life/*",
   labLife: [
     {

@@ -39,7 +39,7 @@ export const contract: KindContract = {
       },
       proof: () => "mysql -ulife -pfirst-word -e 'DO 1'",
       vanish: () => mysql("DROP USER life@localhost"),
-      staysWhenRemoved: true,
+      staysWhenRemoved: "disabled",
     },
   ],
   owned: [

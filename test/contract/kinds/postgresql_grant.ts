@@ -23,6 +23,7 @@ export const contract: KindContract = {
     [{ on: "all_tables" }, "object"],
     [{ creator: "somebody" }, "creator"],
   ],
+  revokesImported: true,
   importedAs: "pg_monitor/postgres/table/public/life",
   labLife: [
     {

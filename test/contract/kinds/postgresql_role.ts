@@ -28,12 +28,12 @@ export const contract: KindContract = {
   ],
   labLife: [
     {
-      settings: () => ({ name: "life", connection_limit: 5 }),
+      settings: () => ({ name: "life", connection_limit: 5, member_of: ["pg_monitor"] }),
       known: "name",
       edited: () => ({ name: "life", connection_limit: 6 }),
       another: () => ({ name: "other" }),
       drift: { script: () => psql("ALTER ROLE life CONNECTION LIMIT 9"), paths: ["connection_limit"] },
-      proof: () => holds("life", "rolconnlimit = 5"),
+      proof: () => holds("life", "rolconnlimit = 5 AND pg_has_role(oid, 'pg_monitor', 'MEMBER')"),
       vanish: () => psql("DROP ROLE life"),
       staysWhenRemoved: true,
     },

@@ -41,6 +41,7 @@ export const contract: KindContract = {
     [{ on_remove: "x" }, "on_remove"],
     [{ drift: { mode: "x" } }, "drift.mode"],
   ],
+  revokesImported: true,
   labLife: [
     {
       settings: () => ({ name: "webapp", shell: "/bin/bash", groups: ["adm"] }),

@@ -39,12 +39,13 @@ export async function checkImportedSettings(subject: CaseFixture): Promise<void>
 
 export async function checkImport(subject: CaseFixture): Promise<void> {
   const { row, settings, expectSettled, expectProven } = subject;
-  const { rewrittenAfterImport } = contracts.get(row.type)!;
+  const { rewrittenAfterImport, revokesImported } = contracts.get(row.type)!;
   const { driver, writes, stored } = await createAndImport(subject);
   const applied = await expectSuccess(driver.apply(stored, settings));
   expect(applied.decision.action).toMatch(/^(none|update)$/);
   expect(writes() > 0, "the host was written to").toBe(rewrittenAfterImport !== undefined);
   await expectSettled(applied, settings);
   await expectSuccess(driver.apply(applied, undefined));
-  await expectProven();
+  if (!revokesImported) return expectProven();
+  expect(await subject.stage.shell(row.proof!(subject.root)), "the access is revoked").not.toBe(0);
 }

@@ -37,7 +37,8 @@ export function fullSuite(
       if (row.vanish) defineHoldTests(subject, "a deletion", row.vanish, !isFirst);
     }
     if (isImported)
-      test("is imported without being replaced, and kept when it is removed", () => checkImport(subject()));
+      test("is imported without being replaced, and kept when it is removed unless it grants access", () =>
+        checkImport(subject()));
     // The kills follow the writes of the session, which Ansible does not use.
     if (runsAnsible(row.type)) return;
     // This test repeats the life cycle once per write, which takes many minutes on the emulated virtual machine.

@@ -128,12 +128,13 @@ DEBIAN_FRONTEND=noninteractive apt-get install -y mariadb-server && systemctl st
     expect((await driver("mysql_grant").read(stored)).diagnostics).toMatchObject([
       {
         detail: expect.stringContaining(
-          "revoke: INSERT through PUBLIC; TRIGGER through unit; UPDATE through team.",
+          "revoke: INSERT through PUBLIC; TRIGGER, UPDATE through unit; UPDATE through team.",
         ),
       },
     ]);
     await sql("REVOKE unit FROM aide@localhost; REVOKE INSERT ON desk.t FROM PUBLIC");
     expect((await driver("mysql_grant").read(stored)).diagnostics).toEqual([]);
+    await sql("DROP ROLE team, unit");
   });
 
   test("a removal does not uncover a grant on a pattern that has more privileges", async () => {

@@ -112,14 +112,14 @@ su big -c 'truncate -s 10G ~/.ssh/authorized_keys; ln -s /root/leaver.pub ~/.ssh
     const [kim, lee] = [keyStep("kim"), keyStep("lee")];
     const absent = { state: "absent" };
     expect(await listNamed(keyStep("kim", { key: other, exclusive: "true" }))).toBe("lee max");
-    expect.soft(await listNamed(keyStep("kim", absent) + keyStep("lee", absent))).toBe("max");
+    expect(await listNamed(keyStep("kim", absent) + keyStep("lee", absent))).toBe("max");
     expect((await run(kim + lee)).status).toBe(0);
     expect(await listNamed(keyStep("kim", { key: `${key}\n${other}` }) + lee)).toBe("");
     expect(await listNamed(lee)).toBe("lee max");
     expect(await listNamed(keyStep("kim", { key: other }) + lee)).toBe("lee max");
-    expect.soft(await listNamed(keyStep("kim", { key: other }) + keyStep("lee", { key: other }))).toBe("max");
-    expect.soft(await listNamed("")).toBe("max");
-    expect(await listNamed(keyStep("max", absent))).toBe("");
+    expect(await listNamed(keyStep("kim", { key: other }) + keyStep("lee", { key: other }))).toBe("max");
+    expect(await listNamed("")).toBe("max");
+    expect(await listNamed(kim + lee + keyStep("max", absent))).toBe("kim lee");
   });
 
   test.each(["authorized_key", "sudoers"])(

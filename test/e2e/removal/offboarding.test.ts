@@ -15,7 +15,7 @@ const user = (step: string, name: string, more = "") =>
 const absent = 'state = "absent"\n end_processes = true';
 
 describeLab("offboarding", () => {
-  test("revokes the access of a removed account without a warning, and deletes a busy account", async () => {
+  test("warns only about accounts that keep their access, and the advice deletes a busy account", async () => {
     const steps = [
       user("bob", "bob", 'groups = ["sudo"]\n password_hash = "$6$salt$hash"'),
       user("daemon", "shop", "system = true"),
@@ -40,7 +40,8 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     replaceSteps("");
     const planned = await run("plan");
     expect(planned).toMatch(/user bob .*access will be revoked/);
-    expect(planned).not.toContain("The account stays");
+    // Conn3x never locks the account that it logs in with.
+    expect(new Set(planned.match(/(?<=The account stays[^(]*\()\w+/g))).toEqual(new Set(["login"]));
 
     replaceSteps(user("login", "deploy", absent));
     expect(await run("plan", 1)).toContain("cannot end the processes of that user");
@@ -49,7 +50,7 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     replaceSteps(user("leaver", "bob", absent));
     const output = await run("apply -auto-approve");
     expect(output).toContain("ends the user's processes");
-    expect(output).not.toContain("The account stays");
+    expect(output).not.toMatch(/The account stays[^(]*\((?!login)/);
     expect(await sh("grep -w bob /etc/passwd /etc/group; systemctl is-active session; :")).toBe("failed\n");
     expect(await sh("systemctl is-active hopper jailed; :")).not.toMatch(/^active/m);
   });
@@ -81,6 +82,8 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     expect(await listWarnings("-var=names=[]", '-replace=conn3x_file.test__note["web1"]')).toEqual([
       expect.stringMatching(/^Access will be revoked.*"ann"/),
       expect.stringMatching(/^Access will be revoked.*"ben"/),
+      'Change has side effects on the host: conn3x_user "ann"',
+      'Change has side effects on the host: conn3x_user "ben"',
     ]);
     expect(await sh("cat /root/note")).toBe("x");
   });

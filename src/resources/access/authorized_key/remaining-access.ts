@@ -3,6 +3,7 @@
 import {
   buildRecordsScript,
   type CheckRequest,
+  type Claim,
   defineHostCheck,
   excerpt,
   type FactQuery,
@@ -23,14 +24,10 @@ import { parseKeyFiles, type UserAuthorizedKeysFiles } from "./facts.ts";
 import otherKeyFilesLibrary from "./other-key-files.sh";
 import type { AuthorizedKeySettings } from "./schema.ts";
 
-/** The lines of all key files on a host, by key. `user` is undefined in a file that several accounts share. */
-type KeyIndex = ReadonlyMap<string, readonly { readonly user: string | undefined; readonly path: string }[]>;
+/** A file that authorizes a key. `user` is undefined if several accounts share the file. */
+type KeyLocation = { readonly user: string | undefined; readonly path: string };
 
-/** The keys of a host, and each `PATH KEY` that the steps which have been planned so far revoke. */
-interface HostKeys {
-  readonly index: KeyIndex;
-  readonly revoked: Set<string>;
-}
+type KeyIndex = ReadonlyMap<string, readonly KeyLocation[]>;
 
 function parseIndex(stdout: Buffer): KeyIndex {
   const count = parseRecords(stdout, 1)[0]!.all("account").length;
@@ -49,8 +46,8 @@ function parseIndex(stdout: Buffer): KeyIndex {
 }
 
 /** Reads the key files of all accounts once in a run, regardless of the number of steps that revoke a key. */
-const query: FactQuery<HostKeys, readonly string[], { readonly revoked: readonly string[] }> = {
-  subject: ({ revoked }) => revoked,
+const query: FactQuery<KeyIndex, null, object> = {
+  subject: () => null,
   reuseKey: () => "",
   hidesResponse: true,
   maxResponseBytes: () => 128 * 2 ** 20,
@@ -61,11 +58,9 @@ const query: FactQuery<HostKeys, readonly string[], { readonly revoked: readonly
           [raw("c3x_print_all_key_files")],
           lines([sshFileFunctions, raw(otherKeyFilesLibrary)]),
         ),
-  parse(stdout, subjects, earlier) {
-    const facts = (earlier?.[0] as HostKeys | undefined) ?? { index: parseIndex(stdout), revoked: new Set() };
-    for (const one of subjects.flat()) facts.revoked.add(one);
-    return subjects.map(() => ({ state: "present", facts }));
-  },
+  parse: (stdout, _subjects, earlier) => [
+    { state: "present", facts: (earlier?.[0] as KeyIndex | undefined) ?? parseIndex(stdout) },
+  ],
 };
 
 const maxNames = 10;
@@ -85,30 +80,36 @@ export function checkRemainingAccess({
   const before = [...parseDeclaredKeys(planned), ...parseKeyEntries([...facts.lines, ...others])];
   const keys = new Map(before.filter(({ key }) => !remaining.has(key)).map((entry) => [entry.key, entry]));
   if (keys.size === 0) return undefined;
-  const revoked = [facts, ...files].flatMap(({ path }) => [...keys.keys()].map((key) => `${path} ${key}`));
-  return defineHostCheck(
+  const claims = [facts, ...files].flatMap(({ path }) =>
+    [...keys.keys()].map(
+      (key): Claim => ({ key: [`revoked key:${key} ${path}`], role: "forbids", setting: "key" }),
+    ),
+  );
+  const check = defineHostCheck(
     { type: "authorized keys of all users", read: { query } },
     {
-      object: { revoked },
+      object: {},
       evaluate(found, plannedClaims) {
-        const host = getFacts(found);
+        const revoked = listClaimedNames(plannedClaims, "revoked key", "forbids");
         const deleted = listClaimedNames(plannedClaims, "user", "forbids");
         const sentences = [...keys].flatMap(([key, entry]) => {
-          const names = (host?.index.get(key) ?? [])
-            .filter(({ user, path }) => !host!.revoked.has(`${path} ${key}`) && !deleted.has(user ?? ""))
+          const fingerprint = getKeyFingerprint(entry);
+          const names = (getFacts(found)?.get(key) ?? [])
+            .filter(({ user = "", path }) => !revoked.has(`${key} ${path}`) && !deleted.has(user))
             .map(({ user, path }) => `${excerpt(user ?? "several users")} (${excerpt(path)})`);
           return names.length === 0
             ? []
-            : `The key ${getKeyFingerprint(entry)} is revoked for ${planned.user}, but is still authorized for ${summarize(names, ", ")}.`;
+            : `The key ${fingerprint} is revoked for ${planned.user}, but is still authorized for ${summarize(names, ", ")}.`;
         });
         if (sentences.length === 0) return [];
-        const detail = `${summarize(sentences, "\n")}\nTo end that access too, add an authorized_key step with state = "absent" for each of these users.`;
+        const detail = `${summarize(sentences, "\n")}\nUnless another change in this plan revokes that access, add an authorized_key step with state = "absent" for each of these users.`;
         return [
           warningAt("key", "key-authorized-elsewhere", "Revoked key still opens other accounts", detail),
         ];
       },
     },
   );
+  return { ...check, claims };
 }
 
 function summarize(items: readonly string[], separator: string): string {

@@ -11,7 +11,7 @@ c3x_print_credentials() {
       sed -n "/^authorizedkeysfile /{ s/^[^ ]* //; s|%h/||g; s/%u/$1/g; s/%U/$(id -u -- "$1")/g; p; }"
   ); do
     case $c3x_file in /*) ;; *) c3x_file=$c3x_home/$c3x_file ;; esac
-    [ -f "$c3x_file" ] && [ -s "$c3x_file" ] || continue
+    if [ ! -f "$c3x_file" ] || [ ! -s "$c3x_file" ]; then continue; fi
     # Only a successful search without a match shows that there is no key.
     timeout 5 grep -qs '^[[:space:]]*[^#[:space:]]' "$c3x_file"
     [ $? = 1 ] || c3x_section keys
