@@ -56,12 +56,13 @@ export async function describeKeptAccess(
 ): Promise<readonly string[]> {
   const found = await context.facts.read(session, kind, stored, "plan_removal");
   if (found.state !== "present") return [];
-  const loginUser = getRunContext(context, session).login?.user;
+  const { login, plannedClaims } = getRunContext(context, session);
   return kind.removal!.leavesAccess!({
     prior: withDefaults(kind, withExplicitSettingsOnly(kind, stored, data)),
     facts: found.facts,
     ownership: getStoredOwnership(data),
-    loginUser,
+    loginUser: login?.user,
+    plannedClaims,
   });
 }
 

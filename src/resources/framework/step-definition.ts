@@ -539,6 +539,7 @@ export interface RemovalHooks<S, F, N extends string = never> {
   readonly leavesAccess?: (
     request: Pick<DeleteRequest<S, F>, "prior" | "facts" | "ownership"> & {
       readonly loginUser: string | undefined;
+      readonly plannedClaims?: PlannedClaims | undefined;
     },
   ) => readonly string[];
 }

@@ -140,10 +140,27 @@ echo '0 1 * * * root echo ${name}' >/etc/cron.d/unrelated`);
     const apply = createRunner();
     await sh("useradd -G sudo,adm -p '$6$a$b' ann; useradd -p '!$6$a$b' -e 1970-01-02 ben");
     await apply([step("user", "ann", 'groups = ["sudo"]\n append = true'), step("user", "ben")]);
-    expect((await apply([])).match(/The account stays.*?\)/g)).toEqual([
-      "The account stays on the host and can still log in with its password. (user_ann)",
+    expect((await apply([])).match(/The account \w+ stays.*?\)/g)).toEqual([
+      "The account ann stays on the host and can still log in with its password. (user_ann)",
     ]);
     expect(await show("ann", "ben")).toEqual(["$6$a$b: ann adm", "!$6$a$b:1 ben"]);
+  });
+
+  test("an adopted account is only reported if one of its keys stays", async () => {
+    const apply = createRunner();
+    const key =
+      await sh(`useradd -m eva; install -d -o eva ~eva/.ssh; cd /root; ssh-keygen -qt ed25519 -N '' -f eva
+cut -d' ' -f1,2 eva.pub | tee ~eva/.ssh/authorized_keys`);
+    const steps = [
+      step("user", "eva"),
+      `step "key" {\n authorized_key {\n user = "eva"\n key = "${key}"\n }\n }\n`,
+      'step "rule" {\n sudoers {\n name = "eva"\n content = "eva ALL=(ALL) ALL\\n"\n }\n }\n',
+    ];
+    await apply(steps);
+    expect(await apply([])).not.toContain("keep their access");
+    await apply(steps);
+    await sh("cat ~deploy/.ssh/authorized_keys >>~eva/.ssh/authorized_keys");
+    expect(await apply([])).toContain("The account eva stays on the host and can still log in");
   });
 
   test("the login user stays only in the groups that its sudo and SSH access need", async ({

@@ -41,7 +41,7 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     const planned = await run("plan");
     expect(planned).toMatch(/user bob .*access will be revoked/);
     // Conn3x never locks the account that it logs in with.
-    expect(new Set(planned.match(/(?<=The account stays[^(]*\()\w+/g))).toEqual(new Set(["login"]));
+    expect(new Set(planned.match(/(?<=The account )\w+(?= stays)/g))).toEqual(new Set(["deploy"]));
 
     replaceSteps(user("login", "deploy", absent));
     expect(await run("plan", 1)).toContain("cannot end the processes of that user");
@@ -50,7 +50,7 @@ systemd-run -q -u jailed perl -MPOSIX -e 'my $uid = getpwnam "bob"; chroot "/srv
     replaceSteps(user("leaver", "bob", absent));
     const output = await run("apply -auto-approve");
     expect(output).toContain("ends the user's processes");
-    expect(output).not.toMatch(/The account stays[^(]*\((?!login)/);
+    expect(output).not.toMatch(/The account (?!deploy)\w+ stays/);
     expect(await sh("grep -w bob /etc/passwd /etc/group; systemctl is-active session; :")).toBe("failed\n");
     expect(await sh("systemctl is-active hopper jailed; :")).not.toMatch(/^active/m);
   });

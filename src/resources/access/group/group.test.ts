@@ -47,7 +47,7 @@ test.each<[PlainObject, PlainObject]>([
 
 test.each<[PlainObject, string[]]>([
   [{ gid: 2000, members: ["bob", "ann"] }, []],
-  [{ name: "new", system: true }, ["groupadd -r -- new"]],
+  [{ name: "new", gid: 900, system: true }, ["groupadd -r -g 900 -- new"]],
   [{ gid: 2001 }, ["groupmod -g 2001 -- ops"]],
   [{ members: ["ann"] }, ["gpasswd -d bob ops >/dev/null"]],
   [{ state: "absent" }, ["groupdel -- ops"]],
@@ -65,8 +65,8 @@ test("keeps the members if they are externally managed", () => {
   );
 });
 
-test("deletes the group on removal, unless the step declared it absent", () => {
-  const { object, found } = read({});
+test("deletes the group with on_remove, unless the step declared it absent", () => {
+  const { object, found } = read({ on_remove: "delete" });
   expect(summarize(buildDeleteOperations(groupKind, { prior: object, found }))).toEqual(["groupdel -- ops"]);
   expect(buildDeleteOperations(groupKind, { prior: { ...object, state: "absent" }, found })).toEqual([]);
 });

@@ -88,7 +88,8 @@ export interface UserFacts {
   /** The means by which the user can log in. Like {@link access}, they are only read for a removal that keeps the account. */
   readonly credentials?: Pick<ShadowEntry, "isLocked" | "expiry"> & {
     readonly hasPassword: boolean;
-    readonly hasKeys: boolean;
+    /** The number of keys in each file that has any. It is NaN if the file could not be searched. */
+    readonly keyCounts: Readonly<Record<string, number>>;
   };
   readonly access?: GroupAccess;
   /** The files that refer to the user or its private group. They are only read before a deletion. */
@@ -238,7 +239,9 @@ function parseAccess(sections: Sections): Pick<UserFacts, "access" | "credential
     access: parseGroupAccess(sections),
     credentials: {
       hasPassword: sections.has("password"),
-      hasKeys: sections.has("keys"),
+      keyCounts: Object.fromEntries(
+        sections.all("keys").map((text) => [text.slice(text.indexOf(" ") + 1), Number.parseInt(text, 10)]),
+      ),
       isLocked: sections.has("locked"),
       expiry: /^\d+$/.test(expiry) ? Number(expiry) : null,
     },

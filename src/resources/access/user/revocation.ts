@@ -2,11 +2,13 @@
 
 import {
   isCreated,
+  listClaimedNames,
   listPartNames,
   listUserGroups,
   type Operation,
   type Ownership,
   ownObject,
+  type PlannedClaims,
   type Stored,
   sharedAccount,
   subtractStrings,
@@ -42,7 +44,8 @@ function planRevocation(removal: UserRemoval): { leaving: readonly string[]; dis
     return { leaving: [], disables: false };
   const isOwn = isCreated(ownership, ownObject) && !ownership.kept.some(([key]) => key === sharedAccount[0]);
   const isProtected = user.uid === 0 || !user.isLocal || isLoginUser(user.name, database, access);
-  const { hasPassword, hasKeys, expiry } = credentials;
+  const { hasPassword, keyCounts, expiry } = credentials;
+  const hasKeys = Object.keys(keyCounts).length > 0;
   return {
     leaving: selectRevocable(user.name, listDeclaredGroups(removal), database, access),
     disables: isOwn && !isProtected && (hasPassword || hasKeys) && !hasPassed(expiry),
@@ -74,7 +77,9 @@ export function describeRevocation(removal: UserRemoval): readonly string[] {
 }
 
 /** Returns one sentence for each way in which a kept account still gives access to its host after the removal. */
-export function describeRemainingAccess(removal: UserRemoval): readonly string[] {
+export function describeRemainingAccess(
+  removal: UserRemoval & { readonly plannedClaims?: PlannedClaims | undefined },
+): readonly string[] {
   const { user, database, access, credentials } = removal.facts;
   const { leaving, disables } = planRevocation(removal);
   if (!user || !access || !credentials || disables) return [];
@@ -85,13 +90,20 @@ export function describeRemainingAccess(removal: UserRemoval): readonly string[]
   const groups = subtractStrings(listUserGroups(database, user.name), leaving);
   const declared = keepsAccess ? [] : listDeclaredGroups(removal);
   const kept = subtractStrings(database.groupsOf(user.name), leaving).filter((one) => declared.includes(one));
+  const revoked = [...listClaimedNames(removal.plannedClaims, "revoked key", "forbids")];
+  const keepsKeys = Object.entries(credentials.keyCounts).some(
+    ([path, count]) => !(count <= revoked.filter((one) => one.endsWith(` ${path}`)).length),
+  );
+  const mayLogIn = keepsKeys || credentials.hasPassword;
   const sudo = groups.some((group) => access.sudo.includes(`%${group}`))
     ? "can still use sudo"
-    : access.sudo.includes(user.name) && "can still use sudo through any rule that this run does not remove";
+    : mayLogIn &&
+      access.sudo.includes(user.name) &&
+      "can still use sudo through any rule that this run does not remove";
   return [
     credentials.hasPassword && "can still log in with its password",
-    credentials.hasKeys && "can still log in with any SSH key that this run does not remove",
+    keepsKeys && "can still log in with any SSH key that this run does not remove",
     user.uid !== 0 && sudo,
     kept.length > 0 && `remains in ${kept.join(", ")}, ${explainKeptMembership(access)}`,
-  ].flatMap((text) => (text ? [`The account stays on the host and ${text}.`] : []));
+  ].flatMap((text) => (text ? [`The account ${user.name} stays on the host and ${text}.`] : []));
 }
