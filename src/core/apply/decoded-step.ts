@@ -2,6 +2,7 @@
 
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { Claim } from "../../model/claim.ts";
+import { withSensitiveSettings } from "../../resources/framework/hook-requests.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { hidesValidationOutput } from "../../resources/framework/text/file-content.ts";
 import { findExternallyManagedSettings } from "../../revision/drift-policy.ts";
@@ -89,13 +90,14 @@ export const asCreate = <S extends DecodedStep>(step: S): S => ({
 /** Returns the value of {@link DecodedStep.desired}. */
 export function getDesiredSettings(
   kind: StepKind,
-  { planned, config }: Pick<ApplyRequest, "planned" | "config">,
+  { planned, config, sensitivePaths }: Pick<ApplyRequest, "planned" | "config" | "sensitivePaths">,
 ): PlainObject {
   const known = { ...plainObject(planned) };
   getFields(planned)!.forEach((value, name) => {
     if (!isWhollyKnown(value)) known[name] = null;
   });
-  return withAdvisorySettings(kind, withWriteOnly(kind.schema, known, config), config);
+  const written = withSensitiveSettings(withWriteOnly(kind.schema, known, config), sensitivePaths);
+  return withAdvisorySettings(kind, written, config);
 }
 
 /** The claims are built again only for other facts, or after the host has reported another name for an object. */

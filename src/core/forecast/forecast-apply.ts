@@ -32,11 +32,13 @@ import { nullValue, type Value } from "../../values/value.ts";
 import { decideOperations } from "../apply/converge.ts";
 import { decodeStep } from "../apply/decoded-step.ts";
 import { withCover } from "../covers/pending-cover.ts";
-import type { DeferredError } from "../provider.ts";
+import type { DeferredError, PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 
 /** A planned create, update or replacement. */
-interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decision"> {
+interface ForecastInput
+  extends Pick<PlannedValuesAndAction, "planned" | "decision">,
+    Pick<PlanRequest, "sensitivePaths"> {
   readonly config: Value;
   readonly prior: Value;
   readonly priorPrivate: Uint8Array;
@@ -51,7 +53,7 @@ interface ForecastInput extends Pick<PlannedValuesAndAction, "planned" | "decisi
 export async function forecastOperations(
   context: ProviderContext,
   kind: StepKind,
-  { planned, decision, config, prior, priorPrivate, kept }: ForecastInput,
+  { planned, decision, config, prior, priorPrivate, kept, sensitivePaths = [] }: ForecastInput,
   found: ReadResult<unknown>,
 ): Promise<readonly Operation[] | undefined> {
   if (kind.program !== undefined || !isWhollyKnown(config)) return undefined;
@@ -67,6 +69,7 @@ export async function forecastOperations(
     plannedPrivate: withCover(kind, priorPrivate, { action: decision.action }),
     kept,
     decision,
+    sensitivePaths,
   });
   return (await decideOperations(work, found)).operations;
 }

@@ -62,6 +62,7 @@ import { listReleasedParts } from "../ownership/declared-objects.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { listOwnerClaims } from "../ownership/owner-claims.ts";
 import { createTrustTest } from "../path-rule/create-trust-test.ts";
+import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePlanned, privateDataForCreate } from "../stored/planned-private-data.ts";
@@ -76,7 +77,7 @@ import {
 } from "./plan-check-result.ts";
 
 /** The planned change of an instance, together with the inputs from which it was decided. */
-export interface PlanCheckInput extends PlannedValuesAndAction {
+export interface PlanCheckInput extends PlannedValuesAndAction, Pick<PlanRequest, "sensitivePaths"> {
   /** The resource's configuration, as passed in the plan request. */
   readonly config: Value;
   readonly local: LocalFiles;
@@ -142,7 +143,7 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
 
 /** Reads the host in one round trip. Steps that are planned concurrently have recorded their changes when it ends. */
 async function inspectStep(step: CheckedStep) {
-  const { context, kind, session, object, isNew, planned, decision, config, prior, priorPrivate } = step;
+  const { context, kind, session, object, isNew, decision, config, prior, priorPrivate } = step;
   const read = () =>
     Promise.all([
       context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
@@ -165,7 +166,7 @@ async function inspectStep(step: CheckedStep) {
     /** Whether an interrupted run began to create the object, so that it is not adopted. */
     isResumed,
     /** The change as the apply will receive it. */
-    change: { planned, decision, config, prior, priorPrivate: isResumed ? created : priorPrivate },
+    change: { ...step, priorPrivate: isResumed ? created : priorPrivate },
     stored: isNull(prior)
       ? undefined
       : withExplicitSettingsOnly(kind, plainObject(prior), decodePrivate(kind.schema, priorPrivate)),

@@ -9,7 +9,7 @@
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
-import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
+import { toConfigRequest, withSensitiveSettings } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import { listRequirements } from "../../resources/framework/requirements/check-requirement.ts";
@@ -59,7 +59,10 @@ export async function checkPlan(
   const session = tryGetSession(context, planned);
   if (session === undefined) return emptyCheckResult;
   if ("diagnostics" in session) return session;
-  const written = withWriteOnly(kind.schema, plainObject(planned), config);
+  const written = withSensitiveSettings(
+    withWriteOnly(kind.schema, plainObject(planned), config),
+    input.sensitivePaths,
+  );
   const object = kind.role === "action" ? written : withAdvisorySettings(kind, written, config);
   const { changes } = context.plannedChanges.on(getHostIdentity(session));
   const instance = getChangeKey(kind.type, object.id);

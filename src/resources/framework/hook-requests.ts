@@ -5,6 +5,7 @@
 
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { memoize } from "../../values/memoize.ts";
+import type { Path } from "../../values/path.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import type { AttributeSchema } from "../../values/schema/schema.ts";
 import { Unknown } from "../../values/value.ts";
@@ -41,6 +42,23 @@ export const createIsSet = (object: PlainObject) => (name: string) => (object[na
 /** Creates the `isIgnored` member of a request. */
 export const createIsIgnored = (object: PlainObject) => (name: string) =>
   ignoredSettings(object).includes(name);
+
+/** The entry of a planned object that lists its sensitive settings. No attribute has this name, so it is never stored. */
+const sensitiveKey = "(sensitive)";
+
+/** Adds the names of the settings that the engine reports as sensitive, in whole or in part, to a planned object. */
+export const withSensitiveSettings = (object: PlainObject, paths: readonly Path[] = []): PlainObject =>
+  paths.length === 0
+    ? object
+    : {
+        ...object,
+        [sensitiveKey]: paths.map(([step]) => (step && "attribute" in step ? step.attribute : "")),
+      };
+
+/** Creates the `isSensitive` member of a request. */
+export const createIsSensitive = (object: PlainObject) => (name: string) =>
+  createIsSet(object)(name) &&
+  (object[sensitiveKey] as readonly string[] | undefined)?.includes(name) === true;
 
 /** Builds an `ObjectRequest`. */
 export const toObjectRequest = (kind: SettingsOwner, object: PlainObject) => ({

@@ -79,6 +79,14 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   readonly read: ReadHooks<NoInfer<S>, F, Q, A, N>;
   /** Returns the reasons why the object cannot be applied. A plan reports them as errors, and an apply stops before any change. */
   readonly preconditions?: (request: PreconditionRequest<NoInfer<S>, NoInfer<F | A>>) => Problems;
+  /**
+   * Returns an error if other users of the host can read a secret of the step once it is applied. The error refuses a
+   * step that would write. If the object is already up to date, every plan reports it as a warning.
+   * @internal
+   */
+  readonly findExposure?: (
+    request: PreconditionRequest<NoInfer<S>, NoInfer<F | A>>,
+  ) => Diagnostic | undefined;
   /** Hooks that customize and validate the plan, for example to force a replacement. */
   readonly plan?: PlanHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
   /** Returns the operations that create or update the object, or an empty list if it is up to date. */
@@ -128,6 +136,12 @@ export interface IsIgnoredAccessor<S> {
    * receive its configured value in that case.
    */
   readonly isIgnored: (name: SettingName<S>) => boolean;
+}
+
+/** Adds `isSensitive` to a hook's input. A refresh and a removal have no configuration, so their hooks lack it. */
+export interface IsSensitiveAccessor<S> {
+  /** Returns whether the configured value of a setting contains a sensitive value, such as a sensitive variable. */
+  readonly isSensitive: (name: SettingName<S>) => boolean;
 }
 
 /** The input of {@link CommonDefinition.validate}. */
@@ -295,7 +309,11 @@ export interface FactsRequest<F> {
 }
 
 /** The input of {@link StepDefinition.preconditions}. */
-export interface PreconditionRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, IsIgnoredAccessor<S> {
+export interface PreconditionRequest<S, F>
+  extends FactsRequest<F>,
+    IsSetAccessor<S>,
+    IsIgnoredAccessor<S>,
+    IsSensitiveAccessor<S> {
   /**
    * The planned settings, which may contain unknown values during planning. An externally managed setting is null or
    * has its default value.
@@ -422,7 +440,11 @@ export interface PlanHooks<S, F, A, N extends string = never> {
 }
 
 /** The input of {@link StepDefinition.apply}. */
-export interface ApplyRequest<S, F> extends FactsRequest<F>, IsSetAccessor<S>, IsIgnoredAccessor<S> {
+export interface ApplyRequest<S, F>
+  extends FactsRequest<F>,
+    IsSetAccessor<S>,
+    IsIgnoredAccessor<S>,
+    IsSensitiveAccessor<S> {
   readonly desired: Desired<S>;
   /**
    * The object from the state. It is undefined if the object is being created, or if the step moves to another object

@@ -12,6 +12,7 @@ import { listSecretForms } from "../../values/schema/attribute-flags.ts";
 import type { ReadResult } from "./fact-query.ts";
 import {
   createIsIgnored,
+  createIsSensitive,
   createIsSet,
   mergeValues,
   toDesired,
@@ -69,6 +70,7 @@ export function checkStep(kind: StepKind, { object, found, context }: CheckInput
     ...toFactsRequest(kind, found),
     prior: context?.prior && withDefaults(kind, context.prior),
     isIgnored: createIsIgnored(object),
+    isSensitive: createIsSensitive(object),
   };
   const unmet = kind.preconditions?.(request) ?? [];
   return [
@@ -123,11 +125,15 @@ export function buildApplyOperations(
     prior: leavesPrior ? undefined : prior,
     isSet: createIsSet(object),
     isIgnored: createIsIgnored(object),
+    isSensitive: createIsSensitive(object),
   };
-  const unmet = kind.preconditions?.({ ...request, planned: withDefaults(kind, real), known: desired });
+  const checked = { ...request, planned: withDefaults(kind, real), known: desired };
+  const unmet = kind.preconditions?.(checked);
   if (unmet?.length) return unmet.map(asRefusal);
   const wasSet = createIsSet(stored ?? {});
-  return kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
+  const operations = kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
+  const exposure = operations.length > 0 ? kind.findExposure?.(checked) : undefined;
+  return exposure === undefined ? operations : [asRefusal(exposure)];
 }
 
 interface DeleteInput {
