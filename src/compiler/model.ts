@@ -53,6 +53,8 @@ export interface Configuration {
    * with per-host arguments hold rewritten syntax trees, in which the override files are already merged.
    */
   readonly original?: Configuration;
+  /** The variables to which the calls of a private copy may pass a sensitive value. */
+  readonly sensitiveInputs?: ReadonlySet<string>;
   /** All `moved` blocks, including the ones that were compiled from inside `circuit` blocks. */
   readonly moved: readonly MovedBlock[];
   readonly removed: readonly RemovedBlock[];

@@ -11,8 +11,10 @@ import { toConfigRequest } from "../resources/framework/hook-requests.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
 import { LazyMap } from "../values/lazy-map.ts";
+import { getFields } from "../values/nested-values.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
-import { isNull } from "../values/value.ts";
+import { collectStrings, registerSecrets } from "../values/secrets/secret-registry.ts";
+import { isNull, nullValue } from "../values/value.ts";
 import { runFinalChecks } from "./apply/final-checks.ts";
 import { prefetchContent } from "./apply/prefetch-content.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
@@ -94,8 +96,6 @@ export interface ProviderOptions {
    * these errors.
    */
   readonly problems?: readonly Diagnostic[];
-  /** Set if the engine does not report which values are sensitive. Every setting is then scanned for known secrets. */
-  readonly lacksSensitivePaths?: boolean;
   /** See {@link ProviderContext.engine}. Defaults to `embedded`. */
   readonly engine?: ProviderContext["engine"];
   /** Returns whether an external engine that plans without a refresh is applying. By default, it returns `no`. */
@@ -108,7 +108,6 @@ export function createProvider({
   kinds = registeredKinds,
   plannedChanges = createPlannedChanges(),
   problems = [],
-  lacksSensitivePaths = false,
   engine = "embedded",
   getApplyPhase,
 }: ProviderOptions): Provider {
@@ -148,7 +147,7 @@ export function createProvider({
     return kind;
   };
   const upgradeState = createStateUpgrader();
-  const secrets = createSecretMasker(sessions, lacksSensitivePaths);
+  const secrets = createSecretMasker(sessions, engine !== "embedded");
   const maskSecrets = <R extends { readonly diagnostics: readonly Diagnostic[] }>(
     response: R,
     requestSecrets: readonly string[],
@@ -204,6 +203,7 @@ export function createProvider({
       secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
     configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
+      registerSecrets(collectStrings(getFields(config)?.get("circuit_secrets") ?? nullValue(config.type)));
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
       context.localTrees.clear();

@@ -27,6 +27,8 @@ export interface ProviderSettings extends ProviderSshSettings {
   readonly isHostListed: ReturnType<typeof createListedHostCheck>;
   /** The names of the declared `before` actions, in the form `CIRCUIT/BLOCK/ACTION`. */
   readonly maintenanceActions: ReadonlySet<string>;
+  /** The write-only forms that the circuits use, in the form `TYPE.SETTING`. */
+  readonly writeOnlyForms: readonly string[];
   /** Whether an object that the refresh cannot read is an error instead of a warning. */
   readonly isRefreshStrict: boolean;
   /** The session for each `ssh` block. It is cached because a run uses each block several times. */
@@ -58,6 +60,7 @@ export function readProviderSettings(
     isHostForgotten: createForgottenHostCheck(fields?.get("circuit_hosts"), fields?.get("circuit_forgets")),
     isHostListed: createListedHostCheck(fields?.get("circuit_hosts")),
     maintenanceActions: new Set(listStrings(fields?.get("maintenance_actions"))),
+    writeOnlyForms: listStrings(fields?.get("circuit_write_only")),
     isRefreshStrict: typeof strict === "boolean" ? strict : parseStrictRefresh(environment) === true,
     sessions: new WeakMap(),
   };

@@ -11,6 +11,7 @@ import { isNull, type Value } from "../../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
 import { keepUnknownLogin } from "../wire/keep-unknown-login.ts";
 import { toWireType } from "../wire/schemas.ts";
+import { extractSensitiveValues } from "../wire/sensitive-values.ts";
 import { Provider } from "../wire/tfplugin6.generated.ts";
 import { encodeUpgradedState } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
@@ -20,7 +21,7 @@ import { dataSourceType, diagnosticsResponse, type RpcContext, resourceType, rpc
 export const validateResourceConfig = rpc(Provider.method.validateResourceConfig, {
   handle: ({ typeName, config, clientCapabilities }, context) => {
     const type = resourceType(typeName, context);
-    const object = fromWireValue(config, type);
+    const object = extractSensitiveValues(fromWireValue(config, type)).config;
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
       : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
@@ -101,11 +102,12 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
   handle: async (request, context) => {
     const type = resourceType(request.typeName, context);
     const prior = fromKnownWireValue(request.priorState, type);
-    const config = fromWireValue(request.config, type);
+    const { config, ...marks } = extractSensitiveValues(fromWireValue(request.config, type));
     const plan = await context.provider.planResource({
       type: request.typeName,
       prior,
       config: normalizeLogin(config),
+      ...marks,
       priorPrivate: request.priorPrivate,
       // OpenTofu plans each resource separately, so assume that this run may destroy other resources as well.
       mayFollow: true,
@@ -127,11 +129,13 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     const type = resourceType(request.typeName, context);
     const prior = fromKnownWireValue(request.priorState, type);
     const planned = fromWireValue(request.plannedState, type);
+    const { config, ...marks } = extractSensitiveValues(fromKnownWireValue(request.config, type));
     const applied = await context.provider.applyResource({
       type: request.typeName,
       prior,
       planned,
-      config: normalizeLogin(fromKnownWireValue(request.config, type)),
+      config: normalizeLogin(config),
+      ...marks,
       plannedPrivate: request.plannedPrivate,
     });
     return {

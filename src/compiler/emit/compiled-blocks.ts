@@ -4,6 +4,7 @@ import { findProgramLocation } from "../../diagnostics/program-location.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Block } from "../../lang/hcl/syntax-tree.ts";
 import { hostNamesLocal, sshSettingsLocal } from "../calls/module-interface-names.ts";
+import { createSensitivityTest } from "../check/may-be-sensitive.ts";
 import { withoutTrustedArgument } from "../declare/opentofu-blocks/remote-state-schema.ts";
 import {
   delegationHostsLocalName,
@@ -12,6 +13,7 @@ import {
   moduleHostsLocalName,
   orderedHostsLocalName,
 } from "../generated-names.ts";
+import { withAttribute } from "../lower/step-or-handler.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { Circuit, Configuration, ParsedFile } from "../model.ts";
 import { rewriteCircuitHosts } from "../per-host/circuit-hosts-references.ts";
@@ -29,6 +31,7 @@ import {
   valueBlock,
   withLabels,
 } from "./resource-block.ts";
+import { buildSensitiveValues } from "./sensitive-values.ts";
 import { shareLogins } from "./share-logins.ts";
 
 /** A block that the compiler generates. */
@@ -120,7 +123,20 @@ function buildMemberBlocks(circuit: Circuit, configuration: Configuration): read
     calls: [...configuration.modules.values()],
   };
   const modules = new Map(calls.map((call) => [call.name, call]));
-  const byAddress = new Map(resources.map((resource) => [resource.address, resource]));
+  const mayBeSensitive = createSensitivityTest(configuration);
+  // An override file can make a setting sensitive, so the argument is built from the merged resource.
+  const added = new Map(
+    configuration.resources.map((one) => [
+      one.address,
+      one.origin?.circuit === circuit.name && buildSensitiveValues(one, mayBeSensitive),
+    ]),
+  );
+  const byAddress = new Map(
+    resources.map((one) => {
+      const argument = added.get(one.address);
+      return [one.address, argument ? { ...one, body: withAttribute(one.body, argument) } : one];
+    }),
+  );
   const { facts, sequence } = circuit;
   const barrier = getBarrierName(circuit);
   const members = (facts === undefined ? sequence : [facts, ...sequence]).map((address) => {

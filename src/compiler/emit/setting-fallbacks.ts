@@ -17,7 +17,15 @@ import { expressionToJson } from "./json-expression.ts";
 const maxRepeatedLength = 120;
 
 /** The arguments that the compiler generates from the step's identity and login. */
-const unguardedNames = ["when", "ssh", "credentials", "delegated", "removal_scopes", "restored_by"];
+const unguardedNames = [
+  "when",
+  "ssh",
+  "credentials",
+  "delegated",
+  "removal_scopes",
+  "restored_by",
+  "sensitive_values",
+];
 
 /** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */
 export function addSettingFallbacks(resource: Resource): HclBody {

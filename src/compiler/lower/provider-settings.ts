@@ -7,10 +7,12 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { allCircuitsKey } from "../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import type { DeclaredObjects } from "../check/references.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import type { Configuration, Resource } from "../model.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
 import { buildCredentialMaps } from "./credentials/step-credentials.ts";
+import { buildSecretSettings } from "./secret-settings.ts";
 import { buildAt } from "./syntax-builder.ts";
 
 /**
@@ -20,7 +22,7 @@ import { buildAt } from "./syntax-builder.ts";
  */
 export function buildProviderSettings(
   circuits: readonly CircuitCompileResult[],
-  declared: Pick<Configuration, "resources" | "ephemeralResources" | "modules" | "locals">,
+  declared: DeclaredObjects,
   { kinds, isModule = false }: { readonly kinds: KindRegistry; readonly isModule?: boolean },
 ): readonly Attribute[] {
   const hosts = circuits.flatMap(({ current }) => current.addresses ?? []);
@@ -51,6 +53,9 @@ export function buildProviderSettings(
       : []),
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
     ...(isModule ? [] : buildActionList(declared)),
+    ...(isModule || circuits.some(({ circuit }) => circuit.isCalled)
+      ? []
+      : buildSecretSettings(declared, kinds)),
     ...(isModule ? [] : buildMergedMap("circuit_credentials", buildCredentialMaps(declared, kinds))),
   ];
 }

@@ -45,14 +45,17 @@ export interface ImportResponse {
  *   name. The identity alone is enough if `login` is set.
  * @param login the configured `ssh` block, if it is known. For a circuit ID, this is the block of the named host. For
  *   other IDs, it is the block of the target instance, which supplies the settings that the ID omits.
- * @param configured the names of the target resource's arguments
+ * @param configured the names of the target resource's arguments. A plain engine does not send them, so the target is
+ *   then assumed to use the write-only forms that any step of its type uses.
  */
 export async function importResource(
   context: ProviderContext,
   type: string,
   id: string,
   login?: Value,
-  configured: readonly string[] = [],
+  configured: readonly string[] = context.configured.now.writeOnlyForms.map((one) =>
+    one.replace(`${type}.`, ""),
+  ),
 ): Promise<ImportResponse> {
   try {
     return { imported: [await importOne(context, type, id, login, configured)], diagnostics: [] };

@@ -12,7 +12,12 @@ import { memoize } from "../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { type PlainObject, toPlain } from "../../values/plain-data.ts";
-import { hasWriteOnly, listSecretForms, writeOnlySettings } from "../../values/schema/attribute-flags.ts";
+import {
+  hasWriteOnly,
+  listSecretForms,
+  listSecretVariants,
+  writeOnlySettings,
+} from "../../values/schema/attribute-flags.ts";
 import { ignoreSecretChangesName } from "../../values/schema/credential-settings.ts";
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { isNull, nullValue, Unknown, unknownValue, type Value } from "../../values/value.ts";
@@ -188,10 +193,9 @@ export const flagSecretVariants = (
   configured: readonly string[],
 ): PlainObject =>
   Object.fromEntries(
-    writeOnlySettings(schema).flatMap(({ name, intact }) => {
-      const { twin, secretFormOf } = schema.attributes[name]!;
-      return configured.includes(name) && (twin ?? secretFormOf) !== undefined ? [[intact, true]] : [];
-    }),
+    listSecretVariants(schema).flatMap(({ name, intact }) =>
+      configured.includes(name) ? [[intact, true]] : [],
+    ),
   );
 
 /** Returns the hashes to store for the write-only values that an import found on the host. */

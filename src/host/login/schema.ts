@@ -364,6 +364,17 @@ export const providerBlock: BlockSchema = {
       description:
         'The names of the circuits that set `on_host_removed = "forget"`. Conn3x generates this list when it compiles circuits.',
     }),
+    circuit_secrets: dynamic({
+      optional: true,
+      sensitive: true,
+      description:
+        "The sensitive variables and decrypted files of the root module. Conn3x generates this list when it compiles circuits, so that they are masked in the output of every step.",
+    }),
+    circuit_write_only: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The write-only forms that steps use, such as `conn3x_file.secret_content`. Conn3x generates this list when it compiles circuits. An import of such a type stores only a hash of the value on the host.",
+    }),
     maintenance_actions: ofType(listOf(stringType), {
       optional: true,
       description:

@@ -3,15 +3,18 @@
  * common `state` and `on_remove` settings.
  */
 import { sshBlock } from "../../host/login/index.ts";
+import { sensitiveValuesName } from "../../values/schema/attribute-flags.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
   bool,
+  ofType,
   oneOf,
   type ResourceSchema,
   string,
   stringList,
 } from "../../values/schema/schema.ts";
+import { listOf, mapOf, stringType } from "../../values/type.ts";
 import { Unknown } from "../../values/value-representation.ts";
 
 /** The schema of the `drift` block. It is added to every resource type that reads settings back from the host. */
@@ -94,6 +97,13 @@ export function buildHostResourceSchema(
         hostEffect: false,
         description:
           "The `restore_name` of each handler that the step notifies and that has `restore_on_failure`. The step then saves the files that it changes. An empty list means that it notifies such a handler, but runs on another host or as another user. Conn3x sets it when it compiles a circuit.",
+      }),
+      [sensitiveValuesName]: ofType(mapOf(listOf(stringType)), {
+        optional: true,
+        internal: true,
+        hostEffect: false,
+        description:
+          "The sensitive parts of each setting as JSON, because OpenTofu and Terraform do not report them to a provider. It is write-only. Conn3x sets it when it compiles a circuit.",
       }),
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({

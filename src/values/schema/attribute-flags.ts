@@ -44,6 +44,12 @@ export const writeOnlySettings = memoize((schema: BlockSchema): readonly WriteOn
   ),
 );
 
+/** Returns the write-only settings that replace a stored one, such as `secret_content` and `secret_line`. */
+export const listSecretVariants = (schema: BlockSchema): readonly WriteOnlySetting[] =>
+  writeOnlySettings(schema).filter(
+    ({ name }) => schema.attributes[name]!.twin ?? schema.attributes[name]!.secretFormOf,
+  );
+
 /** A write-only setting that supplies the value of a regular setting. See `AttributeOptions.secretFormOf`. */
 export interface SecretForm extends WriteOnlySetting {
   readonly regular: string;
@@ -159,3 +165,6 @@ export const listPathRoles = ({ hostPath }: AttributeSchema): readonly PathRole[
 export const isManagedPath = (attribute: AttributeSchema | undefined): boolean =>
   attribute?.type.kind === "string" &&
   listPathRoles(attribute).some(({ role, select }) => role === "managed" && (attribute.identity || !select));
+
+/** The write-only argument that lists the sensitive parts of each setting. Only the provider's server reads it. */
+export const sensitiveValuesName = "sensitive_values";

@@ -10,6 +10,7 @@ import { type Block, type Expression, findAttribute } from "../../../lang/hcl/sy
 import { groupBy } from "../../../values/group-by.ts";
 import { memoize } from "../../../values/memoize.ts";
 import { callVariable, sshSettingsLocal } from "../../calls/module-interface-names.ts";
+import { createSensitivityTest } from "../../check/may-be-sensitive.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
 import { collectBodyExpressions, collectResourceExpressions } from "../../lower/expressions.ts";
 import type { Configuration, ModuleCall, ParsedFile } from "../../model.ts";
@@ -36,6 +37,7 @@ export const withPrivateCopies = memoize(
 
 function copyCalledModules(caller: Configuration): Configuration {
   const modules = new Map(caller.modules);
+  const mayBeSensitive = createSensitivityTest(caller);
   for (const [module, calls] of groupBy([...modules.values()], ({ configuration }) => configuration)) {
     if (module === undefined || !calls.every((call) => mayUseCopy(call, caller))) continue;
     const folded = foldUnusedFeatures(relocateModule(calls[0]!, caller), readCallerFeatures(calls));
@@ -43,7 +45,14 @@ function copyCalledModules(caller: Configuration): Configuration {
       ([name, { isGenerated }]) =>
         !isGenerated || calls.some((call) => isUsed(caller, "module", call.name, name)),
     );
-    const copy = withoutUnusedVariables(copyCalledModules({ ...folded, outputs: new Map(outputs) }));
+    const sensitiveInputs = new Set(
+      calls.flatMap(({ inputs, forEach }) =>
+        [...inputs.keys()].filter((name) => mayBeSensitive(inputs.get(name), forEach)),
+      ),
+    );
+    const copy = withoutUnusedVariables(
+      copyCalledModules({ ...folded, outputs: new Map(outputs), sensitiveInputs }),
+    );
     for (const call of calls) modules.set(call.name, redirectCall(call, copy));
   }
   const { beforeOverrides } = caller;

@@ -113,7 +113,6 @@ export async function attachProvider(
     const created = createProvider({
       sessions: shared,
       plannedChanges,
-      lacksSensitivePaths: true,
       engine: "attached",
       getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });
