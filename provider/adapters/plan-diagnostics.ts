@@ -23,7 +23,12 @@ export function withPlanDiagnostics(
     },
     async planResource(request) {
       const response = await provider.planResource(request);
-      const added = await check(request, response, isApplying);
+      const mask = (text: string): string => provider.privateFiles?.maskText(text) ?? text;
+      const added = (await check(request, response, isApplying)).map((one) => ({
+        ...one,
+        summary: mask(one.summary),
+        detail: mask(one.detail),
+      }));
       return added.length === 0
         ? response
         : { ...response, diagnostics: [...response.diagnostics, ...added] };
