@@ -10,6 +10,7 @@ import { formatNameList } from "../diagnostics/name-list.ts";
 import type { ApplyDescription, ApplyRecorder } from "../engine/history/index.ts";
 import {
   type ApplyOutcome,
+  ignoreStateInGit,
   maskConfiguredSecrets,
   type Plan,
   type PlanFile,
@@ -195,6 +196,7 @@ async function planWithSessions(
       return recorder.apply(run, describeRun(context, project, { id: runId, ...details }), interrupts.signal);
     };
     const applyAndRecord: PlannedRun["applyAndRecord"] = async (details) => {
+      await ignoreStateInGit(project);
       const outcome = await applyWithRecord(details);
       // Without encryption settings, an apply without changes does not load the code of the history.
       if (configuration.encryption === undefined && !process.env.TF_ENCRYPTION) return outcome;

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { ignoreStateInGit } from "../../engine/index.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
@@ -52,13 +53,14 @@ export async function runInit(context: CommandContext<InitOption>): Promise<Exit
   terminal.report(installed.diagnostics);
   if (configuration === undefined || hasErrors(installed.diagnostics)) return 1;
   if (packages > 0) terminal.report(await compilePackages(configuration));
+  const encryption = createEncryptionVariables(options);
   const {
     diagnostics,
     backend = {},
     program,
   } = await engine.init({
     configuration,
-    ...createEncryptionVariables(options),
+    ...encryption,
     connect: createConnector(terminal),
     backendConfig: options.list("backend-config"),
     migrateState: options.flag("migrate-state"),
@@ -82,6 +84,12 @@ export async function runInit(context: CommandContext<InitOption>): Promise<Exit
     );
   if (type !== undefined && type !== "local")
     terminal.out(`The state is stored at ${name} (backend ${type}).\n`);
+  const ignoreFile = await ignoreStateInGit(
+    { configuration, variables: encryption.loadVariables, statePath: undefined },
+    true,
+  );
+  if (ignoreFile !== undefined)
+    terminal.out(`Added the state to ${ignoreFile}, because it is not encrypted.\n`);
   const { bold, green } = terminal.colors;
   const { circuits, resources } = configuration;
   terminal.out(

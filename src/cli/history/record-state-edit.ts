@@ -1,6 +1,6 @@
 /** @module Records the commands that edit the state without a plan, such as `state rm` and `import`. */
 import { type RecordedChange, startRecording } from "../../engine/history/index.ts";
-import { subjectFromAddress } from "../../engine/index.ts";
+import { ignoreStateInGit, subjectFromAddress } from "../../engine/index.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
 import { stepPath } from "../../values/step-name.ts";
 import type { CommandContext } from "../command.ts";
@@ -38,6 +38,7 @@ export async function recordStateEdit(
     };
   });
   const project = toProject(options, await readConfiguration(options));
+  await ignoreStateInGit(project);
   const run = describeRun(context, project, { id: createRunAttribution().id, operation, approval: "none" });
   const recording = await startRecording(run, () => changes);
   terminal.report(await recording.finish("succeeded"));

@@ -1,0 +1,59 @@
+/** @module Keeps an unencrypted local state out of Git. Source: gitignore(5) and git-check-ignore(1). */
+import { basename, dirname, join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
+import { findWorkingTree } from "../../platform/files/checkout-directories.ts";
+import { grantAccess } from "../../platform/files/file-access-boundary.ts";
+import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
+import { appendFileSync } from "../../platform/files/write.ts";
+import { isExecutionForbidden, startPermittedProgram } from "../../platform/process/start.ts";
+import type { EncryptionInputs } from "../encryption/load-keyring.ts";
+import { openKeyring } from "../encryption/with-encryption.ts";
+import type { Project } from "../engine.ts";
+import { resolveBackend } from "./backend/resolve-backend.ts";
+
+/**
+ * Makes Git ignore the state with its backups, history and journal, unless the state is remote, encrypted or tracked.
+ * @param isShared whether to prefer the `.gitignore` of the current directory to the repository's `info/exclude`
+ * @returns the file that was changed. A missing Git or a read-only repository is not an error.
+ */
+export async function ignoreStateInGit(
+  project: EncryptionInputs & Pick<Project, "configuration" | "statePath">,
+  isShared = false,
+): Promise<string | undefined> {
+  try {
+    const { name, isRemote } = await resolveBackend(project.configuration, process.env, project.statePath);
+    const directory = resolvePath(dirname(name)).target;
+    const tree = isRemote || name === "" || isExecutionForbidden() ? undefined : findWorkingTree(directory);
+    if (tree === undefined || (await openKeyring(project, "state"))?.isEncrypting) return undefined;
+    const paths = listStateFiles(join(directory, basename(name)));
+    // Git also reports a negated pattern as a match, so the user's exception stays.
+    const matches = (await runGit(tree, "check-ignore", "-v", "-n", "--", ...paths)).split("\n");
+    const isMissing = (_: string, index: number) => matches[index]?.startsWith("::");
+    if (!paths.some(isMissing) || (await runGit(tree, "ls-files", `:(literal)${paths[0]}`))) return undefined;
+    const base = isShared && isInside(directory, resolve()) && isInside(resolve(), tree) ? resolve() : "";
+    const file = base
+      ? ".gitignore"
+      : resolve(tree, await runGit(tree, "rev-parse", "--git-path", "info/exclude"));
+    const escaped = paths[0]!.slice((base || tree).length).replace(/[\\*?[ ]/g, "\\$&");
+    const patterns = listStateFiles(escaped.replace(/[\r\n]/g, "?")).filter(isMissing);
+    grantAccess(dirname(file), "write", "directory");
+    makeDirectory(dirname(file));
+    appendFileSync(file, `\n# The Conn3x state can contain secrets.\n${patterns.join("\n")}\n`);
+    return file;
+  } catch {
+    return undefined;
+  }
+}
+
+const listStateFiles = (path: string): readonly string[] => [
+  ...["", ".backup", ".*.backup", ".history"].map((suffix) => path + suffix),
+  join(dirname(path), `.${basename(path)}.*`),
+];
+
+/** Returns the output of Git, which is empty after a failure. The repository cannot make Git start a monitor or a fetch. */
+async function runGit(cwd: string, ...args: readonly string[]): Promise<string> {
+  const options = { cwd, env: { ...process.env, GIT_ALLOW_PROTOCOL: "" }, timeout: 5000 };
+  const git = startPermittedProgram("git", ["-c", "core.fsmonitor=", ...args], options);
+  return (await text(git.on("error", () => {}).stdout)).replace(/\n$/, "");
+}

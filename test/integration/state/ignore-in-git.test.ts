@@ -1,0 +1,128 @@
+/** Tests that `git add -A` does not commit an unencrypted local state. The oracle is Git. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, expect, test, vi } from "vitest";
+import { conn3xWithEnvironment } from "../../e2e/conn3x.ts";
+import { findEngines } from "../../engines/engine.ts";
+
+vi.setConfig({ testTimeout: 60_000 });
+
+let root: string;
+let directory: string;
+const environment = {
+  GIT_CONFIG_GLOBAL: "/dev/null",
+  GIT_AUTHOR_NAME: "a",
+  GIT_COMMITTER_NAME: "a",
+  EMAIL: "a@example.com",
+};
+const sh = (script: string): string =>
+  execFileSync("sh", ["-ec", script], {
+    cwd: directory,
+    encoding: "utf8",
+    env: { PATH: process.env.PATH, ...environment },
+  }).trim();
+const configure = (settings = "") =>
+  writeFileSync(
+    join(directory, "main.tf"),
+    `terraform {\n${settings}\n}\noutput "now" { value = timestamp() }\n`,
+  );
+async function run(args: readonly string[], more = {}): Promise<string> {
+  const { status, output } = await conn3xWithEnvironment(directory, args, { ...environment, ...more });
+  expect(status, output).toBe(0);
+  return output;
+}
+const apply = (...options: string[]) => run(["apply", "-auto-approve", ...options]);
+const listUntracked = () => sh("git ls-files --others --exclude-standard -- :/").split("\n");
+const readExclude = () => sh('cat "$(git rev-parse --git-path info/exclude)" 2>/dev/null || :');
+
+beforeEach(() => {
+  root = mkdtempSync(join(tmpdir(), "conn3x-ignore-"));
+  directory = join(root, "repository/site [1]");
+  mkdirSync(directory, { recursive: true });
+  sh("git init -q --template= ..");
+  configure();
+  return () => rmSync(root, { recursive: true });
+});
+
+test("init extends .gitignore once, and later commands add nothing", async () => {
+  sh("printf notes >.gitignore; touch notes");
+  expect(await run(["init"])).toContain("Added the state to .gitignore");
+  await apply();
+  await apply();
+  expect(await run(["init"])).not.toContain(".gitignore");
+  sh("touch terraform.tfstate.1.backup .terraform.tfstate.journal; ls terraform.tfstate.backup");
+  expect([listUntracked(), readExclude()]).toEqual([[".gitignore", "main.tf"], ""]);
+});
+
+test.each([
+  ["the default path", "", []],
+  ["a name that starts another file's name", "", ["-state=main"]],
+  ["a path with wildcards in another directory", "", ["-state=../#a *"]],
+  ["the path of a backend", 'backend "local" { path = "a.json" }', []],
+])("apply excludes %s once, and leaves the checkout clean", async (_, settings, options) => {
+  configure(settings);
+  await run(["init", "-no-exec"]);
+  await apply(...options);
+  const exclude = readExclude();
+  await apply(...options);
+  expect([listUntracked(), readExclude()]).toEqual([["main.tf"], exclude]);
+});
+
+test("excludes the state of a workspace in a linked working tree", async () => {
+  sh("git add .; git commit -qm one; git worktree add -q ../../linked");
+  directory = join(root, "linked/site [1]");
+  await run(["workspace", "new", "staging"]);
+  await apply();
+  expect(sh("ls terraform.tfstate.d/staging")).toContain("terraform.tfstate");
+  expect(listUntracked().join()).not.toContain("tfstate");
+});
+
+test("state push excludes the state", async () => {
+  await apply(`-state=${root}/other`);
+  await run(["state", "push", `${root}/other`]);
+  expect(listUntracked()).toEqual(["main.tf"]);
+});
+
+test("adds the backups if only the state is ignored, and respects an exception", async () => {
+  sh("printf '%s\\n' terraform.tfstate '!*.history' >.gitignore");
+  await apply();
+  await apply();
+  expect(listUntracked()).toEqual([".gitignore", "main.tf"]);
+  expect(readExclude()).not.toMatch(/tfstate$|history/m);
+});
+
+test.each(findEngines().slice(0, 1))("excludes the state under $name", async ({ program }) => {
+  await apply(`-engine=${program}`);
+  expect(sh("ls")).toContain("terraform.tfstate");
+  expect(listUntracked().join()).not.toContain("tfstate");
+});
+
+test("changes nothing for a plan, with -no-exec, without Git, or for a tracked state", async () => {
+  await run(["plan"]);
+  await run(["init", "-untrusted"]);
+  await apply("-no-exec");
+  await run(["apply", "-auto-approve"], { PATH: root });
+  sh("git add terraform.tfstate");
+  await run(["init"]);
+  await apply();
+  expect(readExclude() + sh("find . -maxdepth 1 -name .gitignore")).toBe("");
+});
+
+test("leaves an encrypted state to the user", async () => {
+  configure(`encryption {
+key_provider "pbkdf2" "a" { passphrase = "a passphrase that is long enough" }
+method "aes_gcm" "a" { keys = key_provider.pbkdf2.a }
+state { method = method.aes_gcm.a }
+}`);
+  await run(["init"]);
+  await apply();
+  expect(listUntracked()).toEqual(["main.tf", "terraform.tfstate"]);
+});
+
+test("does not run the repository's file system monitor", async () => {
+  sh('git add main.tf; git config core.fsmonitor "touch ../ran; false"');
+  await run(["init"]);
+  expect(sh("cat .gitignore; find ../.. -name ran")).toMatch(/terraform\.tfstate\.\*$/);
+});
