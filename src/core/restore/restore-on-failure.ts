@@ -167,7 +167,8 @@ async function recover(
     ...list("failed", ", because it could not be written"),
     ...group.flatMap(({ progress }) => progress.unrestorable),
   ]);
-  const isPrivate = hasOldSecrets || output.split("\n").includes("private");
+  // An old version may hold a secret that has left the configuration, and can no longer be masked.
+  const isPrivate = hasOldSecrets || /^(?:restored|returned) /m.test(output);
   const serviceKey = findAction(handler)?.service?.serviceKey;
   const started = list("started");
   const mayBeLoaded =

@@ -89,7 +89,7 @@ function createPathResolver(realNames: readonly (RealNames | undefined)[]): Path
 export const quotesExistingContent = ({ decision }: Pick<DiffedChange, "decision">): boolean =>
   decision.existing !== undefined || decision.contents !== undefined;
 
-/** Removes the existing content from each change to a file into which another step writes, or wrote, a write-only value. */
+/** Removes the existing content from each change to a file with a write-only value, or with a secret of a removed step. */
 function withholdExistingContent<C extends DiffedChange>(
   changes: readonly C[],
   foreign: readonly DiffedChange[],
@@ -98,8 +98,11 @@ function withholdExistingContent<C extends DiffedChange>(
   const listFiles = (change: DiffedChange) => listPaths(change).flatMap(listNames);
   if (!changes.some(quotesExistingContent)) return changes;
   // An import represents the content of any private file as write-only, although no step has written a secret to it.
-  const writesSecret = ({ before, after, importing }: DiffedChange): boolean =>
-    hasWriteOnlyContent(after) || (importing === undefined && hasWriteOnlyContent(before));
+  const writesSecret = (change: DiffedChange): boolean =>
+    change.after.data === null
+      ? listSecrets(change).length > 0
+      : hasWriteOnlyContent(change.after) ||
+        (change.importing === undefined && hasWriteOnlyContent(change.before));
   const files = new Set([...changes, ...foreign].filter(writesSecret).flatMap(listFiles));
   if (files.size === 0) return changes;
   return changes.map((change) => {

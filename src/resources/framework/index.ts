@@ -35,7 +35,7 @@ export type { RequiredStart, ServiceStart } from "./service-restart.ts";
 export type { ActionKind, Kind, KindReference, StepKind } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";
 export type { PlanContext, PlannedRemovals, RunLogin, SideEffects } from "./plan-context.ts";
-export { type PlanDetail, isPrivateFile, maxDiffBytes } from "./plan-display.ts";
+export { type PlanDetail, hasPrivateContent, isPrivateFile, maxDiffBytes } from "./plan-display.ts";
 export type { IsSetAccessor } from "./object-request.ts";
 export type {
   ClaimsRequest,

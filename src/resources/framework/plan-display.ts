@@ -12,6 +12,10 @@ export const isPrivateMode = (mode: number): boolean => (mode & 0o004) === 0;
 export const isPrivateFile = ({ mode, enclosed }: Pick<PathFacts, "mode" | "enclosed">): boolean =>
   enclosed === true || isPrivateMode(mode);
 
+/** Checks whether plans and the state must not contain the content that a file has on the host. */
+export const hasPrivateContent = (file: Pick<PathFacts, "mode" | "enclosed" | "restored">): boolean =>
+  file.restored === true || isPrivateFile(file);
+
 /**
  * The maximum size in bytes of a local file for which the plan shows a line-by-line diff. The limit keeps plans small,
  * because they store the old and new content for every host.

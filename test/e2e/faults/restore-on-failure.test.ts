@@ -1,7 +1,9 @@
 /** Tests rules C24 and C25. The oracle is the service `lab-web`, which logs each start and serves the file that it has loaded. */
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createHash } from "node:crypto";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
 import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
@@ -434,6 +436,75 @@ handler "app" {\nservice {\nname = "app"\n${action}\n}\n`;
     await sh("systemctl stop app; echo false >/srv/app/start");
     expect(await applyAndFail(steps("true"), "-step=web/service")).not.toContain("deferred");
   });
+
+  test.each(engines)(
+    "never shows or stores a former secret in a restored file under $name",
+    async ({ options }) => {
+      const step = (name: string, kind: string, body: string, path = name) =>
+        `step "${name}" {\n${kind} {\npath = "/srv/app/${path}"\n${body}\n}\nnotify = [handler.restart]\n}\n`;
+      const whole = (name: string, body: string) => step(name, "file", `${body}\nmode = "0644"`);
+      const [line, ini] = ['regexp = "^k="', 'section = "s"\nkey = "k"'];
+      const before = [
+        whole("file", 'secret_content = "canary-1\\n"'),
+        whole("marked", 'content = sensitive("canary-2\\n")'),
+        whole("copy", 'secret_content = "canary-3\\n"'),
+        whole("removed", 'secret_content = "canary-4\\n"'),
+        whole("replaced", 'secret_content = "canary-5\\n"'),
+        whole("renamed", 'content = sensitive("k=canary-10\\n")'),
+        step("line", "line", `${line}\nsecret_line = "k=canary-6"`),
+        step("ini", "ini", `${ini}\nsecret_value = "canary-7"`),
+        step("block", "block", 'name = "b"\nsecret_content = "canary-8"'),
+        step("shared", "line", `${line}\nsecret_line = "k=canary-9"`, "link/shared"),
+      ];
+      const after = (value: string) =>
+        [
+          whole("file", `content = "${value}\\n"`),
+          whole("marked", `content = "${value}\\n"`),
+          whole("copy", 'source = "source"'),
+          step("heir", "file", `content = "${value}"`, "renamed"),
+          step("successor", "fragments", `parts = { a = "${value}" }`, "replaced"),
+          step("line", "line", `${line}\nline = "k=${value}"`),
+          step("ini", "ini", `${ini}\nvalue = "${value}"`),
+          step("block", "block", `name = "b"\ncontent = "${value}"`),
+          step("other", "line", `${line}\nline = "k=${value}"`, "link/shared"),
+        ].join("");
+      writeFileSync(join(directory, "source"), "plain\n");
+      const edited = "line ini block link/shared";
+      await sh(`cd /srv/app; mkdir real; ln -s real link; touch ${edited}; chmod 600 ${edited}`);
+      await applyAndSettle(before.join(""), ...options);
+      await sh(`cd /srv/app; chmod 644 ${edited}`);
+      const outputs = [await applyAndFail(after("typo"), ...options)];
+      expect(await sh("grep -rl canary /srv/app | wc -l")).toBe("10");
+      configure(after("better"));
+      for (const args of [
+        ["plan"],
+        ["plan", "-json"],
+        ["drift"],
+        ["drift", "-json"],
+        ["apply", "-refresh-only", "-auto-approve"],
+      ])
+        outputs.push((await conn3x(directory, ...args, ...options)).output);
+      outputs.push(readFileSync(join(directory, "terraform.tfstate"), "utf8"));
+      outputs.push(await applyAndFail(after("typo 2"), ...options));
+      const { status, output } = await apply(after("better"), ...options);
+      expect(status, output).toBe(0);
+      const history = readdirSync(join(directory, "terraform.tfstate.history"), {
+        recursive: true,
+        withFileTypes: true,
+      });
+      for (const record of history.filter((one) => one.isFile())) {
+        const bytes = readFileSync(join(record.parentPath, record.name));
+        outputs.push(String(record.name.endsWith(".gz") ? gunzipSync(bytes) : bytes));
+      }
+      const hash = createHash("sha256").update("canary-1\n").digest("hex");
+      expect(
+        [...outputs, output].join("\n").match(new RegExp(`.{0,80}(canary|${hash}).{0,20}`, "g")),
+      ).toBeNull();
+
+      await sh("echo manual >/srv/app/file");
+      expect((await conn3x(directory, "plan", ...options)).output).toContain("manual");
+    },
+  );
 
   test("reports a service that could not start with the restored files", async () => {
     await sh("echo typo >/srv/app/unmanaged");

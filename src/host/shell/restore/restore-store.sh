@@ -13,6 +13,7 @@
 # These files describe the whole directory:
 #   started  The actions that may have run since the service was last known to be healthy: "restart" or "reload".
 #   kept     Exists if the old versions may no longer suit the host.
+#   restored The paths that a restore has written. Reads treat these files as private, because they may hold a former secret.
 #   created  The directories that a restore has created again, each with its identity.
 #
 # Two configurations can have handlers with the same name. $c3x_owned lists the steps and revisions of the current one.
@@ -195,7 +196,7 @@ c3x_has_copy() { [ -e "$1.saved" ] && { [ -e "$1" ] || [ -L "$1" ] || [ ! -e "$1
 # c3x_restore_files
 # Restores the saved files. For each one that differs from its old version, it prints "restored", "returned" (a removal had
 # deleted it), "deleted", "foreign" (someone else has changed it), "moved" (its directory has been replaced) or "failed", a
-# space and the path. It prints "private" if an old version is not world-readable, and "started" with each started action.
+# space and the path. It prints "started" with each started action.
 c3x_restore_files() {
   for c3x_entry in $(c3x_list_own_entries); do
     c3x_entry=$c3x_store/$c3x_entry c3x_outcome=restored
@@ -209,9 +210,7 @@ c3x_restore_files() {
     # The markers come first, so that a kill cannot hide a restored change.
     elif c3x_has_copy "$c3x_entry" && c3x_mark_restored "${c3x_entry##*/}" && c3x_restore_ancestors "$c3x_entry" &&
       c3x_restore_entry "$c3x_entry" "$c3x_path"; then
-      read -r c3x_old_mode c3x_x <"$c3x_entry.before"
-      if [ "$c3x_old_mode" = missing ]; then c3x_outcome=deleted
-      elif [ $((0x$c3x_old_mode & 4)) -eq 0 ]; then echo private; fi
+      ! grep -qx missing "$c3x_entry.before" || c3x_outcome=deleted
       printf '%s %s\n' "$c3x_outcome" "$c3x_path"
     # The refusal is final, so that a user cannot try another directory.
     elif [ $? -eq 3 ]; then printf 'moved %s\n' "$c3x_path"; rm -f "$c3x_entry.path" "$c3x_entry" "$c3x_entry".*; continue
@@ -333,8 +332,9 @@ c3x_print_edited() {
 }
 
 # c3x_mark_restored ENTRY
-# Changes the state of each step that has changed the file of an entry. Sets $c3x_outcome to "returned" for a removal.
+# Records $c3x_path as restored, and changes the state of each step that has changed it. Sets $c3x_outcome to "returned" for a removal.
 c3x_mark_restored() {
+  grep -qx missing "$c3x_store/$1.before" || printf '%s\n' "$c3x_path" >>"$c3x_store/restored" || return
   for c3x_marker in "$c3x_store"/*.*.*.*; do
     grep -qsx "$1" "$c3x_marker" || continue
     case $c3x_marker in *.gone) c3x_find_removal "$c3x_marker" || c3x_outcome=returned ;; esac

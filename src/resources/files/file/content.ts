@@ -11,7 +11,7 @@ import {
   type FileFacts,
   formatContentPlaceholder,
   getSecretContent,
-  isPrivateFile,
+  hasPrivateContent,
   type LocalContent,
   type LocalFiles,
   type ModifyRequest,
@@ -139,7 +139,7 @@ export function compareContents({
   const { content, size, lineCount } = facts;
   const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
-    const bytes = isPrivateFile(facts) ? getInlineContent(planned) : undefined;
+    const bytes = hasPrivateContent(facts) ? getInlineContent(planned) : undefined;
     return bytes && { before: formatContentPlaceholder(size, lineCount), after: toContentPlaceholder(bytes) };
   }
   const source = localFiles.get(sourcePath);

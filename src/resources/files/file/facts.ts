@@ -14,6 +14,7 @@ import {
   formatContentPlaceholder,
   hasDesiredHash,
   hasDifferentOwnerNames,
+  hasPrivateContent,
   isBinary,
   isPlanRead,
   isPrivateFile,
@@ -87,7 +88,7 @@ function selectInlineFetch(
   purpose: ReadPurpose,
 ): "content" | "lines" | undefined {
   if (!canShowContent(facts, settings) || !(isPlanRead(purpose) || purpose === "refresh")) return undefined;
-  if (isPrivateFile(facts)) return "lines";
+  if (hasPrivateContent(facts)) return "lines";
   return purpose === "plan_check" ? undefined : "content";
 }
 
@@ -114,7 +115,7 @@ function selectCopyFetch(
     return undefined;
   const mode = definiteValue(settings.mode);
   const plannedBits = resolveMode(mode ?? "") ?? facts.mode;
-  return isPrivateFile(facts) || isPrivateFile({ mode: plannedBits }) ? "lines" : "content";
+  return hasPrivateContent(facts) || isPrivateFile({ mode: plannedBits }) ? "lines" : "content";
 }
 
 const contentKeyword = "content\n";
@@ -133,7 +134,7 @@ const canShowContent = (facts: PathFacts, settings: Planned<FileSettings>): bool
  */
 function isSecret(facts: PathFacts, settings: Planned<FileSettings>): boolean {
   if (typeof settings.secret_content === "string" || typeof settings.secret_intact === "boolean") return true;
-  return hasNoStoredContent(settings) && isPrivateFile(facts);
+  return hasNoStoredContent(settings) && hasPrivateContent(facts);
 }
 
 /** Checks whether the state has no content or hash for the file yet, which is the case during an import. */
@@ -167,7 +168,7 @@ export function readValues({
     ...observeMetadata(facts, settings),
     ...(isSame || settings.source !== null ? {} : readContent(facts, settings)),
     // If the file's content must be kept hidden, do not store its new hash in the state either.
-    sha256: facts.hidden && !isSame ? null : (facts.sha256 ?? null),
+    sha256: (facts.hidden || facts.restored) && !isSame ? null : (facts.sha256 ?? null),
   };
 }
 

@@ -1,4 +1,4 @@
-# Safely inspects one path that other users may be able to modify. Requires safe-walk.sh and
+# Safely inspects one path that other users may be able to modify. Requires safe-walk.sh, private-directories.sh and
 # safety-checks.sh, and for hashes also path-facts.sh and large-file-hashes.sh. The caller sets:
 #   c3x_follow       "y" to follow a trusted symbolic link at the path.
 #   c3x_hashes       "y" to print the hash of a readable file, and "n" otherwise.
@@ -6,6 +6,17 @@
 
 c3x_print_up_to="" c3x_nl='
 '
+
+# c3x_find_restored
+# Sets $c3x_restored to the paths that unfinished handlers have restored (see restore-store.sh), each between newlines.
+c3x_find_restored() {
+  c3x_restored=$c3x_nl c3x_options=$-
+  c3x_find_private_dirs restore
+  for c3x_private_dir in $c3x_private_dirs; do
+    for c3x_list in "$c3x_private_dir"/*/restored; do [ ! -f "$c3x_list" ] || c3x_restored=$c3x_restored$(cat "$c3x_list")$c3x_nl; done
+  done
+  case $c3x_options in *f*) set -f ;; esac
+}
 
 # c3x_inspect_path PATH
 # Prints the line "@PHYSICAL_PATH" if the resolved path differs from PATH, followed by one of the results below.
@@ -20,6 +31,7 @@ c3x_print_up_to="" c3x_nl='
 #                 l          The path is a symbolic link that was followed.
 #                 s          Other users can modify its directory.
 #                 e          Only its owner can enter one of the directories above it. Printed for type f only.
+#                 r          It is in $c3x_restored. Printed for type f only.
 #                 h          Its content must not leave the host.
 #                 q          An untrusted user owns it or one of its ancestors in a directory such as /tmp. Printed for type f only.
 #                 p          It may be planted, in the sense of refuse-planted-file.sh. Printed for type f only.
@@ -91,6 +103,7 @@ c3x_describe_fd() {
     c3x_explanation="${c3x_explanation%% *} can modify $c3x_granted_at"
   else h=h; fi
   c3x_explanation=${c3x_explanation%%"$c3x_nl"*}
+  case $c3x_restored in *"$c3x_nl$c3x_reached/$c3x_name$c3x_nl"*) c3x_flag=r ;; *) c3x_flag= ;; esac
   c3x_squatted=
   if [ -n "$c3x_squatters" ] || c3x_is_squatter "$7" "$c3x_owner" "$c3x_directory_mode"; then c3x_squatted=q
   elif [ "$c3x_writer_uid" = '*' ] && ! c3x_is_trusted "$7" && c3x_is_protected "$c3x_owner"; then c3x_squatted=p; fi
@@ -99,7 +112,7 @@ c3x_describe_fd() {
     y????????*) ! command -v conn3x_slow >/dev/null || conn3x_slow; c3x_hash_if_useful "$9" <&5 && s=$c3x_hash ;;
     y*) s=$(c3x_sha256 <&5) ;;
   esac || return
-  printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}${c3x_enclosed:+e}$h$c3x_squatted${c3x_shared:+ $c3x_explanation}" "${r#* * * * * }"
+  printf '%s\n' "!f${c3x_linked:+l}${c3x_shared:+s}${c3x_enclosed:+e}$c3x_flag$h$c3x_squatted${c3x_shared:+ $c3x_explanation}" "${r#* * * * * }"
   [ "$c3x_hashes" = n ] || echo "${s%%[ *]*}"
   # Read one byte more than the expected size, so that the controller can detect a file that has grown.
   if [ -z "$h" ] && [ "$9" -le "${c3x_print_up_to:--1}" ]; then echo; head -c $(($9 + 1)) <&5; fi

@@ -63,6 +63,8 @@ export interface PathFacts {
   readonly writers?: { readonly reason: string; readonly remedy?: string };
   /** Whether only its owner can enter one of the directories above the object. It is only set for a readable file. */
   readonly enclosed?: true;
+  /** Whether a pending handler has restored the file, so that it may hold a secret that has left the configuration. */
+  readonly restored?: true;
   /**
    * Whether the file's content must not be read, because an attacker may have moved another user's private file to this
    * path.
@@ -262,7 +264,7 @@ function parseKind(
   if (marker === "!u") return unreadable(next(), parseFailureCause(cause));
   if (word === "!x") return { state: "present", facts: { kind: "dangling", link: true, followed: true } };
   const parts =
-    /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<enclosed>e?)(?<hidden>h?)(?<squatted>[pq]?)$/.exec(
+    /^!(?<kind>[dfno])(?<link>l?)(?<shared>s?)(?<enclosed>e?)(?<restored>r?)(?<hidden>h?)(?<squatted>[pq]?)$/.exec(
       marker!,
     )?.groups;
   if (parts === undefined) return word.slice(1);
@@ -274,6 +276,7 @@ function parseKind(
     link: parts.link !== "",
     ...(parts.shared === "" ? {} : { shared: true }),
     ...(parts.enclosed === "" ? {} : { enclosed: true }),
+    ...(parts.restored === "r" && { restored: true }),
     ...(parts.hidden === "" ? {} : { hidden: true }),
     ...(parts.squatted === "q" && { squatted: true }),
     ...(parts.squatted === "p" && { planted: true }),

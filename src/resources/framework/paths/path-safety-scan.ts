@@ -7,6 +7,7 @@
  * `safe-walk.sh`.
  */
 
+import directoriesLibrary from "../../../host/shell/private-directories.sh";
 import { lines, raw, type Script, script } from "../../../host/shell/script.ts";
 import { registerLibrary } from "../../../host/shell/shared-script-fragments.ts";
 import { removeExtraSlashes, withAncestors } from "../../../values/host-path.ts";
@@ -42,7 +43,8 @@ function listAncestors(paths: readonly string[]): readonly string[] {
  * Defines the shell function `c3x_inspect_path PATH`, which safely reads the metadata of a single path. Include it
  * after `walkFunctions` and `safetyCheckFunctions`.
  */
-export const inspectPathFunction: Script = registerLibrary(raw(inspectPathLibrary));
+export const inspectPathFunction: Script = script`${registerLibrary(lines([raw(directoriesLibrary), raw(inspectPathLibrary)]))}
+c3x_find_restored`;
 
 /** The maximum number of paths per process, which keeps the argument list well below the kernel's limit. */
 export const maxPathsPerProcess = 100;

@@ -89,12 +89,13 @@ c3x_stat_existing() {
 
 # c3x_needs_walk WORD
 # Succeeds if a path must be resolved one component at a time. This applies to a symbolic link that is to be followed,
-# and to any path whose directory is in $c3x_unsafe_dirs or $c3x_sticky_dirs.
+# to a path in $c3x_restored, and to any path whose directory is in $c3x_unsafe_dirs or $c3x_sticky_dirs.
 # WORD is an absolute path with the prefix "y" (follow a link) or "n", such as y/etc/motd. The function stores the
 # prefix in $c3x_follow and the path in $p.
 c3x_needs_walk() {
   c3x_follow=${1%%/*} p=${1#?}
   if [ "$c3x_follow" = y ] && [ -L "$p" ]; then return 0; fi
+  case ${c3x_restored-} in *"$c3x_nl$p$c3x_nl"*) return 0 ;; esac
   c3x_up=${p%/*}
   case $c3x_unsafe_dirs$c3x_sticky_dirs in *"$c3x_nl${c3x_up:-/}$c3x_nl"*) return 0 ;; esac
   return 1

@@ -12,7 +12,15 @@ export const secretContentFlag = "secret_intact";
 /** The attributes that hold or verify the whole text of a file that a kind writes, such as a systemd unit. */
 export const wholeTextAttributes = ["content", "rendered", "assembled"];
 
-const contentAttributes = new Set(["content", "content_base64", "sha256", "line", "value", "values"]);
+const contentAttributes = new Set([
+  "content",
+  "content_base64",
+  "rendered",
+  "sha256",
+  "line",
+  "value",
+  "values",
+]);
 
 /** Checks whether an attribute reports the content of a step's file, a part of that content or its hash. */
 export const isFileContent = (name: string): boolean => contentAttributes.has(name);

@@ -19,7 +19,7 @@ import type { Plain } from "../../../values/plain-data.ts";
 import { type ReadResult, unreadable, withRealNames } from "../fact-query.ts";
 import { type FileFactsWithContent, maxContentBytes } from "../paths/file-contents.ts";
 import { explainHiddenContent, type PathFacts } from "../paths/path-facts.ts";
-import { isPrivateFile } from "../plan-display.ts";
+import { hasPrivateContent } from "../plan-display.ts";
 
 /**
  * A small file on a host. A missing file is represented by undefined content rather than as an absent object, because a
@@ -34,9 +34,9 @@ export interface TextFile {
   readonly isPrivate?: true;
 }
 
-/** Checks whether the content of a file must be hidden, because not every user of the host can read it. */
+/** Checks whether the content of a file must be hidden, because not every user of the host can read it or it was restored. */
 export const isPrivateText = ({ file, isPrivate }: TextFile): boolean =>
-  isPrivate ?? (file !== undefined && isPrivateFile(file));
+  isPrivate ?? (file !== undefined && hasPrivateContent(file));
 
 /**
  * Decodes a file as UTF-8, and returns an empty string for a missing file. To preserve invalid UTF-8 in an edit, use
