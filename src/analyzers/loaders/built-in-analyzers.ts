@@ -13,7 +13,6 @@ import { missingHandler } from "../rules/missing-handler.ts";
 import { openSudoers } from "../rules/open-sudoers.ts";
 import { pipeToShell } from "../rules/pipe-to-shell.ts";
 import { plainSecret } from "../rules/plain-secret.ts";
-import { readableSecret } from "../rules/readable-secret.ts";
 import { rootRunsUserFile } from "../rules/root-runs-user-file.ts";
 import type { BuiltInRule } from "../rules/rule.ts";
 import { unencryptedState } from "../rules/unencrypted-state.ts";
@@ -34,7 +33,6 @@ export const builtInAnalyzers: ReadonlyMap<string, readonly BuiltInRule[]> = new
       hostKeyCheckingOff,
       keyOptionsPrefix,
       unencryptedState,
-      readableSecret,
       rootRunsUserFile,
     ],
   ],

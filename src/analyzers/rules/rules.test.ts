@@ -10,8 +10,7 @@ const lintMembers = async (members: string, rest = "") =>
 test.each([...builtInAnalyzers.values()].flat().filter(({ needsPlan }) => !needsPlan))(
   "$id reports its incorrect example and accepts the corrected one",
   async ({ id, example }) => {
-    const state = id === "readable-secret" ? encrypted : "";
-    expect(await lintMembers(example!.wrong + step("timezone", 'name = "UTC"'), state)).toEqual([id]);
+    expect(await lintMembers(example!.wrong + step("timezone", 'name = "UTC"'))).toEqual([id]);
     expect(await lintMembers(example!.right + step("timezone", 'name = "UTC"'))).toEqual([]);
   },
 );
@@ -86,29 +85,6 @@ const cases: Record<string, { readonly wrong: readonly string[]; readonly right:
       serviceUnit("ExecStart=/srv/x/a") + serviceUnit("User=app", 'drop_in = "user"', "user"),
       serviceUnit("ExecStart=/srv/x/a", 'drop_in = "start"'),
     ].map(ofApp),
-  },
-  "readable-secret": {
-    wrong: [
-      step("cron", 'name = "a";;schedule = "@daily";;command = "a ${var.password}";;crontab = "a"'),
-      cron('environment = { MAILTO = "a", A = var.password }'),
-      step("timer", 'name = "a";;interval = "1h";;command = "a ${var.password}"'),
-      file("/srv/x", "${var.password}"),
-      directory('mode = "0755"') + file("/srv/x/a", "${var.password}"),
-      step("line", 'path = "/srv/x";;line = var.password;;create = true'),
-      step("ini", 'path = "/srv/x";;key = "a";;value = var.password;;create = true'),
-      directory('mode = "0700"') + file("/srv/xy", "${var.password}"),
-    ],
-    right: [
-      step("timer", 'name = "a";;interval = "1h";;command = "a ${var.open}"'),
-      step("file", 'path = "/srv/x";;content = var.password;;mode = "0644"'),
-      directory('mode = "0750"') + file("/srv/x/a", "${var.password}"),
-      file("/root/.netrc", "${var.password}"),
-      step("line", 'path = "/srv/x";;line = var.password'),
-      step(
-        "block",
-        'path = "/srv/x";;name = "a";;content = var.password;;create = true;;create_mode = "0640"',
-      ),
-    ],
   },
   "plain-secret": {
     wrong: [

@@ -63,6 +63,7 @@ export const explainedCodes = [
   "removal-weakens-host",
   "removed-host-unreachable",
   "removed-object-still-declared",
+  "secret-exposed",
   "service-not-found",
   "ssh-algorithms-not-allowed",
   "ssh-config-setting-ignored",

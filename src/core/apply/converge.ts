@@ -22,6 +22,8 @@ import { hideValues, isObservable, showValues } from "../../values/schema/schema
 import { findIgnoredOnAdoption, preserveIgnoredSettings } from "../adoption/ignored-settings.ts";
 import { assertAdoptable, assertPlannedRecipient, plansAdoption } from "../adoption/verify-adopted-object.ts";
 import { assertKeepsUnseenFiles } from "../covers/pending-cover.ts";
+import { refuseExposure } from "../exposure/file-exposure.ts";
+import { readStepExposure } from "../exposure/plan-exposure.ts";
 import { isSkippedInImage } from "../hosts/image-hosts.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { getUpdateOwnership, isWrittenByAnother, leavesPriorObject } from "../ownership/get-ownership.ts";
@@ -113,11 +115,12 @@ const recordedResult = ({ kind }: DecodedStep, found: ReadResult<unknown>): Conv
 /** Reads the object of a step, and checks its paths in the same round trip. */
 export async function readBeforeApply(work: DecodedStep): Promise<ReadResult<unknown>> {
   const { context, session, kind, desired, request } = work;
-  const [found, paths] = await Promise.all([
+  const [found, paths, exposure] = await Promise.all([
     context.facts.read(session, kind, desired, "act"),
     checkPaths(context, session, kind.schema, plainObject(request.config)),
+    readStepExposure(work, request),
   ]);
-  work.pathCheck.paths = paths;
+  Object.assign(work.pathCheck, { paths, exposure });
   return found;
 }
 
@@ -180,8 +183,9 @@ export async function decideOperations(
     ownership: stored && getUpdateOwnership(work, { ...request, data, facts: getFacts(found) }),
   });
   const keepsRevision = typeof plainObject(request.planned).revision === "string";
+  const allowed = refuseExposure(work.pathCheck.exposure, wanted);
   const operations = enforcePathRule(
-    { kind, found, operations: wanted, isNew: stored === undefined, keepsRevision },
+    { kind, found, operations: allowed, isNew: stored === undefined, keepsRevision },
     paths,
   );
   assertKeepsUnseenFiles(work, found, operations);

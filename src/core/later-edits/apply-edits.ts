@@ -3,6 +3,7 @@
  * later steps then find their edits in place, whether or not the plan changes them and whichever engine runs it.
  */
 
+import { withSensitiveSettings } from "../../resources/framework/hook-requests.ts";
 import {
   findOutdatedFiles,
   isSameEdit,
@@ -11,11 +12,13 @@ import {
 } from "../../resources/framework/later-edits.ts";
 import { buildApplyOperations } from "../../resources/framework/step-lifecycle.ts";
 import { groupBy } from "../../values/group-by.ts";
+import { at, pathEquals } from "../../values/path.ts";
 import { changeObject } from "../apply/change-object.ts";
 import { type ConvergeResult, outdatedOnboardingError } from "../apply/converge.ts";
 import type { DecodedStep } from "../apply/decoded-step.ts";
 import { repeatOnConflict } from "../apply/repeat-on-conflict.ts";
 import { settle } from "../concurrency.ts";
+import { readFileExposure, refuseExposure } from "../exposure/file-exposure.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import type { EditedFileRecord } from "../stored/edited-file-records.ts";
@@ -95,11 +98,14 @@ async function applyEdits(
 ): Promise<boolean> {
   let isComplete = true;
   for (const edit of edits) {
+    const isProven = proven.some((other) => isSameEdit(edit, other));
+    // Refusing an established edit would leave the delivered file incomplete. Its own step warns in every plan.
+    const isSecret = !isProven && listSecretEdits(work).some((other) => isSameEdit(edit, other));
     try {
-      await repeatOnConflict(work.context.stopping, () => applyEdit(work, edit, ifMissing));
+      await repeatOnConflict(work.context.stopping, () => applyEdit(work, edit, isSecret, ifMissing));
     } catch (error) {
       if (!(error instanceof InstanceFailure) || work.context.stopping.aborted) throw error;
-      if (proven.some((other) => isSameEdit(edit, other))) throw explainFailure(work, edit, error);
+      if (isProven) throw explainFailure(work, edit, error);
       // Capabilities are not part of the recorded hash.
       isComplete &&= toEditStep(edit)?.amends === "capabilities";
     }
@@ -107,13 +113,37 @@ async function applyEdits(
   return isComplete;
 }
 
-async function applyEdit(work: DecodedStep, edit: LaterEdit, ifMissing?: "skip"): Promise<void> {
+/** Returns the edits that contain a sensitive value. A mark on the whole list identifies a file only if there is just one. */
+function listSecretEdits({ desired, request: { sensitivePaths = [] } }: DecodedStep): readonly LaterEdit[] {
+  const all = parseLaterEdits(desired.later_edits);
+  return sensitivePaths.flatMap(([first, element]) => {
+    if (!first || !pathEquals([first], at("later_edits"))) return [];
+    if (element && "index" in element) return all[element.index] ?? [];
+    return new Set(all.filter((edit) => !setsPermissions(edit)).map(({ path }) => path)).size === 1
+      ? all
+      : [];
+  });
+}
+
+async function applyEdit(
+  work: DecodedStep,
+  edit: LaterEdit,
+  isSecret: boolean,
+  ifMissing?: "skip",
+): Promise<void> {
   const { context, session } = work;
   const step = toEditStep(edit);
   if (step === undefined) return;
   const { kind, object, amends } = step;
-  const found = await context.facts.read(session, kind, object, "act");
-  const operations = buildApplyOperations(kind, { object, found });
+  const marked = withSensitiveSettings(
+    object,
+    isSecret ? Object.keys(edit.settings).map((name) => at(name)) : [],
+  );
+  const [found, exposure] = await Promise.all([
+    context.facts.read(session, kind, object, "act"),
+    readFileExposure(context, session, kind, marked),
+  ]);
+  const operations = refuseExposure(exposure, buildApplyOperations(kind, { object, found }));
   if (operations.length === 0) return;
   if (ifMissing === "skip" && (found.state === "absent" || operations[0]!.do === "refuse")) return;
   if (work.request.decision?.onboarding?.outcome === "required")

@@ -46,6 +46,7 @@ import { lockKey } from "../apply/apply-lock.ts";
 import { getDesiredSettings } from "../apply/decoded-step.ts";
 import { getPlannedRemovals, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
 import { listCovers } from "../covers/list-covers.ts";
+import { checkExposure, readStepExposure } from "../exposure/plan-exposure.ts";
 import {
   deferOperationNeeds,
   deferUnmetRequirement,
@@ -148,11 +149,14 @@ async function inspectStep(step: CheckedStep) {
     Promise.all([
       context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
       context.machines.register(session),
+      readStepExposure(step, step),
       ...step.needs.map((need) => readNeed(context, session, need)),
     ]);
   // An apply plans each step again. The read must not see the half-done work of another step, such as unpacked packages.
   const lock = isWhollyKnown(config) ? lockKey(step, getDesiredSettings(kind, step)) : undefined;
-  const [found, machineWarning, ...needed] = await (lock ? context.locks.withLock([], read, [lock]) : read());
+  const [found, machineWarning, file, ...needed] = await (lock
+    ? context.locks.withLock([], read, [lock])
+    : read());
   const host = getHostIdentity(session);
   await context.plannedChanges.on(host).changes.whenDecided();
   const created = isNew && privateDataForCreate(kind.schema, priorPrivate, String(object.id), undefined);
@@ -161,6 +165,7 @@ async function inspectStep(step: CheckedStep) {
     ...step,
     found,
     machineWarning,
+    file,
     /** The facts for each of `needs`. */
     needed,
     /** Whether an interrupted run began to create the object, so that it is not adopted. */
@@ -200,10 +205,14 @@ function findProblems(
     ...related,
     ...needs.flatMap(([need, facts]) => reportUnmetRequirement(need, facts, hasOthers, run.plannedClaims)),
   ].map((one) => withPermissionAdvice(session.login, one));
-  const diagnostics = selectPlanDiagnostics(
-    ensureUnsafePathReported(problems, withoutDigest(String(object.id)), found),
-    hasOthers,
-  );
+  const exposure = checkExposure(step, operations);
+  const diagnostics = [
+    ...selectPlanDiagnostics(
+      ensureUnsafePathReported(problems, withoutDigest(String(object.id)), found),
+      hasOthers,
+    ),
+    ...exposure.diagnostics,
+  ];
   // No failure is certain if the step may be skipped.
   if (object.when instanceof Unknown) return { diagnostics };
   // A kind that only manages paths reports the same problems whether or not other steps change the host.
@@ -228,6 +237,7 @@ function findProblems(
     deferredErrors: [
       ...expected,
       ...unmet,
+      ...(exposure.deferredErrors ?? []),
       ...deferOperationNeeds(operations ?? [], createTrustTest(session)),
     ],
   };

@@ -26,6 +26,7 @@ import { isSkippedByRunCondition } from "../adoption/is-skipped-by-run-condition
 import { withAdvisorySettings } from "../apply/resource-hook-inputs.ts";
 import { listClaims } from "../claims/list-claims.ts";
 import { listCovers, mayCover } from "../covers/list-covers.ts";
+import { checkUnchangedStep, mayExpose } from "../exposure/plan-exposure.ts";
 import { isEnabledObject } from "../forecast/instance-transition.ts";
 import { hostError, hostWarning } from "../hosts/host-diagnostics.ts";
 import { checkImageSupport, isSkippedInImage } from "../hosts/image-hosts.ts";
@@ -47,14 +48,15 @@ import { getChangeKey } from "./earlier-changes.ts";
 import { describeExistingObject } from "./existing-object.ts";
 import { checkRelatedObject, emptyCheckResult, type PlanCheckResult } from "./plan-check-result.ts";
 
-/** Runs the plan checks for a planned create, update or replacement, and returns their diagnostics and findings. */
+/** Runs the plan checks for a planned instance, and returns their diagnostics and findings. */
 export async function checkPlan(
   context: ProviderContext,
   kind: Kind,
   input: PlanCheckInput,
 ): Promise<PlanCheckResult> {
   const { planned, decision, diagnostics, config, prior } = input;
-  if (decision.action === "none" || decision.action === "delete" || hasErrors(diagnostics))
+  const isUnchanged = decision.action === "none";
+  if ((isUnchanged && !mayExpose(kind, input)) || decision.action === "delete" || hasErrors(diagnostics))
     return emptyCheckResult;
   const session = tryGetSession(context, planned);
   if (session === undefined) return emptyCheckResult;
@@ -64,6 +66,12 @@ export async function checkPlan(
     input.sensitivePaths,
   );
   const object = kind.role === "action" ? written : withAdvisorySettings(kind, written, config);
+  if (isUnchanged && kind.role === "step")
+    return wasSkipped(getFields(planned)) || context.machines.hasFailed(session)
+      ? emptyCheckResult
+      : checkUnchangedStep({ ...input, context, kind, session, object }).catch((error) =>
+          handleHostError(context, session, error),
+        );
   const { changes } = context.plannedChanges.on(getHostIdentity(session));
   const instance = getChangeKey(kind.type, object.id);
   changes.announce(instance);
@@ -135,7 +143,11 @@ async function checkStep(
       if (first?.do === "refuse") return { diagnostics: [asDiagnostic(first)] };
     }
     const checking =
-      hasPlanCheck(kind) || kind.plan?.editedFiles !== undefined || needs.length > 0 || isNew
+      hasPlanCheck(kind) ||
+      mayExpose(kind, input) ||
+      kind.plan?.editedFiles !== undefined ||
+      needs.length > 0 ||
+      isNew
         ? checkAgainstHost({ ...input, context, kind, session, object, instance, needs, isNew })
         : checkPrivilegeEscalation(context, session);
     // An update that keeps the revision does not affect the host.

@@ -16,6 +16,7 @@ import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
 import { findPendingCover, withoutHiddenObject } from "../covers/pending-cover.ts";
 import { withRemovalCredentials } from "../credentials/removal-credentials.ts";
+import { mayExpose } from "../exposure/plan-exposure.ts";
 import { findHost } from "../forecast/instance-transition.ts";
 import { withStoredPaths } from "../host-lifecycle/current-login.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -140,7 +141,7 @@ function startLogin(context: ProviderContext, { prior, config }: PlanRequest): v
  */
 function planUnchanged(context: ProviderContext, kind: Kind, request: PlanRequest): PlanResponse | undefined {
   const { config, prior, priorPrivate } = request;
-  if (isNull(prior) || isNull(config) || !cachesResults(kind)) return undefined;
+  if (isNull(prior) || isNull(config) || !cachesResults(kind) || mayExpose(kind, request)) return undefined;
   const data = decodePrivate(kind.schema, priorPrivate);
   const outcome = haveSameField("ssh", config, prior)
     ? decideAtOnce(context, kind, request, data)

@@ -1,5 +1,6 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 
+import { getFacts } from "../../resources/framework/fact-query.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
@@ -116,7 +117,9 @@ async function decideMember(
     earlier,
   );
   if (found === undefined) return undefined;
-  const { paths } = work.pathCheck;
+  const { paths, exposure } = work.pathCheck;
+  // An earlier step that writes the same file may also give it another mode.
+  if (exposure && getFacts(found) !== getFacts(work.found)) return undefined;
   // An earlier step of the batch may open up a path, and only guarded operations would notice that.
   if (findRefusal(paths) !== undefined || (earlier.length > 0 && !paths.every(isGuarded))) return undefined;
   const decided = await decideOperations(work, found, paths);

@@ -236,9 +236,9 @@ export {
   secretIntact,
   usesSecretForm,
   warnAboutEditedFileOwner,
-  warnAboutReadableSecret,
   warnAboutSecretOwner,
 } from "./text/secret-form.ts";
+export { publicSettings, secretInFile } from "./text/secret-exposure.ts";
 export { switchUserFunctions } from "../../host/shell/users/switch-user.ts";
 export { mayInheritGroup } from "../../host/shell/walk/may-inherit-group.ts";
 export { pathRuleFunctions } from "../../host/shell/walk/path-rule.ts";

@@ -31,6 +31,7 @@ import type { PlanDetail } from "./plan-display.ts";
 import type { RequiredStart } from "./service-restart.ts";
 import type { BatchStep, PreparedBatchStep } from "./step-batch.ts";
 import type { EditedFiles } from "./text/file-diffs.ts";
+import type { SecretFile } from "./text/secret-exposure.ts";
 import type {
   Config,
   Desired,
@@ -87,6 +88,14 @@ export interface StepDefinition<S, F, Q extends Plain, A, N extends string = nev
   readonly findExposure?: (
     request: PreconditionRequest<NoInfer<S>, NoInfer<F | A>>,
   ) => Diagnostic | undefined;
+  /**
+   * Returns the file to which the step writes a secret, unless the step sets its mode. The provider reads the
+   * permissions of the file and its directories, and treats a world-readable file like a result of `findExposure`.
+   * @internal
+   */
+  readonly secretFile?: (
+    request: ValidateRequest<NoInfer<S>> & IsSensitiveAccessor<NoInfer<S>>,
+  ) => SecretFile | undefined;
   /** Hooks that customize and validate the plan, for example to force a replacement. */
   readonly plan?: PlanHooks<NoInfer<S>, NoInfer<F>, NoInfer<A>, N>;
   /** Returns the operations that create or update the object, or an empty list if it is up to date. */

@@ -79,6 +79,22 @@ export function checkStep(kind: StepKind, { object, found, context }: CheckInput
   ];
 }
 
+/** Returns the result of `findExposure` for a planned object. */
+export const findStepExposure = (
+  kind: StepKind,
+  object: PlainObject,
+  found: ReadResult<unknown>,
+): Diagnostic | undefined =>
+  isFailure(kind, found)
+    ? undefined
+    : kind.findExposure?.({
+        ...toPlanRequest(kind, object),
+        ...toFactsRequest(kind, found),
+        prior: undefined,
+        isIgnored: createIsIgnored(object),
+        isSensitive: createIsSensitive(object),
+      });
+
 interface ApplyInput {
   /**
    * The planned object, in which unknown values are null. In an update, its `drift.ignore` lists all externally managed
@@ -133,7 +149,7 @@ export function buildApplyOperations(
   const wasSet = createIsSet(stored ?? {});
   const operations = kind.apply({ ...request, wasSet, desired, changing, removals, ownership, prefetched });
   const exposure = operations.length > 0 ? kind.findExposure?.(checked) : undefined;
-  return exposure === undefined ? operations : [asRefusal(exposure)];
+  return exposure?.severity === "error" ? [asRefusal(exposure)] : operations;
 }
 
 interface DeleteInput {

@@ -132,35 +132,35 @@ describeLab("diagnostic codes of file edits", () => {
     detail: "contains neither a match",
   });
 
-  triggers("line", "secret-in-readable-file", {
+  triggers("line", "secret-exposed", {
     setUp: "echo '' >/srv/readable.line",
     settings: 'path = "/srv/readable.line"; regexp = "^k="; secret_line = "k=hush"',
-    detail: "Every user of the host can read",
+    detail: "every user of the host can read",
   });
-  triggers("block", "secret-in-readable-file", {
+  triggers("block", "secret-exposed", {
     setUp: "echo '' >/srv/readable.block",
     settings: 'path = "/srv/readable.block"; name = "k"; secret_content = "hush"',
-    detail: "Every user of the host can read",
+    detail: "every user of the host can read",
   });
-  triggers("ini", "secret-in-readable-file", {
+  triggers("ini", "secret-exposed", {
     setUp: "echo '' >/srv/readable.ini",
     settings: 'path = "/srv/readable.ini"; key = "k"; secret_value = "hush"',
-    detail: "Every user of the host can read",
+    detail: "every user of the host can read",
   });
-  triggers("json_value", "secret-in-readable-file", {
+  triggers("json_value", "secret-exposed", {
     setUp: "echo '{}' >/srv/readable.json_value",
     settings: 'path = "/srv/readable.json_value"; key = ["k"]; secret_value = "hush"',
-    detail: "Every user of the host can read",
+    detail: "every user of the host can read",
   });
-  triggers("yaml_value", "secret-in-readable-file", {
+  triggers("yaml_value", "secret-exposed", {
     setUp: "echo '' >/srv/readable.yaml_value",
     settings: 'path = "/srv/readable.yaml_value"; key = ["k"]; secret_value = "hush"',
-    detail: "Every user of the host can read",
+    detail: "every user of the host can read",
   });
-  triggers("toml_value", "secret-in-readable-file", {
+  triggers("toml_value", "secret-exposed", {
     setUp: "echo '' >/srv/readable.toml_value",
     settings: 'path = "/srv/readable.toml_value"; key = ["k"]; secret_value = "hush"',
-    detail: "Every user of the host can read",
+    detail: "every user of the host can read",
   });
   triggers("line", "secret-in-foreign-file", {
     setUp: "echo '' | install -m 600 -o plain /dev/stdin /srv/foreign.line",

@@ -54,10 +54,10 @@ describeLab("diagnostic codes of files", () => {
     settings: 'path = "/srv/a"; secret_content = "not encoded"; secret_encoding = "base64"',
     detail: "secret_content must be base64",
   });
-  triggers("file", "secret-in-readable-file", {
+  triggers("file", "secret-exposed", {
     setUp: "install -m 644 /dev/null /srv/readable.file",
     settings: 'path = "/srv/readable.file"; secret_content = "hush"',
-    detail: "keeps its world-readable mode",
+    detail: 'Set "mode"',
   });
   triggers("file", "secret-in-foreign-file", {
     setUp: "install -m 600 -o plain /dev/null /srv/foreign.file",

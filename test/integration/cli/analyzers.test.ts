@@ -51,7 +51,6 @@ test(
       { ruleId: "security/unencrypted-state" },
       { ruleId: "security/world-writable" },
       { ruleId: "security/unencrypted-state" },
-      { ruleId: "security/readable-secret" },
     ]);
 
     const { text } = await conn3x("plan -analyzer=security -var=text=password=hunter2");

@@ -1,5 +1,5 @@
 /** Tests the warnings of the security rules in a plan for which no analyzer is selected. */
-import { chmodSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
 import { bundleReusedProgram, type Program } from "../../support/program.ts";
@@ -54,32 +54,9 @@ test("does not warn about the state in a procedure, which has none", async () =>
   expect(await listWarnings("procedure -dry-run web")).toEqual(["world-writable"]);
 });
 
-test("warns while secret content keeps the mode of a world-readable file", { timeout: 120_000 }, async () => {
-  for (const name of ["kept", "chosen"]) {
-    writeFileSync(site.path(name), "");
-    chmodSync(site.path(name), 0o644);
-  }
-  const secret = 'secret_content = "hunter2"';
-  configure(file("kept", secret) + file("chosen", secret, 'mode = "0644"') + file("new", secret));
-  const { stdout } = await program.run(["plan"], { cwd: site.directory });
-  expect(stdout.match(/Secret is written to a world-readable file/g)).toHaveLength(1);
-  await listWarnings("apply -auto-approve");
-  expect(await listWarnings("plan")).toEqual(["readable-secret"]);
-});
-
-test.each([
-  [0o644, ["unencrypted-state", "readable-secret"]],
-  [0o600, ["unencrypted-state"]],
-])("checks the mode %d of a file that is adopted for sensitive content", async (mode, expected) => {
-  writeFileSync(site.path("a"), "");
-  chmodSync(site.path("a"), mode);
-  configure(file("a", 'content = sensitive("hunter2")'));
-  expect(await listWarnings("plan")).toEqual(expected);
-});
-
 test("does not warn in the plan that removes a secret", async () => {
-  configure(file("a", 'content = sensitive("hunter2")'));
-  expect(await listWarnings("apply -auto-approve")).toEqual(["unencrypted-state", "readable-secret"]);
+  configure(file("a", 'content = sensitive("hunter2")', 'mode = "0600"'));
+  expect(await listWarnings("apply -auto-approve")).toEqual(["unencrypted-state"]);
   configure(file("a", 'content = "public"'));
   expect(await listWarnings("plan")).toEqual([]);
 });

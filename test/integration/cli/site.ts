@@ -84,8 +84,9 @@ circuit "web" {
     file {
       path    = "${host.root}/srv/site/token"
       content = var.secret
+      mode    = "0644"
     }
-    allow_findings = { "security/unencrypted-state" = "The tests need a stored secret.", "security/readable-secret" = "It is not real." }
+    allow_findings = { "security/unencrypted-state" = "The tests need a stored secret." }
   }
 
   handler "restart" {

@@ -134,7 +134,6 @@ const impossible: readonly (readonly [code: string, kinds: readonly string[], re
     "They have neither insert_after nor insert_before.",
   ],
   ["file-not-found", ["hosts_entry"], "It creates a missing /etc/hosts."],
-  ["secret-in-readable-file", ["hosts_entry"], "It has no secret form."],
   ["secret-in-foreign-file", ["hosts_entry"], "It has no secret form."],
   ["missing-security-repository", ["package"], "It has no security_only."],
   ["stdin-conflict", ["query"], "It has no stdin."],

@@ -41,6 +41,20 @@ export const safety: ExplanationTopic = {
       guide: "reference/lockout-protection.md",
     },
     {
+      codes: ["secret-exposed"],
+      title: "Other users of the host can read a secret",
+      cause: [
+        "A setting has a sensitive value, and the step would put it where every user of the host can read it, such as a file with mode 0644 or the text of a systemd unit. If the host already has the value, every plan shows a warning instead.",
+      ],
+      fix: [
+        "Set `mode` on a step that writes a whole file. Before an edit such as `ini`, restrict the file with a `permissions` step. For any other setting, write the secret to a private file and refer to that file. If the value is not secret, wrap it in `nonsensitive()`.",
+      ],
+      example: hcl(
+        'step "private" {\n  permissions {\n    path = "/etc/shop.ini"\n    mode = "o-rwx"\n  }\n}',
+      ),
+      guide: "guides/secrets-in-files.md",
+    },
+    {
       codes: ["unsafe-path", "unsafe-file-overwrite"],
       title: "Another user can modify the path",
       cause: [

@@ -43,6 +43,7 @@ import {
   pathId,
   pathImport,
   planMetadataChange,
+  publicSettings,
   type ReadRequest,
   refuseSharedPath,
   refuseSquatted,
@@ -136,6 +137,7 @@ step "server" {
       text: listOldValues(changes, "key_path").map((path) => `keeps ${path}, the previous private key`),
     }),
   },
+  findExposure: publicSettings(["common_name", "subject", "dns_names"], "the certificate"),
   apply: applyCertificate,
   delete: removeCertificate,
   removal: {

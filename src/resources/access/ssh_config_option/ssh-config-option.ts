@@ -25,6 +25,7 @@ import {
   needUserAndHome,
   type Planned,
   persistentErrorAt,
+  publicSettings,
   refuseUnreadableFile,
   script,
   subtractStrings,
@@ -176,6 +177,8 @@ export const sshConfigOptionKind = defineStep({
     check: checkPlan,
     editedFiles: listEditedSshFile,
   },
+  findExposure: (request) =>
+    request.isSet("user") ? undefined : publicSettings(["host", "value"], "the file", 'Set "user".')(request),
   apply({ desired, facts }) {
     const refusals = reportRejectedOption(facts).map(asRefusal);
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;

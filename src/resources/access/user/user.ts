@@ -36,6 +36,7 @@ import {
   type PartialValues,
   pathKey,
   propertyKey,
+  publicSettings,
   type ReadRequest,
   reachAccount,
   requireAccounts,
@@ -132,6 +133,7 @@ export const userKind = defineStep({
       text: describeSideEffects(planned, facts, { prior, changes }),
     }),
   },
+  findExposure: publicSettings(["comment"], "/etc/passwd"),
   apply: ({ desired, facts, prior, changing, ownership }) =>
     applyUser(keepSharedHome(desired, ownership), facts, { ...changing, prior }, ownership),
   delete({ prior, facts, ownership }) {

@@ -23,6 +23,7 @@ import {
   knownStrings,
   listPartNames,
   nameImport,
+  publicSettings,
   type Stored,
   type TextFile,
   warningAt,
@@ -95,6 +96,7 @@ export const hostsEntryKind = defineStep({
       ];
     },
   },
+  findExposure: publicSettings(["name", "addresses", "aliases"], "/etc/hosts"),
   apply: ({ desired, facts, prior, ownership }) =>
     file.apply({
       facts,

@@ -34,10 +34,10 @@ import {
   refuseEdit,
   refuseUnreadableFile,
   type Stored,
+  secretInFile,
   type TextFile,
   toWriteOptions,
   warnAboutEditedFileOwner,
-  warnAboutReadableSecret,
   writeRemainder,
   writeText,
 } from "../../framework/index.ts";
@@ -91,13 +91,10 @@ export const lineKind = defineStep({
         ? []
         : refuseUnreadableFile(request.settings.path, request),
   },
+  secretFile: secretInFile("part", ["line"]),
   plan: {
     modify: replaceIfLineIsAbandoned,
-    check: (request) => [
-      ...checkPlan(request),
-      ...warnAboutReadableSecret(request.planned, request.planned.path, request.facts),
-      ...warnAboutEditedFileOwner(request.planned.path, request),
-    ],
+    check: (request) => [...checkPlan(request), ...warnAboutEditedFileOwner(request.planned.path, request)],
     editedFiles: ({ settings, facts }) => ({ [settings.path]: facts }),
   },
   apply: ({ desired, facts, prior }) => writeLine(desired, facts, prior),

@@ -32,6 +32,7 @@ import {
   type Planned,
   refuseEdit,
   refuseUnreadableFile,
+  secretInFile,
   type TextFile,
   toWriteOptions,
   tryEdit,
@@ -100,6 +101,7 @@ export const replaceKind = defineStep({
     onFailure: (request) =>
       request.phase === "delete" ? [] : refuseUnreadableFile(request.settings.path, request),
   },
+  secretFile: secretInFile("part", ["replacement"]),
   plan: {
     modify({ diff }) {
       if (!diff.isIgnored("regexp") || editSettings.some((name) => diff.hasChange(name)))

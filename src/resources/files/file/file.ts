@@ -44,6 +44,7 @@ import {
   type Refusal,
   raw,
   script,
+  secretInFile,
   setIdBits,
   toOctalMode,
   toWriteOptions,
@@ -79,6 +80,7 @@ export const fileKind = defineStep({
     warnings: ({ settings }) => warnOfIgnoredName(settings.path),
     secret: ({ facts }) => ({ fingerprint: facts.kind === "file" ? facts.sha256 : undefined }),
   },
+  secretFile: secretInFile("whole", ["content", "content_base64", "later_edits"]),
   plan: {
     modify(request) {
       planHash(request);

@@ -19,7 +19,6 @@ import {
   resolveMode,
   setIdBits,
   usesSecretForm,
-  warnAboutReadableSecret,
   warnAboutSecretOwner,
 } from "../../framework/index.ts";
 import type { FileSettings } from "./schema.ts";
@@ -73,13 +72,8 @@ export function warnOfAdoptedFile({
   if (prior && usesSecretForm(prior) && prior.path === path) return [];
   const isNamed = typeof owner === "string";
   if (isNamed && facts.shared && observeMetadata(facts, { owner }).owner !== owner) return [];
-  const advice =
-    'The file already exists, so it keeps its world-readable mode. Set "mode", for example to "0600".';
   const named = { owner: isNamed ? facts.owner : null, group: definiteValue(group) ?? null };
-  return [
-    ...warnAboutKeptReader(path, facts, { ...named, bits }, context),
-    ...(typeof mode === "string" ? [] : warnAboutReadableSecret(planned, path, { file: facts }, advice)),
-  ];
+  return warnAboutKeptReader(path, facts, { ...named, bits }, context);
 }
 
 /**

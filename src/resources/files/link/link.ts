@@ -37,6 +37,7 @@ import {
   pathKey,
   pathLock,
   propertyKey,
+  publicSettings,
   type ReadRequest,
   type Refusal,
   refuseUnreadablePath,
@@ -105,6 +106,7 @@ export const linkKind = defineStep({
         ? { text: [`${facts.kind === "link" ? "replaces" : "removes"} ${describeEntry(facts)} at this path`] }
         : undefined,
   },
+  findExposure: publicSettings(["target"], "the target of a link"),
   apply: setLink,
   delete: removeLink,
   removal: {

@@ -30,13 +30,13 @@ import {
 } from "./insert-position.ts";
 import { splitLines } from "./lines.ts";
 import { defineTextFileQuery } from "./read.ts";
+import { secretInFile } from "./secret-exposure.ts";
 import {
   getDefaultCreateMode,
   type SecretEditCheck,
   type SecretFormSettings,
   usesSecretForm,
   warnAboutEditedFileOwner,
-  warnAboutReadableSecret,
 } from "./secret-form.ts";
 import type { TextFile } from "./text-file.ts";
 import { EditError, tryEdit } from "./text-file.ts";
@@ -172,6 +172,7 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
           ? []
           : refuseUnreadableFile(writeOptions(part, request.settings).path, request),
     },
+    secretFile: secretInFile("part", [...part.holds, ...part.locatedBy]),
     plan: {
       check: (request: SecretEditCheck & { readonly planned: PlannedFilePartSettings<L, V> }) => [
         ...checkPlan(part, request.planned, request.facts),
@@ -340,7 +341,6 @@ function checkPlan<L, V>(
   const { path } = writeOptions(part, planned);
   const operations = writePart(part, planned, facts);
   const problems = [...checkWrite({ path, unsafe_write: planned.unsafe_write === true }, facts, operations)];
-  if (operations[0]?.do !== "refuse") problems.push(...warnAboutReadableSecret(planned, path, facts));
   const { content } = facts;
   const isWritten = operations[0]?.do === "put" && content !== undefined;
   if (part.anchoredAs && isWritten && part.find(content, planned) === undefined) {

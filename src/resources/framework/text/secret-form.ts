@@ -7,7 +7,6 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
-import { resolveMode } from "../../../values/file-mode.ts";
 import type { MaybeUnknown, Plain, PlainObject } from "../../../values/plain-data.ts";
 import type { SecretForm } from "../../../values/schema/attribute-flags.ts";
 import { bool } from "../../../values/schema/schema.ts";
@@ -77,32 +76,6 @@ export function withholdSecrets(
     if ((result[intact] ?? null) !== null) result[regular] = null;
   }
   return result;
-}
-
-/**
- * Returns a warning if a step writes a secret to a file that every user of the host can read.
- *
- * @param existingFileAdvice the next step for the user if the file already exists
- */
-export function warnAboutReadableSecret(
-  settings: SecretFormSettings & { readonly create_mode?: MaybeUnknown<string> | null },
-  path: string,
-  { file }: { readonly file?: Pick<PathFacts, "mode" | "enclosed"> | undefined },
-  existingFileAdvice = 'Restrict its mode with an earlier permissions step, for example to "0640".',
-): readonly Diagnostic[] {
-  const { create_mode: createMode } = settings;
-  const mode = file?.mode ?? (typeof createMode === "string" ? (resolveMode(createMode) ?? 0) : 0);
-  if (!usesSecretForm(settings) || (mode & 0o004) === 0 || file?.enclosed === true) return [];
-  const advice =
-    file === undefined ? 'Remove "create_mode", or set it to a mode such as "0640".' : existingFileAdvice;
-  return [
-    warningAt(
-      "path",
-      "secret-in-readable-file",
-      "Secret is written to a world-readable file",
-      `Every user of the host can read ${path}, to which this step writes a secret. ${advice}`,
-    ),
-  ];
 }
 
 /**

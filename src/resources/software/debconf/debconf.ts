@@ -25,6 +25,7 @@ import {
   type Problems,
   pathEquals,
   programCheckFunctions,
+  publicSettings,
   raw,
   reachConfiguration,
   reportReadFailure,
@@ -79,6 +80,7 @@ export const debconfKind = defineStep({
     check: ({ planned, facts, meetsPreconditions }) =>
       meetsPreconditions ? warnAboutMisspellings(planned, facts) : [],
   },
+  findExposure: publicSettings(["value"], "the debconf database", 'Use "password" for a password question.'),
   apply: answerQuestion,
   delete: resetQuestion,
   import: { parse: ({ id }) => ({ question: id.slice(1) }) },

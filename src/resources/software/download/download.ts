@@ -46,6 +46,7 @@ import {
   requireOwnerAndGroup,
   type Script,
   script,
+  secretInFile,
   toOctalMode,
   toWriteOptions,
   wholeFileRead,
@@ -94,6 +95,7 @@ export const downloadKind = defineStep({
             sha256: facts.sha256 ?? null,
           },
   },
+  secretFile: secretInFile("whole", ["later_edits"]),
   plan: {
     modify: planDownload,
     check: checkWholeFile,

@@ -43,6 +43,7 @@ import {
   pathImport,
   pathLock,
   persistentErrorAt,
+  publicSettings,
   type ReadRequest,
   realPathId,
   reportReadFailure,
@@ -130,6 +131,7 @@ export const gitKind = defineStep({
           ]
         : [],
   },
+  findExposure: publicSettings(["url"], "the arguments of git", 'Use "login_password" for a token.'),
   apply: applyCheckout,
   delete: deleteCheckout,
   removal: { dataLoss: { location: "the checkout" }, describe: describeRemoval },

@@ -25,6 +25,7 @@ import {
   type Problems,
   pathImport,
   pathKey,
+  publicSettings,
   type ReadRequest,
   realPathId,
   reportReadFailure,
@@ -124,6 +125,11 @@ export const mountKind = defineStorageStep(
       sideEffects: ({ known, facts }) =>
         known && { text: known.live ? describeSideEffects(known, facts) : [] },
     },
+    findExposure: publicSettings(
+      ["source", "options"],
+      "/etc/fstab",
+      "Use credentials= with a private file.",
+    ),
     apply: applyMount,
     delete: removeMount,
     import: pathImport,

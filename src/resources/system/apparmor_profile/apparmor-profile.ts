@@ -30,6 +30,7 @@ import {
   type PartialValues,
   type Problems,
   pathKey,
+  publicSettings,
   quickScript,
   type ReadRequest,
   redactPrivateText,
@@ -103,6 +104,7 @@ export const apparmorProfileKind = defineStep({
   },
   preconditions: ({ known, facts, isIgnored }) => known && checkProfile(known, facts, isIgnored("mode")),
   plan: { modify: ({ diff }) => diff.setNew("replaced", null) },
+  findExposure: publicSettings(["content"], "/etc/apparmor.d"),
   apply: configureProfile,
   delete: ({ prior, facts }) => removeProfile(prior, facts),
   removal: {

@@ -20,6 +20,7 @@ import {
   liveSetting,
   matching,
   type Operation,
+  publicSettings,
   quickScript,
   reachConfiguration,
   reportReadFailure,
@@ -115,6 +116,7 @@ export const hostnameKind = defineStep({
         ? { text: ["may be reverted by cloud-init at boot unless you set preserve_hostname: true"] }
         : undefined,
   },
+  findExposure: publicSettings(["name"], "/etc/hostname"),
   apply: ({ desired, facts }) => (desired.name === ignored ? [] : setName(desired.name, desired.live, facts)),
   import: { parse: () => ({}) },
   display: { title: () => "" },
