@@ -25,11 +25,9 @@ const query: FactQuery<readonly number[], readonly [path: string, follow: string
       lines([
         walkFunctions,
         ...subjects.map(
-          (
-            subject,
-          ) => script`(cd / && c3x_cd_parent ${subject} && [ -f "./$c3x_name" ] && [ ! -L "./$c3x_name" ] &&
+          (subject) => script`(c3x_cd_parent ${subject} && [ -f "./$c3x_name" ] && [ ! -L "./$c3x_name" ] &&
   m=$(c3x_stat "$c3x_f_perms" "./$c3x_name") || m=-
-  c3x_check_ancestors "\${PWD%/}"; echo $m $(c3x_stat "$c3x_f_perms" $c3x_ancestors))`,
+  c3x_enter "$c3x_reached" || c3x_enter ""; echo $m $(c3x_stat "$c3x_f_perms" $c3x_ancestors))`,
         ),
       ]),
     ),

@@ -67,17 +67,19 @@ export function checkExposure(
   step: PlannedStep & {
     readonly found: ReadResult<unknown>;
     readonly file: FileExposure | undefined;
+    readonly stored?: PlainObject | undefined;
     readonly hasOthers: boolean;
   },
   operations: readonly Operation[] | undefined,
 ): Pick<PlanCheckResult, "diagnostics" | "deferredErrors"> {
   const { context, kind, session, object, found, file } = step;
-  const error = file && isExposed(file, operations) ? file.error : findStepExposure(kind, object, found);
+  const error =
+    file && isExposed(file, operations) ? file.error : findStepExposure(kind, object, found, step.stored);
   if (error === undefined || found.state === "unreadable") return { diagnostics: [] };
   const warning: Diagnostic = { ...error, severity: "warning" };
+  // Another refusal, such as a missing program, hides the operations that would follow it.
   const writes =
-    operations?.some((one) => (file ? one.do === "put" : one.do === "refuse" && one.code === error.code)) ??
-    (file !== undefined && file.mode === undefined);
+    operations?.some((one) => one.do === (file ? "put" : "refuse")) ?? (file && file.mode === undefined);
   const isCertain = writes && !(object.when instanceof Unknown);
   if (error !== file?.error || !step.hasOthers) return { diagnostics: [isCertain ? error : warning] };
 

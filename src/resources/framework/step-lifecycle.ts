@@ -84,13 +84,14 @@ export const findStepExposure = (
   kind: StepKind,
   object: PlainObject,
   found: ReadResult<unknown>,
+  stored: PlainObject | undefined,
 ): Diagnostic | undefined =>
   isFailure(kind, found)
     ? undefined
     : kind.findExposure?.({
         ...toPlanRequest(kind, object),
         ...toFactsRequest(kind, found),
-        prior: undefined,
+        prior: stored && withDefaults(kind, stored),
         isIgnored: createIsIgnored(object),
         isSensitive: createIsSensitive(object),
       });

@@ -28,7 +28,7 @@ const cases = [
   ["line", `${fresh}; line = "CANARY"; create = true`],
   ["block", `${open}; name = "a"; content = "CANARY"`],
   ["block", `${open}; name = "CANARY"; content = "a"`],
-  ["block", `${open}; name = "a"; content = "a"; marker = "# {mark} CANARY"`],
+  ["block", `${open}; name = "a"; content = "a"; marker = "# {mark} {name} CANARY"`],
   ["replace", `${open}; regexp = "^a=1$"; replacement = "CANARY"`],
   ["ini", `${open}; key = "a"; value = "CANARY"`],
   ["ini", `${open}; key = "a"; values = ["CANARY"]`],
@@ -83,10 +83,6 @@ describeLab("sensitive values on the host", () => {
     expect(await hits("nobody")).toBe("");
     // A step that is not refused must have written the canary, or the search would prove nothing.
     if (errors.length === 0) expect(await hits("root")).not.toBe("");
-    else
-      expect(
-        errors.map(({ code }) => code),
-        JSON.stringify(errors),
-      ).toEqual(["secret-exposed"]);
+    else expect(errors).toContainEqual(expect.objectContaining({ code: "secret-exposed" }));
   });
 });

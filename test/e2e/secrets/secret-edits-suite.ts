@@ -54,7 +54,7 @@ export function createSecretEditFixture() {
     host().must(`umask ${umask}; cat >/srv/s/${name}`, text);
   beforeEach(() =>
     host()
-      .must("rm -rf /srv/s; mkdir /srv/s")
+      .must("rm -rf /srv/s; mkdir -m 750 /srv/s")
       .then(() => undefined),
   );
 
@@ -96,7 +96,7 @@ export function defineSecretEditTests(
         expect(await readFiles()).toEqual(kinds.map((kind) => edits[kind][4].replace("@", secret)));
         expect(await cat("/srv/s/runs")).toBe("run\n".repeat(runs));
       };
-      // The files are world-readable, because a plan would hide their content anyway otherwise.
+      // The files are world-readable, because a plan would hide their content anyway otherwise. Their directory is not.
       const writeOriginals = () => Promise.all(kinds.map((kind) => write(kind, edits[kind][3], "022")));
 
       test("writes, repairs, rotates and removes a secret without revealing it", async () => {
@@ -114,9 +114,7 @@ export function defineSecretEditTests(
         await run("apply -auto-approve");
         await expectFiles(secrets.first, 2);
 
-        expect(await run("plan -out=saved", 0, secrets.second)).not.toMatch(
-          /Warning(?!: Secret is written to a world-readable)/,
-        );
+        expect(await run("plan -out=saved", 0, secrets.second)).not.toContain("Warning");
         await run("apply saved", 0, secrets.second);
         await expectFiles(secrets.second, 3);
         await run("plan -detailed-exitcode", 0, secrets.second);

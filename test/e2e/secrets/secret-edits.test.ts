@@ -108,12 +108,11 @@ describeLab("secret forms of edits", () => {
     },
   );
 
-  test("warns if every user can read the file", async () => {
+  test("refuses a file that every user can read, unless create_mode allows it", async () => {
     const ini = { path, key: "pw", secret_value: "hunter22", create: true };
-    const warning = [{ code: "secret-in-readable-file" }];
-    expect(await planProblems("ini", { ...ini, create_mode: "0644" })).toMatchObject(warning);
+    expect(await planProblems("ini", { ...ini, create_mode: "0644" })).toEqual([]);
     await host().must(`install -m 644 /dev/null ${path}`);
-    expect(await planProblems("line", line)).toMatchObject(warning);
+    expect(await planProblems("line", line)).toMatchObject([{ code: "secret-exposed", severity: "error" }]);
     expect(await planProblems("ini", { path, key: "a", value: "b" })).toEqual([]);
   });
 

@@ -22,6 +22,7 @@ import {
   needUserAndHome,
   type Operation,
   type Planned,
+  publicSettings,
   refuseUnreadableFile,
   subtractStrings,
 } from "../../framework/index.ts";
@@ -107,6 +108,10 @@ export const knownHostKind = defineStep({
       ...(facts.second && listEditedSshFile({ facts: facts.second })),
     }),
   },
+  findExposure: (request) =>
+    request.isSet("user") || request.isSet("path") || request.planned.hash
+      ? undefined
+      : publicSettings(["name"], "/etc/ssh/ssh_known_hosts", "Set hash = true.")(request),
   apply({ desired, facts }) {
     if (isExternalEntry(desired.state, desired.key)) return [];
     const [name, keys] = [getHostName(desired), listDeclaredKeys(desired)];

@@ -178,7 +178,9 @@ export const sshConfigOptionKind = defineStep({
     editedFiles: listEditedSshFile,
   },
   findExposure: (request) =>
-    request.isSet("user") ? undefined : publicSettings(["host", "value"], "the file", 'Set "user".')(request),
+    request.isSet("user")
+      ? undefined
+      : publicSettings(["host", "value"], "the file", 'Set "user" for a private one.')(request),
   apply({ desired, facts }) {
     const refusals = reportRejectedOption(facts).map(asRefusal);
     if (refusals.length > 0 || isExternalEntry(desired.state, desired.value)) return refusals;

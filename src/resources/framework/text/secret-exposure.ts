@@ -25,7 +25,7 @@ export interface SecretRequest<N> {
 }
 
 interface PublicRequest<N extends string> extends Pick<SecretRequest<N>, "isSensitive"> {
-  readonly planned: Readonly<Record<N, unknown>>;
+  readonly planned: Readonly<Record<N, unknown>> & { readonly state?: unknown };
   readonly prior?: Readonly<Record<N, unknown>> | undefined;
 }
 
@@ -34,7 +34,7 @@ const exposureError = (name: string, place: string, advice: string): Diagnostic 
     name,
     "secret-exposed",
     "Secret readable by other users",
-    `The setting "${name}" has a secret, and every user of the host can read ${place}. ${advice}${name.startsWith("secret_") ? "" : " If the value is not secret, wrap it in nonsensitive()."}`,
+    `${name === "later_edits" ? "A later edit" : `The setting "${name}"`} has a secret, and every user of the host can read ${place}. ${advice}${name.startsWith("secret_") ? "" : " If the value is not secret, wrap it in nonsensitive()."}`,
   );
 
 /**
@@ -48,7 +48,7 @@ export const publicSettings =
     advice = "Keep the secret out of this setting.",
   ) =>
   ({ planned, prior, isSensitive }: PublicRequest<N>): Diagnostic | undefined => {
-    const secret = names.filter(isSensitive);
+    const secret = planned.state === "absent" ? [] : names.filter(isSensitive);
     const changed = secret.find((name) => !isDeepStrictEqual(planned[name], prior?.[name]));
     const error = secret[0] && exposureError(changed ?? secret[0], place, advice);
     return error ? { ...error, severity: changed ? "error" : "warning" } : undefined;
