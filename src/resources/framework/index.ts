@@ -269,3 +269,5 @@ export { dependingOn } from "./setting-diagnostics.ts";
 export type { HandlerNeed } from "./action-definition.ts";
 export { getFacts } from "./fact-query.ts";
 export { independentBatch } from "./step-batch.ts";
+export { findPublicSecret } from "./find-public-secret.ts";
+export { isPrivateText } from "./text/text-file.ts";

@@ -17,8 +17,10 @@ import {
   defineStep,
   describeEach,
   errorAt,
+  findPublicSecret,
   getFileText,
   hasAnyChange,
+  isPrivateText,
   knownEntries,
   listRevertedDrift,
   listSecretEncodings,
@@ -93,6 +95,12 @@ export const composeKind = defineStep({
     onFailure: reportEngineFailure("project"),
   },
   preconditions: ({ planned, facts }) => checkModel(planned, facts),
+  findExposure(request) {
+    const { content } = request.facts.files;
+    if (isPrivateText(content) || request.planned.content !== getFileText(content)) return undefined;
+    const advice = 'Run "chmod 600" on compose.yaml, as the next change of "content" does.';
+    return findPublicSecret(request, ["content"], advice, true);
+  },
   plan: {
     modify({ diff }) {
       if (hasAnyChange(diff, ["content", "environment", "triggers"]) || !diff.isIgnored("content"))
@@ -165,9 +173,10 @@ function applyProject({
   desired,
   prior,
   facts,
+  isSensitive,
 }: ApplyRequest<ComposeSettings, ComposeFacts>): readonly Operation[] {
   const model = facts.planned ?? facts.current;
-  const writes = writeProject(desired, renderProject(desired, facts.files)!, facts);
+  const writes = writeProject(desired, renderProject(desired, facts.files)!, facts, isSensitive("content"));
   if (typeof model !== "object") return writes;
   const changes = listServiceChanges(model, facts, isTriggered(desired.triggers, prior));
   return changes.length === 0 ? writes : [...writes, bringUp(desired, model, changes, facts)];

@@ -3,6 +3,7 @@
 import { posix } from "node:path";
 import {
   groupBy,
+  isPrivateText,
   lines,
   type Operation,
   raw,
@@ -24,11 +25,12 @@ interface Project {
   readonly directory: string;
 }
 
-/** Returns the operations that write the files. An existing `compose.yaml` keeps its mode. */
+/** Returns the operations that write the files. An existing `compose.yaml` keeps its mode, unless it is public and gets a secret. */
 export function writeProject(
   { directory }: Project,
   texts: ProjectTexts,
   { files, uid }: ComposeFacts,
+  isSensitive = false,
 ): readonly Operation[] {
   const paths = getProjectPaths(directory);
   const found = getProjectTexts(files);
@@ -43,7 +45,7 @@ export function writeProject(
       ? []
       : writeText(files.content, texts.content, {
           ...systemFile(paths.content),
-          mode: files.content.file ? undefined : "0600",
+          mode: files.content.file && (!isSensitive || isPrivateText(files.content)) ? undefined : "0600",
         })),
   ];
 }

@@ -13,7 +13,14 @@
  * - A stopped daemon is mistaken for a missing container.
  */
 
-import { claimWholeFile, defineStep, excerpt, getFileText, type Planned } from "../../framework/index.ts";
+import {
+  claimWholeFile,
+  defineStep,
+  excerpt,
+  findPublicSecret,
+  getFileText,
+  type Planned,
+} from "../../framework/index.ts";
 import { listAnonymousPaths, warnOfAnonymousVolumes } from "./anonymous-volumes.ts";
 import { claimContainer, reachContainers } from "./claims.ts";
 import { engineObjectId, engineObjectImport, formatAssignments, reportEngineFailure } from "./engine.ts";
@@ -29,7 +36,12 @@ import {
   removeContainer,
 } from "./operations.ts";
 import { planQuadlet } from "./quadlet.ts";
-import { type ContainerSettings, containerSettings, validateContainer } from "./schema.ts";
+import {
+  type ContainerSettings,
+  checkMultilineSecrets,
+  containerSettings,
+  validateContainer,
+} from "./schema.ts";
 import { findImagesByName, readContainer, readSecretEnvironment } from "./settings-from-inspect.ts";
 import { parseCreationRecord } from "./settings-label.ts";
 
@@ -83,7 +95,13 @@ export const containerKind = defineStep({
     warnings: ({ settings, facts }) => warnOfAnonymousVolumes(settings, facts),
     onFailure: reportEngineFailure("container"),
   },
-  preconditions: ({ planned, facts }) => checkPrerequisites(planned, facts),
+  preconditions: checkPrerequisites,
+  findExposure({ planned, facts, ...request }) {
+    const problem = checkMultilineSecrets(planned.environment);
+    const names = ["command", "options", "labels", ...(facts.quadlet || problem ? ["environment"] : [])];
+    const advice = `It appears in the process list. ${problem ? `A sensitive "environment" ${problem}` : 'Use "secret_environment", or mount the secret as a file'}.`;
+    return findPublicSecret(request, names, advice, !!facts.container && !isOutdated(planned, facts));
+  },
   plan: {
     modify(request) {
       request.diff.setNew("broken_connections", null);

@@ -16,13 +16,14 @@ import type { ContainerSpec } from "./settings-label.ts";
  */
 export function withVariables(spec: ContainerSpec, create: (options: readonly string[]) => Script): Script {
   const [plain, secrets] = [knownEntries(spec.environment), knownEntries(spec.secret_environment)];
-  const exported = secrets.filter(([, value]) => containsNewline(value));
+  const multiline = [...plain, ...secrets].filter(([, value]) => containsNewline(value));
+  const exported = multiline.filter((entry) => spec.isEnvironmentSensitive || secrets.includes(entry));
   const file = [
     ...[...plain, ...secrets].filter(([, value]) => !containsNewline(value)).map((entry) => entry.join("=")),
     ...exported.map(([name]) => name),
   ];
-  const options = plain
-    .filter(([, value]) => containsNewline(value))
+  const options = multiline
+    .filter((entry) => !exported.includes(entry))
     .map((entry) => `--env=${entry.join("=")}`);
   return script`(
 ${lines(exported.map((entry) => script`export ${entry.join("=")}`))}

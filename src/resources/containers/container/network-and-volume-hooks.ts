@@ -9,6 +9,7 @@ import {
   type Desired,
   errorAt,
   type FactQuery,
+  findPublicSecret,
   findUnmetSettings,
   type IsSetAccessor,
   knownEntries,
@@ -223,6 +224,12 @@ export function defineRecreatableHooks<S extends SettingDeclarations, I>(
       onFailure: reportEngineFailure(noun),
     },
     preconditions: checkRemovable,
+    findExposure: (request: Parameters<typeof findPublicSecret>[0]) =>
+      findPublicSecret(
+        request,
+        ["options", "labels"],
+        "It appears in the process list when the engine runs.",
+      ),
     plan: {
       sideEffects: ({ planned, facts }: { planned: AnyPhase; facts: Facts }) =>
         findUnmet(planned, facts).length > 0 && !facts.removalBlockers?.length

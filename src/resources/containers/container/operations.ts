@@ -16,6 +16,7 @@ import {
   knownStrings,
   type Operation,
   type Planned,
+  type PreconditionRequest,
   reportUnknownNames,
   script,
 } from "../../framework/index.ts";
@@ -40,10 +41,12 @@ const crlfAdvice =
   'Podman converts CR LF to LF in an environment variable that is passed on the command line. Use replace(VALUE, "\\r\\n", "\\n"), or move the variable to secret_environment.';
 
 /** Returns a diagnostic for each reason why the host cannot run the container. */
-export function checkPrerequisites(
-  planned: Planned<ContainerSettings>,
-  { engine, quadlet, prerequisites: host = [] }: ContainerFacts,
-): readonly Diagnostic[] {
+export function checkPrerequisites({
+  planned,
+  facts: { engine, quadlet, prerequisites: host = [] },
+  isSensitive,
+}: PreconditionRequest<ContainerSettings, ContainerFacts>): readonly Diagnostic[] {
+  const passesArguments = engine === "podman" && (quadlet || !isSensitive("environment"));
   const reported = (word: string) =>
     host.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1));
   const quadletProblem = [
@@ -58,7 +61,7 @@ export function checkPrerequisites(
     ...(quadlet && quadletProblem
       ? [errorAt("quadlet", "quadlet-unavailable", "Cannot run the container as a quadlet", quadletProblem)]
       : []),
-    ...(engine === "podman" && knownEntries(planned.environment).some(([, value]) => value.includes("\r\n"))
+    ...(passesArguments && knownEntries(planned.environment).some(([, value]) => value.includes("\r\n"))
       ? [
           errorAt(
             "environment",
@@ -119,8 +122,9 @@ export function applyContainer({
   prior,
   changing,
   isSet,
+  isSensitive,
 }: ApplyRequest<ContainerSettings, ContainerFacts>): readonly Operation[] {
-  const spec = { ...desired, isUserSet: isSet("user") };
+  const spec = { ...desired, isUserSet: isSet("user"), isEnvironmentSensitive: isSensitive("environment") };
   const { name } = spec;
   const mustRecreate =
     isOutdated(spec, facts) || (prior !== undefined && !isDeepStrictEqual(prior.triggers, spec.triggers));

@@ -9,6 +9,7 @@ import {
   knownStrings,
   oneOf,
   onRemove,
+  type Plain,
   type Problems,
   renderedText,
   stepTriggers,
@@ -52,7 +53,7 @@ const engineVariables = [
  * Checks the names of multi-line secrets. These secrets are passed through the environment of the podman or docker
  * command, so a name such as `PATH` would affect the command itself.
  */
-function checkMultilineSecrets(secrets: Readonly<Record<string, string>>): string | undefined {
+export function checkMultilineSecrets(secrets: Plain): string | undefined {
   const names = knownEntries(secrets).flatMap(([name, value]) => (containsNewline(value) ? [name] : []));
   if (!names.every((name) => /^[A-Za-z_]\w*$/.test(name)))
     return "must use only letters, digits and underscores in the name of a variable that has a multi-line value";
@@ -127,7 +128,7 @@ export const containerSettings = {
   environment: stringMap({
     ...mapFlags,
     description:
-      "Environment variables to set in addition to those that the image defines. A multi-line value is passed to the engine as a command-line argument, which other users of the host can see, so use `secret_environment` for secrets.",
+      "Environment variables to set in addition to those that the image defines. If any of them is sensitive, multi-line values are passed as in `secret_environment`. Otherwise, they are command-line arguments of the engine. With `quadlet`, every user of the host can read the variables, so a sensitive value is an error.",
     check: checkMapKeys,
   }),
   secret_environment: stringMap({

@@ -38,7 +38,8 @@ export type ContainerSettingsLabel = Readonly<Record<(typeof recordedSettings)[n
 export type ContainerUserIsSetFlag = { readonly isUserSet: boolean };
 
 /** The settings of a container that is being created. */
-export type ContainerSpec = Desired<ContainerSettings> & ContainerUserIsSetFlag;
+export type ContainerSpec = Desired<ContainerSettings> &
+  ContainerUserIsSetFlag & { readonly isEnvironmentSensitive?: boolean };
 
 /**
  * Formats the `--label` argument that records the settings a container was created with. The value is encoded, because

@@ -25,9 +25,11 @@ import {
   errorAt,
   fileExists,
   findDifferingSettings,
+  findPublicSecret,
   getFileText,
   hashOriginal,
   isCreated,
+  isPrivateText,
   knownEntries,
   missingProgramError,
   type Operation,
@@ -50,6 +52,7 @@ import {
   withEntry,
   writeRemainder,
 } from "../../framework/index.ts";
+import { commandAdvice, rewriteAdvice } from "../shared/job-secrets.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { type CronFacts, cronFacts, cronFile, crontabFunction } from "./facts.ts";
 import {
@@ -139,6 +142,13 @@ export const cronKind = defineStep({
     onFailure: reportReadFailure("cron job"),
   },
   preconditions: ({ known, facts }) => known && checkCronIsInstalled(known, facts),
+  findExposure(request) {
+    const { known, facts } = request;
+    const isPublic =
+      known && hasVariables(known) && !isPrivateText(facts.table) && isUpToDate(known, facts.job);
+    const problem = findPublicSecret(request, ["command"], commandAdvice);
+    return problem ?? findPublicSecret(request, isPublic ? ["environment"] : [], rewriteAdvice, true);
+  },
   plan: {
     editedFiles: ({ settings, facts }) => ({ [cronFile(settings.name)]: facts.table }),
   },
@@ -225,16 +235,22 @@ function warnOfDaemon({ job, daemonProblem }: CronFacts): Problems {
   return [warningAt("name", "cron-not-running", "Cron does not run the job", detail)];
 }
 
+const hasVariables = (job: Desired<CronSettings>): boolean => knownEntries(job.environment).length > 0;
+
+const isUpToDate = (desired: Desired<CronSettings>, job: ExistingCronJob | undefined): boolean =>
+  job !== undefined && findDifferingSettings(cronSettings, desired, job).length === 0;
+
 function writeJob({
   desired,
   prior,
   facts,
   isSet,
+  isSensitive,
 }: ApplyRequest<CronSettings, CronFacts>): readonly Operation[] {
   const { name, crontab, marker, enabled, command } = desired;
   const { table } = facts;
   const job = (prior && findJob(prior, facts)) ?? findJob(desired, facts);
-  if (job !== undefined && findDifferingSettings(cronSettings, desired, job).length === 0) return [];
+  if (isUpToDate(desired, job)) return [];
   if (crontab !== null) {
     const content =
       marker === null
@@ -242,9 +258,10 @@ function writeJob({
         : withMarkedJob(table, marker, desired, false);
     return [installCrontab(crontab, facts, content, enabled && literalHash.test(command))];
   }
+  const isPrivate = isSensitive("environment") && hasVariables(desired);
   // Rewrite the file even if only its mode is wrong. Cron reloads files when the directory's modification time changes,
   // so it would not notice a chmod.
-  const file = { ...systemFile(cronFile(name)), mode: "0644", owner: "0" };
+  const file = { ...systemFile(cronFile(name)), mode: isPrivate ? "0600" : "0644", owner: "0" };
   return [
     ...requireUser(isSet("user") ? desired.user : undefined),
     marker === null

@@ -76,7 +76,7 @@ export const cronSettings = {
     observed: true,
     inheritsHostValue: true,
     description:
-      "The command to run, in crontab syntax. The text after an unescaped `%` becomes standard input, so write `\\%` for a literal percent sign. On hosts with BusyBox cron, a `#` inside a word is an error, because BusyBox truncates the command there.",
+      "The command to run, in crontab syntax. The text after an unescaped `%` becomes standard input, so write `\\%` for a literal percent sign. On hosts with BusyBox cron, a `#` inside a word is an error, because BusyBox truncates the command there. Every user on the host can see the command, so a sensitive value is an error.",
     check: checkCommand,
     equivalent: (a, b) => a.trim() === b.trim(),
   }),
@@ -110,7 +110,7 @@ export const cronSettings = {
     inheritsHostValue: true,
     default: {},
     description:
-      "The environment variables of the job, such as `PATH` and `MAILTO`. Every user on the host can read them. This setting cannot be used with `crontab`.",
+      "The environment variables of the job, such as `PATH` and `MAILTO`. If any of them is sensitive, the file gets mode `0600`. Otherwise, every user on the host can read them. This setting cannot be used with `crontab`.",
     check: allOf(environmentVariables, checkQuoting, checkLengths),
   }),
   enabled: bool({

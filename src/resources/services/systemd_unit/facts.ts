@@ -70,8 +70,8 @@ export const isTemplate = (unit: string): boolean => /@\.\w+$/.test(unit);
  */
 export const loadableName = (unit: string): string => unit.replace(/@(?=\.\w+$)/, "@instance");
 
-/** Returns the name of the unit that a unit file or drop-in belongs to. */
-const getUnit = (file: string): string => loadableName(file.replace(/\.d\/.*/, ""));
+/** Returns the name of the unit that a unit file, drop-in or environment file belongs to. */
+const getUnit = (file: string): string => loadableName(file.replace(/\.d\/.*|-environment$/, ""));
 
 const listUnits = (subjects: readonly UnitQueryKey[]) => [...new Set(subjects.flat().map(getUnit))];
 
@@ -102,7 +102,7 @@ function toStates(
   };
   return subjects.map(([unit, ...files]) => ({
     unit: units.get(getUnit(unit)),
-    sources: files.map(toSources),
+    sources: files.filter((file) => !file.endsWith("-environment")).map(toSources),
   }));
 }
 

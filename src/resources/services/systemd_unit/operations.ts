@@ -44,15 +44,16 @@ export function writeUnitFile(
   old: TextFile,
   text: string,
   unit: ServiceFacts,
+  mode?: string,
 ): readonly Operation[] {
   const path = `${getUnitDirectory(unit)}/${name}`;
   const home = unit.user?.home;
-  if (home === undefined) return writeText(old, text, systemFile(path));
-  const options = { path, follow: true, directoryOwner: home.owner };
+  if (home === undefined) return writeText(old, text, { ...systemFile(path), mode });
+  const options = { path, follow: true, mode, directoryOwner: home.owner };
   if (old.content !== undefined) return writeText(old, text, options);
   return [
     slowScript(`create ${posix.dirname(path)}`, script`mkdir -p -- ${posix.dirname(path)}`),
-    ...writeText(old, text, { ...options, mode: "0644", owner: home.owner, group: home.group }),
+    ...writeText(old, text, { ...options, mode: mode ?? "0644", owner: home.owner, group: home.group }),
   ];
 }
 

@@ -27,7 +27,7 @@ export const unitSettings = {
     required: true,
     observed: true,
     description:
-      "The content of the unit file or drop-in. Every user on the host can read it, so keep secrets in an `EnvironmentFile`.",
+      "The content of the unit file or drop-in. Every user on the host can read it, so a sensitive value is an error. Keep secrets in an `EnvironmentFile`.",
     check: (content) =>
       /^\s*\[.+\]/m.test(content) ? undefined : "must contain a section such as [Service]",
   }),

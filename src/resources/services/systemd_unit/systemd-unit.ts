@@ -13,6 +13,7 @@ import {
   type Diagnostic,
   defineStep,
   errorAt,
+  findPublicSecret,
   getFileText,
   getRootName,
   getUnitKey,
@@ -68,6 +69,9 @@ import { changesCalendar, pauseTimer, resumeTimer } from "./timer-schedule.ts";
 /** Returns the path of the unit file or drop-in, relative to the unit directory. */
 const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_in">): string =>
   typeof drop_in === "string" ? `${name}.d/${drop_in}.conf` : name;
+
+const secretAdvice =
+  'systemd shows a unit to everyone. Write NAME=value to a file such as /etc/app.env with "secret_content", and add EnvironmentFile=/etc/app.env to the [Service] section.';
 
 export const systemdUnitKind = defineStep({
   name: "systemd_unit",
@@ -159,6 +163,8 @@ handler "restart" {
     onFailure: reportReadFailure("unit"),
   },
   preconditions: ({ known, facts }) => known && checkUnit(known, facts),
+  findExposure: ({ known, facts, ...request }) =>
+    findPublicSecret(request, ["content"], secretAdvice, known?.content === getFileText(facts.files[0]!)),
   plan: {
     check: ({ known, facts, context }) =>
       known && [

@@ -57,7 +57,7 @@ export const timerSettings = {
   command: string({
     required: true,
     description:
-      "The script to run with `/bin/sh`. It is passed to the shell unchanged, so you do not need to escape `%`, `$` or quotes for systemd.",
+      "The script to run with `/bin/sh`. It is passed to the shell unchanged, so you do not need to escape `%`, `$` or quotes for systemd. Every user on the host can read it, so pass secrets in `environment`.",
     check: matching(/\S/, "a command"),
   }),
   on_calendar: string({
@@ -103,7 +103,8 @@ export const timerSettings = {
   }),
   environment: stringMap({
     optional: true,
-    description: "The environment variables of the command. Every user on the host can read them.",
+    description:
+      "The environment variables of the command. If any of them is sensitive, all are written to the private file `NAME.service-environment` next to the units. Otherwise, every user on the host can read them.",
     check: environmentVariables,
   }),
   description: string({

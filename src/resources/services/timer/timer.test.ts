@@ -23,7 +23,7 @@ const rendered = renderUnits({ ...unset, ...settings });
 const timer = (more: PlainObject) => testObject(kind, { ...settings, rendered, ...more });
 const installed = (isActive: boolean) =>
   present({
-    files: splitUnits(rendered).map((text) => textFile(text)),
+    files: [...splitUnits(rendered).map((text) => textFile(text)), { content: undefined }],
     unit: { init: "systemd", exists: true, running: isActive, enabled: isActive },
   });
 

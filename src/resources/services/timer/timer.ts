@@ -17,6 +17,7 @@ import {
   defineStep,
   driftedValues,
   errorAt,
+  findPublicSecret,
   getFileText,
   getUnitKey,
   type Operation,
@@ -42,6 +43,7 @@ import {
   qualifyName,
   runInScope,
 } from "../service/user-scope.ts";
+import { commandAdvice, rewriteAdvice } from "../shared/job-secrets.ts";
 import { requireUser } from "../shared/job-user-check.ts";
 import { claimUnitFile, type UnitFacts, unitDirectory, unitFacts } from "../systemd_unit/facts.ts";
 import {
@@ -53,9 +55,10 @@ import {
 } from "../systemd_unit/operations.ts";
 import { dropInFollowUp, warnOfOverrides } from "../systemd_unit/overrides.ts";
 import { pauseTimer, resumeTimer } from "../systemd_unit/timer-schedule.ts";
+import { environmentFileName, isWritten, planFiles, readUnits, removeVariables } from "./environment-file.ts";
 import { parseUnits } from "./parse-units.ts";
 import { renderedSettings, type TimerSettings, timerSettings } from "./schema.ts";
-import { joinUnits, renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
+import { renderUnits, splitUnits, timerHeader, unitNames } from "./units.ts";
 
 export const timerKind = defineStep({
   name: "timer",
@@ -74,7 +77,7 @@ export const timerKind = defineStep({
   validate: validateTimer,
   occupies: {
     id: { from: ["name", "user_scope"], format: ({ settings }) => qualifyName(settings.name, settings) },
-    paths: ["timer", "service"].map((type) => `${unitDirectory}/{name}.${type}`),
+    paths: ["timer", "service", "service-environment"].map((type) => `${unitDirectory}/{name}.${type}`),
     claims: ({ settings, realNames }) => [
       ...needScopeUser(settings),
       ...claimUnitState(
@@ -93,19 +96,13 @@ export const timerKind = defineStep({
     query: unitFacts((settings: Planned<TimerSettings>) => [
       qualifyName(unitNames(settings)[0], settings),
       ...unitNames(settings),
+      environmentFileName(settings),
     ]),
     followUp: dropInFollowUp,
     warnings: ({ facts }) => warnOfOverrides(facts),
     exists: ({ facts }) => facts.files[0]?.content !== undefined,
-    values: ({
-      settings,
-      isImport,
-      facts: {
-        files: [timer, service],
-        unit,
-      },
-    }) => ({
-      ...(isImport && parseUnits(settings.name, getFileText(timer!), getFileText(service!))),
+    values: ({ settings, isImport, facts, facts: { files, unit } }) => ({
+      ...(isImport && parseUnits(settings.name, getFileText(files[0]!), getFileText(files[1]!))),
       ...driftedValues(
         timerSettings,
         settings,
@@ -113,7 +110,7 @@ export const timerKind = defineStep({
         { enabled: isInImage(unit) ? undefined : unit?.running },
         { enabled: unit?.user?.lingers === false ? false : undefined },
       ),
-      rendered: joinUnits(getFileText(timer!), getFileText(service!)),
+      rendered: readUnits(settings, facts),
     }),
     differences: {
       enabled({ host }) {
@@ -132,6 +129,12 @@ export const timerKind = defineStep({
     const error = known && checkUnitFiles(unitNames(known)[0], facts);
     return error && [error];
   },
+  findExposure(request) {
+    const isCurrent = request.known !== undefined && isWritten(request.known, request.facts);
+    const isPublic = isCurrent && /^Environment=/m.test(getFileText(request.facts.files[1]!));
+    const problem = findPublicSecret(request, ["command", "description"], commandAdvice, isCurrent);
+    return problem ?? findPublicSecret(request, isPublic ? ["environment"] : [], rewriteAdvice, true);
+  },
   plan: {
     modify: ({ diff }) =>
       planRenderedText(diff, { settings: timerSettings, from: renderedSettings, render: renderUnits }),
@@ -140,7 +143,7 @@ export const timerKind = defineStep({
   apply: installTimer,
   delete: ({ prior, facts }) =>
     facts.files.some(({ content }) => content)
-      ? runInScope(prior.user_scope, [removeUnits(unitNames(prior))])
+      ? runInScope(prior.user_scope, [removeUnits(unitNames(prior)), ...removeVariables(prior, facts)])
       : [],
   import: qualifiedNameImport,
 });
@@ -176,14 +179,17 @@ function describeImmediateRun(
 
 function installTimer({
   desired,
-  facts: { files, unit },
+  facts,
   prior,
   isIgnored,
+  isSensitive,
 }: ApplyRequest<TimerSettings, UnitFacts>): readonly Operation[] {
+  const { files, unit } = facts;
   const names = unitNames(desired);
   const [timer, service] = names;
-  const texts = desired.rendered !== null ? splitUnits(desired.rendered) : [];
-  const writes = texts.flatMap((text, i) => writeUnitFile(names[i]!, files[i]!, text, unit!));
+  const { texts, variableWrites } = planFiles(desired, facts, isSensitive("environment"));
+  const unitWrites = texts.flatMap((text, i) => writeUnitFile(names[i]!, files[i]!, text, unit!));
+  const writes = [...variableWrites, ...unitWrites];
   const [enabled, isActive] = [unit!.enabled, unit!.running].map((now) =>
     isIgnored("enabled") ? now : desired.enabled === true,
   );

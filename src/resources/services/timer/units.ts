@@ -1,4 +1,4 @@
-import { knownEntries, type Settings } from "../../framework/index.ts";
+import { knownEntries, type Plain, type Settings } from "../../framework/index.ts";
 import type { renderedSettings, TimerSettings } from "./schema.ts";
 
 export const unitNames = ({ name }: { readonly name: string }) =>
@@ -15,17 +15,20 @@ export const splitUnits = (rendered: string): readonly string[] => rendered.spli
 /** Quotes a string as one word in a unit file. JSON escapes are valid there (see "Quoting" in systemd.syntax(7)). */
 const quoted = (text: string): string => JSON.stringify(text);
 
-/**
- * Formats a section of a unit file, omitting null settings. `%` is escaped so that systemd does not expand it as a
- * specifier such as `%n`.
- */
-const section = (name: string, settings: readonly (readonly [string, string | boolean | null])[]): string =>
-  [
-    `[${name}]\n`,
-    ...settings.flatMap(([key, value]) =>
-      value === null ? [] : `${key}=${String(value).replaceAll("%", "%%")}\n`,
-    ),
-  ].join("");
+type UnitSettings = readonly (readonly [string, string | boolean | null])[];
+
+/** Formats the settings that are not null. `%` is escaped so that systemd does not expand it as a specifier such as `%n`. */
+const formatSettings = (settings: UnitSettings): string =>
+  settings
+    .map(([key, value]) => (value === null ? "" : `${key}=${String(value).replaceAll("%", "%%")}\n`))
+    .join("");
+
+const section = (name: string, settings: UnitSettings): string => `[${name}]\n${formatSettings(settings)}`;
+
+const listVariables = (environment: Plain): UnitSettings =>
+  knownEntries(environment).map(([name, value]) => ["Environment", quoted(`${name}=${value}`)]);
+
+export const formatVariables = (environment: Plain): string => formatSettings(listVariables(environment));
 
 const formatShellCommand = (command: string): string =>
   `/bin/sh -c ${quoted(command).replaceAll("$", () => "$$")}`;
@@ -49,9 +52,7 @@ export function renderUnits(timer: Pick<Settings<TimerSettings>, (typeof rendere
     ["User", timer.user],
     ["WorkingDirectory", timer.cwd],
     ["SyslogIdentifier", timer.name],
-    ...knownEntries(timer.environment).map(
-      ([name, value]) => ["Environment", quoted(`${name}=${value}`)] as const,
-    ),
+    ...listVariables(timer.environment),
     ["ExecStart", formatShellCommand(timer.command)],
   ]);
   return joinUnits(
