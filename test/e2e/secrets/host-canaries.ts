@@ -43,7 +43,7 @@ systemctl show '*' 2>&1
 cat /proc/[0-9]*/cmdline 2>/dev/null
 true
 END`);
-      const evidence = new Map([...executions.map((line, i) => [`execution ${i}`, line] as const)]);
+      const evidence = new Map<string, string>(executions.map((line, i) => [`execution ${i}`, line]));
       return findLeaks(evidence.set("the view of nobody", visible), { canary });
     },
   };
