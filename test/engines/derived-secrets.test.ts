@@ -47,12 +47,15 @@ const applied = [
 /** The steps that are only planned, because applying them would change this machine or need a server. */
 const planned = [
   ["limits", "limits", 'name = "conn3x-test"; domain = "root"; soft = { nofile = length("SECRET") }'],
-  ["timer", "timer", 'name = "conn3x-test"; command = "true SECRET"; on_calendar = "daily"'],
-  ["cron", "cron", 'name = "conn3x-test"; command = "true SECRET"; schedule = "@daily"'],
   [
-    "unit",
-    "systemd_unit",
-    'name = "conn3x-other.service"; content = "[Service]\\nExecStart=/bin/true SECRET\\n"',
+    "timer",
+    "timer",
+    'name = "conn3x-test"; command = "true"; environment = { A = "SECRET" }; on_calendar = "daily"',
+  ],
+  [
+    "cron",
+    "cron",
+    'name = "conn3x-test"; command = "true"; environment = { A = "SECRET" }; schedule = "@daily"',
   ],
   [
     "repository",
