@@ -170,7 +170,7 @@ export function createProvider({
     const finish = (response: ApplyResponse): ApplyResponse => {
       // The step may have changed a source directory that a later step only plans during the apply.
       context.localTrees.clear();
-      secrets.register(schema, response.state);
+      secrets.register(schema, response.state, [], true);
       const advised = withBecomeAdvice(context.configured.now, request, response);
       return maskSecrets(
         { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },
@@ -228,7 +228,7 @@ export function createProvider({
       const source = dataSources.get(request.type)!;
       const requestSecrets = secrets.register(source.schema, request.config, request.sensitivePaths);
       const response = await readData(context, source, request);
-      secrets.register(source.schema, response.state, response.sensitivePaths);
+      secrets.register(source.schema, response.state, response.sensitivePaths, true);
       return maskSecrets(response, requestSecrets);
     },
     upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
@@ -260,6 +260,7 @@ export function createProvider({
         ...secrets.register(schema, request.prior),
       ];
       const unmasked = withFreezeWarning(context, await planOnCurrentHost(context, request), request.config);
+      secrets.register(schema, unmasked.planned, [], true);
       const planned = maskSecrets(unmasked, requestSecrets);
       const besides = planned.decision.besides?.map(secrets.createTextMask(requestSecrets));
       const response = besides ? { ...planned, decision: { ...planned.decision, besides } } : planned;
@@ -280,6 +281,7 @@ export function createProvider({
     },
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);
+      for (const object of [planned, request.config]) secrets.register(kind.schema, object, [], true);
       const data = decodePrivate(kind.schema, request.priorPrivate);
       withoutConnecting(context, () => {
         recordPeer(context, kind, { state: request.prior, private: request.priorPrivate, isApplied: false });

@@ -66,7 +66,7 @@ const getRegistrySearch = memoize((secrets: readonly string[]) =>
 const insertion = new RegExp(`\\r?\\n[ \\t]*|${controlSequences.message.source}`, "g");
 
 /** Returns a function that finds the secrets of a growing list. It indexes them on use, because most runs mask nothing. */
-function createSearch(secrets: readonly string[], minLength: number): Redactor["find"] {
+export function createSearch(secrets: readonly string[], minLength: number): Redactor["find"] {
   const index = createStringMasker("", minLength);
   let indexed = 0;
   return (text, isCut) => {

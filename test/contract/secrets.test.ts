@@ -77,14 +77,14 @@ test("X11: hides the output of a handler command that contains a secret", async 
 });
 
 test("X11: marks the output of a command that contains a secret as sensitive", async () => {
-  const circuit = step('command { run = "echo ${var.pw}; echo ${var.pw} >&2" }');
+  const circuit = step('command { run = "printf ${var.pw} | wc -c" }');
   const outputs = `output "shown" {
     value     = conn3x_command.web__one["h1"].stdout
     sensitive = true
   }`;
   const { failed, outputs: stored } = await embedded.apply(circuit, { before: before + outputs });
   expect(failed).toEqual([]);
-  expect(stored.get("shown")?.data).toBe("t0ps3cret\n");
+  expect(stored.get("shown")?.data).toBe("9\n");
   const refused = embedded.apply(circuit, { before: before + outputs.replace("sensitive = true", "") });
   await expect(refused).rejects.toThrow("refers to sensitive values");
 

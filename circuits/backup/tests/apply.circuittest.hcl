@@ -30,10 +30,13 @@ run "rejects_a_password_that_cannot_open_the_repository" {
   expect_failures = [step.password]
 
   read "password" {
-    read_file { path = "/etc/restic-backup/password" }
+    read_file {
+      path      = "/etc/restic-backup/password"
+      sensitive = true
+    }
   }
   assert {
-    condition     = read.password.content == "the backup's password"
+    condition     = read.password.sensitive_content == "the backup's password"
     error_message = "The working password must stay on the host."
   }
 }

@@ -3,6 +3,7 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { type AttributeAccess, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { dataSources } from "../../resources/index.ts";
 import { displayName } from "../../values/step-name.ts";
+import { stringType } from "../../values/type.ts";
 import type { KindRegistry } from "../declare/declaration.ts";
 import { parseGeneratedExpression } from "../lower/parse-generated-expression.ts";
 import { rewriteExpression } from "../lower/rewrite-expression.ts";
@@ -18,23 +19,40 @@ import {
 /** The references to attributes, by resource address. */
 export type ResultReferences = ReadonlyMap<string, readonly AttributeAccess[]>;
 
+/** The attribute name that stands for a use of the whole object, for example as a local value or in `for_each`. */
+const wholeObject = "*";
+
+/** Returns the operands from which an expression only selects, or of which it only checks the keys or the presence. */
+function listSelectedOperands(node: Expression, isInstance: boolean): readonly Expression[] {
+  if (node.kind === "attributeAccess") return [node.object];
+  if (node.kind === "binary") return [node.left, node.right];
+  if (node.kind === "call") return isInstance || /^(length|keys|can)$/.test(node.name) ? node.args : [];
+  if (node.kind === "for") return isInstance ? [node.value] : [];
+  if (node.kind === "index") return [node.collection];
+  if (node.kind === "splat") return [node.source];
+  return node.kind === "parentheses" ? [node.inner] : node.kind === "meant" ? [node.written] : [];
+}
+
 /** Finds the attributes that expressions read, where their syntax shows the resource. */
 export function findResultReferences(expressions: readonly Expression[]): ResultReferences {
   const found = new Map<string, AttributeAccess[]>();
+  const selected = new Set<Expression>();
+  const add = (address: string | undefined, node: AttributeAccess) =>
+    address && (found.get(address) ?? found.set(address, []).get(address)!).push(node);
   const search = (expression: Expression, outer: LoopVariableResources): void =>
     void rewriteExpression(expression, (node, bound) => {
-      if (node.kind !== "attributeAccess" && node.kind !== "for" && node.kind !== "splat") return undefined;
       const loops =
         bound.size === 0
           ? outer
           : new Map([...outer, ...[...bound].map((name) => [name, undefined] as const)]);
-      if (node.kind === "attributeAccess") {
-        const address = findResource(node.object, loops);
-        if (address !== undefined) (found.get(address) ?? found.set(address, []).get(address)!).push(node);
-        return undefined;
-      }
+      const whole = findResource(node, loops);
+      if (whole && !selected.has(node)) add(whole, { ...(node as AttributeAccess), name: wholeObject });
+      for (const operand of listSelectedOperands(node, whole !== undefined)) selected.add(operand);
+      if (node.kind === "attributeAccess") add(findResource(node.object, loops), node);
+      if (node.kind !== "for" && node.kind !== "splat") return undefined;
       const loop = node.kind === "for" ? node : convertSplatToFor(node);
       if (loop === undefined) return undefined;
+      selected.add(loop.collection);
       search(loop.collection, loops);
       const inner = addLoopVariables(loop, loops);
       for (const part of [loop.key, loop.value, loop.condition]) if (part !== undefined) search(part, inner);
@@ -60,13 +78,16 @@ export function withResultChecks(
   references: ResultReferences,
   kinds: KindRegistry,
 ): Resource {
-  const { address, origin, range, type, lifecycle } = step;
+  const { address, mode, range, type, lifecycle } = step;
   const build = buildAt(range);
-  const checks = [...new Set(references.get(address)?.map(({ name }) => name))].flatMap((name) => {
-    const incomplete = origin && kinds.get(type)?.schema.attributes[name]?.incomplete;
+  const { attributes = {} } = (mode === "data" ? dataSources : kinds).get(type)?.schema ?? {};
+  const used = new Set(references.get(address)?.map(({ name }) => name));
+  const checks = (used.has(wholeObject) ? Object.keys(attributes) : [...used]).flatMap((name) => {
+    const { incomplete, type: resultType } = attributes[name] ?? {};
     if (!incomplete) return [];
-    const condition = `try(!startswith(self.${name}, "${incomplete.prefix}"), true)`;
-    const message = `The "${name}" of this step is used, but it is incomplete. ${incomplete.advice}`;
+    const text = resultType === stringType ? `self.${name}` : `jsonencode(self.${name})`;
+    const condition = `!can(regex("${incomplete.pattern}", ${text}))`;
+    const message = `The "${name}" is used, but it is masked or incomplete. ${incomplete.advice}`;
     return build.block("postcondition", [
       build.attribute("condition", parseGeneratedExpression(condition, range)),
       build.attribute("error_message", parseGeneratedExpression(JSON.stringify(message), range)),

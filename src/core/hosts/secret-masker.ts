@@ -5,6 +5,7 @@
 
 import { type Diagnostic, maskShortReason } from "../../diagnostics/diagnostic.ts";
 import { createRedactor, type Redactor } from "../../diagnostics/redactor.ts";
+import { registerPublicResult, registerSecretSetting } from "../../diagnostics/result-masker.ts";
 import type { SessionPool } from "../../host/ssh/index.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -24,9 +25,10 @@ export interface SecretMasker {
   /**
    * Registers the values at an object's sensitive paths for the lifetime of the provider.
    * @param paths sensitive paths in addition to those in the schema
+   * @param isFresh whether this run has produced the object. A stored read may no longer be sensitive in this run.
    * @returns the secrets that were found, to be passed to {@link hide}
    */
-  register(schema: BlockSchema, object: Value, paths?: readonly Path[]): readonly string[];
+  register(schema: BlockSchema, object: Value, paths?: readonly Path[], isFresh?: boolean): readonly string[];
   /** Registers secrets that are not part of a request. */
   registerStrings(texts: readonly string[]): void;
   /**
@@ -90,8 +92,14 @@ export function createSecretMasker(
         for (const part of [text, ...text.split(/[\r\n]+/)]) redactor.add(part);
       return (text, isCut) => maskLogins(redactor.conceal(text, isCut));
     },
-    register(schema, object, paths = []) {
+    register(schema, object, paths = [], isFresh = false) {
       const values: Value[] = [];
+      const results = listPublicResults(schema).flatMap((path) => getPath(object, path) ?? []);
+      results.flatMap(collectStrings).forEach(registerPublicResult);
+      collectSensitiveValues(sensitivePart(schema), object, values);
+      const stale = isFresh ? [] : listSecretReads(schema).map((path) => getPath(object, path));
+      for (const value of values)
+        if (!stale.includes(value)) collectStrings(value).forEach(registerSecretSetting);
       for (const path of paths) {
         const value = getPath(object, path);
         if (value === undefined || value.data === null) continue;
@@ -99,7 +107,6 @@ export function createSecretMasker(
         // SSH settings that exist only in the state were not evaluated in this run, so register their secrets here.
         if (isWithinPath(path, loginPath)) registerSensitiveSettings(collectStrings(value));
       }
-      collectSensitiveValues(sensitivePart(schema), object, values);
       if (values.length === 0 && !lacksSensitivePaths) return [];
       const texts = [
         ...values.flatMap(collectStrings),
@@ -120,6 +127,15 @@ export function createSecretMasker(
     },
   };
 }
+
+/** Returns the paths of the results that are stored in clear text unless they contain a secret. */
+const listPublicResults = memoize(({ attributes }: BlockSchema): readonly Path[] =>
+  Object.entries(attributes).flatMap(([name, one]) => (one.incomplete && !one.sensitive ? [at(name)] : [])),
+);
+
+const listSecretReads = memoize(({ attributes }: BlockSchema): readonly Path[] =>
+  Object.entries(attributes).flatMap(([name, one]) => (one.observed && one.sensitive ? [at(name)] : [])),
+);
 
 /** The sensitive attributes of a schema, and the nested blocks that contain sensitive attributes. */
 interface SensitiveSchemaFields {

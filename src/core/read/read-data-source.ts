@@ -65,6 +65,14 @@ export async function readData(
       progress,
     );
     const result = { ...settings, ...withoutUndefined(source.result({ ...request, responses })) };
+    // The compiler adds its checks only to its own files, and another engine may use the result in a `.tf` file.
+    for (const [name, { incomplete }] of Object.entries(source.schema.attributes))
+      if (context.engine !== "embedded" && incomplete && RegExp(incomplete.pattern).test(`${result[name]}`)) {
+        const detail = `The "${name}" of this data source is masked. ${incomplete.advice}`;
+        throw new InstanceFailure(
+          errorDiagnostic("host-read-failed", "Failed to read from the host", detail),
+        );
+      }
     return { state: withPlain(source.schema, config, result), diagnostics: [] };
   } catch (error) {
     return { state: nullValue(config.type), diagnostics: [toDiagnostic(error)] };

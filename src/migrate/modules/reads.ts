@@ -118,7 +118,8 @@ const getent: ModuleTranslator = {
 
 const slurp: ModuleTranslator = {
   names: ["slurp"],
-  becomes: "`read_file`",
+  becomes:
+    "`read_file`. `no_log` sets `sensitive`. Without it, set `sensitive` yourself if not all users can read the file.",
   translate(task) {
     const path = takePath(task, "src", "path");
     task.differ("missing-object");

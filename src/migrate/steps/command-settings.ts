@@ -6,6 +6,7 @@ import {
   call,
   type Expr,
   hcl,
+  index,
   list,
   literal,
   literalValue,
@@ -116,6 +117,13 @@ export function applyKeywords(context: TaskContext, draft: StepDraft): StepDraft
   const hasContent =
     draft.kind === "template" || (draft.kind === "file" && draft.settings.content !== undefined);
   if (hasContent && (hidesLog || holdsSecret)) return withSecretContent(context, draft);
+  if (hidesLog && draft.kind === "read_file") {
+    const result = (step: Expr) => ({
+      ...draft.result!(step),
+      content: { ...index(step, "sensitive_content_base64"), type: "string" as const },
+    });
+    return { ...draft, settings: { ...draft.settings, sensitive: true }, result };
+  }
   if (hidesLog && !readKinds.has(draft.kind)) context.differ("visible-settings");
   const environment = buildEnvironment(frame, context.scope);
   const stored = listStoredSecrets(context, {

@@ -189,6 +189,13 @@ export {
   suggestOrListChoices,
   suggestName,
 } from "../../diagnostics/suggestions.ts";
+export {
+  maskResult,
+  omissionPrefix,
+  omittedResultPattern,
+  secretPlaceholder,
+} from "../../diagnostics/result-masker.ts";
+export { maskedResult } from "./reads/define-read.ts";
 export { formatHostList } from "../../diagnostics/name-list.ts";
 export { quoted } from "../../diagnostics/quote-names.ts";
 export {

@@ -161,10 +161,10 @@ export interface AttributeOptions<P extends Plain = Plain> {
    */
   readonly availableIf?: { readonly setting: string; readonly is: boolean; readonly advice: string };
   /**
-   * Declares that this string result is not the real value if it starts with `prefix`. If an expression refers to the
-   * result, the compiler adds a postcondition that fails with `advice` in that case.
+   * Declares that this result is not the real value if it matches the regular expression `pattern`. If an expression
+   * refers to the result, the compiler adds a postcondition that fails with `advice` in that case.
    */
-  readonly incomplete?: { readonly prefix: string; readonly advice: string };
+  readonly incomplete?: { readonly pattern: string; readonly advice: string };
   /**
    * Declares a run condition of a step that runs once. `done` shows whether its work is already done, and `ready` shows
    * whether it can run now. Without any, a step of such a kind runs whenever its live `when` is true (rule L3).

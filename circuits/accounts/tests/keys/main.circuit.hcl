@@ -24,7 +24,8 @@ circuit "keys" {
   step "public" {
     for_each = toset(["alice", "bob"])
     read_file {
-      path = "/root/${each.key}.pub"
+      path      = "/root/${each.key}.pub"
+      sensitive = false
     }
   }
 }

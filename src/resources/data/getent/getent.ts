@@ -7,6 +7,7 @@ import {
   errorDiagnostic,
   listOf,
   mapOf,
+  maskResult,
   ofType,
   type Planned,
   publicResult,
@@ -90,7 +91,9 @@ step "profile" {
   }),
   results(lines, { database, separator, sensitive }) {
     const between = separator ?? (["passwd", "group", ...passwordDatabases].includes(database) ? ":" : null);
-    const rows = lines.map((line) => (between === null ? splitWords(line) : line.split(between)));
+    const rows = (sensitive ? lines : lines.map((line) => maskResult(line))).map((line) =>
+      between === null ? splitWords(line) : line.split(between),
+    );
     const entries = Object.fromEntries(rows.reverse().map(([first = "", ...rest]) => [first, rest]));
     return sensitive ? { sensitive_entries: entries } : { entries };
   },

@@ -4,7 +4,7 @@ import { readFileKind } from "./read-file.ts";
 
 test("returns binary content only as Base64, and nothing for a missing file", () => {
   const root = prepareDirectory("printf '\\377' >binary");
-  expect(readLocally(readFileKind, { path: `${root}/binary` })).toMatchObject({
+  expect(readLocally(readFileKind, { path: `${root}/binary`, sensitive: false })).toMatchObject({
     exists: true,
     content: null,
     content_base64: "/w==",

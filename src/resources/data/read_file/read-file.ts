@@ -7,26 +7,34 @@ import {
   checkAbsolutePath,
   defineRead,
   defineTextQuery,
+  isPrivateFile,
+  maskResult,
+  omissionPrefix,
+  omittedResultPattern,
   type Planned,
   parseRecords,
   publicResult,
   readResult,
   readSettings,
   script,
-  sensitiveRead,
   sensitiveResult,
   string,
+  type TextFile,
   unreadable,
 } from "../../framework/index.ts";
 
-const readFileSettings = {
+export const readFileSettings = {
   path: string({
     required: true,
     hostPath: { role: "read", guarded: true },
     description: "The absolute path on the host.",
     check: checkAbsolutePath,
   }),
-  sensitive: sensitiveRead("`sensitive_content` and `sensitive_content_base64`"),
+  sensitive: bool({
+    optional: true,
+    description:
+      "Whether the content is secret. It is then available only as `sensitive_content` and `sensitive_content_base64`, and is hidden in all output together with the values derived from it. It is still stored in the state. It is required if not all users of the host can read the file, and otherwise defaults to `false`.",
+  }),
   ...readSettings,
   exists: bool({
     ...readResult,
@@ -38,11 +46,11 @@ const readFileSettings = {
     description: "The path with all symbolic links resolved. It is null if its directory does not exist.",
   }),
   content: string({
-    ...publicResult("content"),
+    ...publicResult("content", omittedResultPattern),
     description: "The content as a string, or null if it is not valid UTF-8.",
   }),
   content_base64: string({
-    ...publicResult("content_base64"),
+    ...publicResult("content_base64", omittedResultPattern),
     description: "The content, encoded as Base64.",
   }),
   sensitive_content: string({
@@ -54,6 +62,23 @@ const readFileSettings = {
     description: "The content as Base64, if `sensitive` is set.",
   }),
 };
+
+/** Returns the reason why a file must not be read, worded to follow its path, or undefined if it can be read. */
+export const explainPrivateFile = ({ file }: TextFile, sensitive: boolean | null): string | undefined =>
+  file && isPrivateFile(file) && sensitive === null
+    ? 'is not readable by all users of the host. If its content is secret, set "sensitive = true" and use "sensitive_content". Otherwise, set "sensitive = false"'
+    : undefined;
+
+/** Returns the content attributes of a file. A secret is not masked in place, because the Base64 form would reveal it. */
+export function toContentResults(bytes: Buffer, sensitive: boolean | null) {
+  const text = bytes.toString("utf8");
+  const [content, content_base64] = [isUtf8(bytes) ? text : null, bytes.toString("base64")];
+  if (sensitive) return { sensitive_content: content, sensitive_content_base64: content_base64 };
+  const notice = `${omissionPrefix}it contains a secret)`;
+  return maskResult(text) === text
+    ? { content, content_base64 }
+    : { content: notice, content_base64: notice };
+}
 
 export const readFileKind = defineRead({
   name: "read_file",
@@ -74,15 +99,20 @@ step "motd" {
   settings: readFileSettings,
   id: { from: ["path"], format: ({ settings }) => `read_file ${settings.path}` },
   query: defineTextQuery({
-    subject: ({ path }: Planned<typeof readFileSettings>) => String(path),
-    files: (path) => [[path, true]],
+    subject: ({ path, sensitive }: Planned<typeof readFileSettings>) =>
+      [String(path), typeof sensitive === "boolean" ? sensitive : null] as const,
+    files: ([path]) => [[path, true]],
     isNamedByFile: true,
     extraQuery: {
       buildScript: (paths) =>
-        buildRecordsScript(paths.map((path) => script`c3x_section real; readlink -f -- ${path} 2>/dev/null`)),
+        buildRecordsScript(
+          paths.map(([path]) => script`c3x_section real; readlink -f -- ${path} 2>/dev/null`),
+        ),
       parse: (stdout, paths) => parseRecords(stdout, paths.length).map((record) => record.lines("real")[0]),
     },
-    combine([found], realPath, path) {
+    combine([found], realPath, [path, sensitive]) {
+      const refusal = !found!.file?.squatted && explainPrivateFile(found!, sensitive);
+      if (refusal) return unreadable(`was not read, because ${path} ${refusal}`);
       return !found!.file?.squatted
         ? { state: "present", facts: { bytes: found!.content, realPath: realPath ?? null } }
         : unreadable(`was not read, because another user may have created ${path} in advance`, "unsafe-path");
@@ -90,11 +120,7 @@ step "motd" {
   }),
   results({ bytes, realPath }, { sensitive }) {
     const file = { exists: bytes !== undefined, real_path: realPath };
-    if (bytes === undefined) return file;
-    const [text, encoded] = [isUtf8(bytes) ? bytes.toString("utf8") : null, bytes.toString("base64")];
-    return sensitive
-      ? { ...file, sensitive_content: text, sensitive_content_base64: encoded }
-      : { ...file, content: text, content_base64: encoded };
+    return { ...file, ...(bytes && toContentResults(bytes, sensitive)) };
   },
   watchedPaths: ({ path, real_path }) => [path, real_path],
 });

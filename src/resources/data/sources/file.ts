@@ -1,5 +1,4 @@
 /** @module The `conn3x_file` data source, which reads a file from a host. */
-import { isUtf8 } from "node:buffer";
 import { createHash } from "node:crypto";
 import {
   absolutePath,
@@ -8,10 +7,14 @@ import {
   defineTextFileQuery,
   number,
   observeMetadata,
+  omissionPrefix,
+  readFailureRefusal,
   refuseSquatted,
   string,
 } from "../../framework/index.ts";
+import { explainPrivateFile, readFileSettings, toContentResults } from "../read_file/read-file.ts";
 
+const { sensitive, content, content_base64, sensitive_content, sensitive_content_base64 } = readFileSettings;
 const computed = (description: string) => string({ computed: true, description });
 
 export const fileData = defineDataSource({
@@ -24,7 +27,7 @@ export const fileData = defineDataSource({
   }
 }`,
   description:
-    "Reads a regular file of up to 4 MiB and 250,000 lines from a host. If the file does not exist, `exists` is false and the other attributes are null. In a world-writable directory such as `/tmp`, the file must be owned by a trusted user. If the content is secret, wrap each reference to it in `sensitive()`.",
+    "Reads a regular file of up to 4 MiB and 250,000 lines from a host. If the file does not exist, `exists` is false and the other attributes are null. In a world-writable directory such as `/tmp`, the file must be owned by a trusted user.",
   settings: {
     path: {
       ...absolutePath({}, { role: "read", guarded: true }),
@@ -37,9 +40,8 @@ export const fileData = defineDataSource({
         "Whether to follow a symbolic link at the path. An untrusted user's link is followed only to a place that the user can replace anyway. Defaults to `false`.",
     }),
     exists: bool({ computed: true, description: "Whether the file exists." }),
-    content: computed("The content of the file as a string, or null if it is not valid UTF-8."),
-    content_base64: computed("The content of the file, encoded as Base64."),
-    sha256: computed("The SHA-256 hash of the content, in hexadecimal."),
+    ...{ sensitive, content, content_base64, sensitive_content, sensitive_content_base64 },
+    sha256: computed("The SHA-256 hash of the content, in hexadecimal. It is null if the content is secret."),
     size: number({ computed: true, description: "The size of the file in bytes." }),
     mode: computed("The permissions of the file as four octal digits."),
     owner: computed("The name of the file's owner, or the numeric user ID if it has no name."),
@@ -49,17 +51,21 @@ export const fileData = defineDataSource({
     path,
     follow === true,
   ]),
-  run({ settings: { path }, facts: { file } }) {
-    const refusal = refuseSquatted(path, file);
+  run({ settings: { path, sensitive }, facts }) {
+    const reason = explainPrivateFile(facts, sensitive);
+    const refusal =
+      refuseSquatted(path, facts.file) ??
+      (reason && readFailureRefusal(path, { state: "unreadable", why: reason }));
     return refusal ? [refusal] : [];
   },
-  result({ facts: { content, file } }) {
+  result({ settings, facts: { content, file } }) {
     if (content === undefined || file === undefined) return { exists: false };
+    const results = toContentResults(content, settings.sensitive);
+    const isPublic = results.content_base64?.startsWith(omissionPrefix) === false;
     return {
       exists: true,
-      content: isUtf8(content) ? content.toString("utf8") : null,
-      content_base64: content.toString("base64"),
-      sha256: createHash("sha256").update(content).digest("hex"),
+      ...results,
+      sha256: isPublic ? createHash("sha256").update(content).digest("hex") : null,
       size: content.length,
       ...observeMetadata(file, {}),
     };

@@ -1,5 +1,6 @@
 /** @module Provides `defineRead`, which defines a step kind that only reads its host (rule L1). */
 
+import { omittedResultPattern } from "../../../diagnostics/result-masker.ts";
 import type { Plain, PlainObject } from "../../../values/plain-data.ts";
 import { bool } from "../../../values/schema/schema.ts";
 import { defineStep } from "../define-step.ts";
@@ -43,11 +44,21 @@ export const sensitiveRead = (attributes: string) =>
     description: `Whether the result is secret. It is then available only as ${attributes}, and is hidden in all output together with the values derived from it. It is still stored in the state. Defaults to \`false\`.`,
   });
 
+/** Returns the `incomplete` option of a result in which secrets are masked. */
+export const maskedResult = (advice: string, pattern = `${omittedResultPattern}|[(]secret[)]`) => ({
+  pattern,
+  advice,
+});
+
 /** Returns the options of the result `name`, which is null if the `sensitive` setting is true. */
-export const publicResult = (name: string) =>
+export const publicResult = (name: string, pattern?: string) =>
   ({
     ...readResult,
     availableIf: { setting: "sensitive", is: false, advice: `Use "sensitive_${name}" instead.` },
+    incomplete: maskedResult(
+      `It contains a secret. Set "sensitive = true", and use "sensitive_${name}".`,
+      pattern,
+    ),
   }) as const;
 
 /** Returns the options of the result that replaces `name` if the `sensitive` setting is true. */

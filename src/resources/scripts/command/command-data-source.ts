@@ -1,12 +1,13 @@
 /** @module Defines the `conn3x_command` data source, which runs a command on a host and returns its output. */
 
-import { defineDataSource, emptyQuery } from "../../framework/index.ts";
+import { defineDataSource, emptyQuery, maskedResult } from "../../framework/index.ts";
 import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
 import { commandStepSettings } from "./schema.ts";
 import { commandSettings } from "./settings.ts";
 import { checkCommand } from "./validate-settings.ts";
 
 const { stdout, stderr, exit_code } = commandStepSettings;
+const incomplete = maskedResult('It contains a secret. Use a query with "sensitive = true" instead.');
 
 export const commandData = defineDataSource({
   name: "command",
@@ -23,12 +24,14 @@ export const commandData = defineDataSource({
     ...commandSettings(),
     stdout: {
       ...stdout,
+      incomplete,
       availableIf: { setting: "sensitive", is: false, advice: 'Use a query and its "sensitive_stdout".' },
       description:
         "The standard output of the command, which must not exceed 16 MiB. With `sensitive`, a reference to it is an error.",
     },
     stderr: {
       ...stderr,
+      incomplete,
       description: "The standard error of the command, with the same limits as `stdout`.",
     },
     exit_code: {

@@ -22,7 +22,7 @@ import {
   requireAccounts,
   runsWhenChanged,
 } from "../../framework/index.ts";
-import { configuredCommand, runCommand, toResultAttributes } from "./operation.ts";
+import { configuredCommand, runCommand, toResultAttributes, truncateToTail } from "./operation.ts";
 import { commandTitle, describeRunConditions } from "./plan-title.ts";
 import {
   canRun,
@@ -34,7 +34,6 @@ import {
   type RunConditionResults,
 } from "./run-conditions.ts";
 import { type CommandStepSettings, commandStepSettings } from "./schema.ts";
-import { containsSecret, omissionPrefix } from "./secrets.ts";
 import { checkCommand, checkStoredOutput } from "./validate-settings.ts";
 
 const condition = runsWhenChanged(commandStepSettings, [
@@ -144,11 +143,6 @@ function recordOutput({
   const output = response.stdout.toString("utf8");
   // The discarded part of the output may have matched, and a handler must not be lost.
   const changed = pattern === null || response.truncated === true || compileRegexp(pattern).test(output);
-  // The command's own secrets must not reach the state, even in a sensitive result.
-  const sensitive_stdout = !storesSecret
-    ? null
-    : containsSecret(settings, output)
-      ? `${omissionPrefix}it contains a secret of the command)`
-      : toResultAttributes({}, response).stdout;
+  const sensitive_stdout = storesSecret ? truncateToTail(output) : null;
   return { attributes: { ...toResultAttributes(settings, response), sensitive_stdout }, changed };
 }

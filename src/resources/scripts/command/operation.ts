@@ -1,4 +1,4 @@
-import type { CommandOperation, CommandResponse } from "../../framework/index.ts";
+import { type CommandOperation, type CommandResponse, omissionPrefix } from "../../framework/index.ts";
 import {
   buildInvocation,
   buildMaskedInvocation,
@@ -6,7 +6,7 @@ import {
   type CommandUserAndEnvSettings,
   commandText,
 } from "./invocation.ts";
-import { type CommandSecretSettings, createOutputMasker, omissionPrefix } from "./secrets.ts";
+import { type CommandSecretSettings, createOutputMasker, createResultMasker } from "./secrets.ts";
 
 /** The settings that determine how a command runs. */
 export interface CommandRunSettings
@@ -52,7 +52,7 @@ export function runCommand(settings: CommandRunSettings): CommandOperation {
 const maxStoredBytes = 256 * 1024;
 
 /** Shortens a string to a notice and its last {@link maxStoredBytes} bytes, without splitting a UTF-8 character. */
-function truncateToTail(text: string): string {
+export function truncateToTail(text: string): string {
   const bytes = Buffer.from(text, "utf8");
   if (bytes.length <= maxStoredBytes) return text;
   let start = bytes.length - maxStoredBytes;
@@ -69,7 +69,7 @@ export function toResultAttributes(
   response: CommandResponse,
   shorten = truncateToTail,
 ) {
-  const mask = createOutputMasker(settings);
+  const mask = createResultMasker(settings);
   // The output is masked before it is truncated, because truncation could split a secret.
   const text = (stream: Buffer) => {
     const isCut = response.truncated && stream.length > maxStoredBytes;

@@ -7,11 +7,12 @@ import {
   checkAbsolutePath,
   checkRegexp,
   ignoreSecretChanges,
+  maskedResult,
   number,
+  omittedResultPattern,
   stepTriggers,
   string,
 } from "../../framework/index.ts";
-import { omissionPrefix } from "./secrets.ts";
 import { commandSettings, loopLock, writeOnlyEnvironment, writeOnlyStdin } from "./settings.ts";
 
 const conditionSetting = (runCondition: "done" | "ready", description: string) =>
@@ -34,11 +35,9 @@ const invocationSettingNames = [
 const rotation =
   "A new value runs the command again, unless `ignore_secret_changes`, `creates` or `unless` prevents that.";
 
-const incomplete = {
-  prefix: omissionPrefix,
-  advice:
-    'A command does not store output over 256 KiB, or output that could reveal its "secret_environment" or "stdin". Make the command print less, or write its output to a file and use a read_file step.',
-};
+const incomplete = maskedResult(
+  'If it contains a secret, set "sensitive = true" and "store_sensitive_stdout = true", which runs the command again, and use "sensitive_stdout". If it exceeds 256 KiB, write it to a file and use a read_file step.',
+);
 
 export type CommandStepSettings = typeof commandStepSettings;
 
@@ -96,7 +95,7 @@ export const commandStepSettings = {
     incomplete,
     follows: invocationSettingNames,
     description:
-      "The standard output of the last run, with secrets masked. If it exceeds 256 KiB or cannot be masked, at most its end is stored, and the run fails if an expression refers to it. It is null if the command has not run. With `sensitive`, a reference to it is an error.",
+      "The standard output of the last run, with secrets masked. Only the last 256 KiB are stored. Using it fails if it is masked or longer. It is null if the command has not run. With `sensitive`, a reference to it is an error.",
   }),
   sensitive_stdout: string({
     computed: true,
@@ -107,9 +106,12 @@ export const commandStepSettings = {
       is: true,
       advice: 'Set it together with "sensitive = true" to store the output in the state.',
     },
-    incomplete,
+    incomplete: {
+      pattern: omittedResultPattern,
+      advice: "Make the command print at most 256 KiB, and run it again with -replace.",
+    },
     description:
-      "The standard output, if `store_sensitive_stdout` is set. Using it fails if it exceeds 256 KiB or contains a value of `secret_environment` or `stdin`. It is hidden in all output together with the values derived from it.",
+      "The standard output, if `store_sensitive_stdout` is set. It is not masked. Using it fails if it exceeds 256 KiB. It is hidden in all output together with the values derived from it.",
   }),
   stderr: string({
     computed: true,

@@ -3,11 +3,13 @@ import {
   createStringMasker,
   defaultMinMaskLength,
   listSecretEncodings,
+  maskResult,
+  omissionPrefix,
   type StringMasker,
+  secretPlaceholder,
 } from "../../framework/index.ts";
 
-/** The string that replaces a secret in output and logs. */
-export const secretPlaceholder = "(secret)";
+export { secretPlaceholder };
 
 /** The settings of a command that contain secrets or mark all of its output as sensitive. */
 export interface CommandSecretSettings {
@@ -16,18 +18,10 @@ export interface CommandSecretSettings {
   readonly stdin?: string | null;
 }
 
-/** The start of a result that does not hold the whole output. */
-export const omissionPrefix = "(not shown: ";
-
 const omit = (why: string) => (output: string) => (output === "" ? "" : `${omissionPrefix}${why})`);
 
-/** Checks whether output contains one of the command's own secrets, however short. */
-export const containsSecret = (settings: CommandSecretSettings, output: string): boolean =>
-  collectSecrets(settings).some((secret) => output.includes(secret)) ||
-  createSecretMasker(collectSecrets(settings)).hide(output) !== output;
-
 /**
- * Returns a function that replaces the secrets in a command's output, so that it can be shown or stored. Its `isCut`
+ * Returns a function that replaces the secrets in a command's output, so that it can be shown. Its `isCut`
  * parameter is set if the start of the output is missing, so that it may begin with an unrecognizable part of a secret.
  */
 export function createOutputMasker(
@@ -44,6 +38,16 @@ export function createOutputMasker(
     hidden ??= createSecretMasker(secrets);
     return hidden.hide(output);
   };
+}
+
+/** Like {@link createOutputMasker}, but for output that is stored. It also masks the other secrets of the run. */
+export function createResultMasker(settings: CommandSecretSettings): ReturnType<typeof createOutputMasker> {
+  const maskOwn = createOutputMasker(settings);
+  const { run, script, read, argv, environment }: Record<string, unknown> = { ...settings };
+  const code = [run, script, read, argv, Object.values(environment ?? {})]
+    .flat()
+    .map((one) => `${one ?? ""}`);
+  return (output, isCut) => maskOwn(maskResult(output, code), isCut);
 }
 
 function createSecretMasker(secrets: readonly string[]): StringMasker {

@@ -33,7 +33,7 @@ import {
 } from "../../framework/index.ts";
 import { buildInvocation } from "../command/invocation.ts";
 import { type CommandRunSettings, runCommand } from "../command/operation.ts";
-import { createOutputMasker } from "../command/secrets.ts";
+import { createResultMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "./comparison.ts";
 import { defineScriptQuery, type ReadScriptResult, toReadFailure } from "./read-scripts.ts";
 import { type CustomResourceSettings, customSettings, scriptSettingNames } from "./schema.ts";
@@ -179,7 +179,7 @@ function observe(
   if (facts === null || wanted === null) return {};
   const observedState = createComparison(settings).observed(wanted, facts.printed);
   if (settings.want === null) return { secret_intact: observedState === wanted };
-  return observedState === wanted ? {} : { want: createOutputMasker(settings)(observedState) };
+  return observedState === wanted ? {} : { want: createResultMasker(settings)(observedState) };
 }
 
 function createOrUpdate({

@@ -18,6 +18,7 @@ import {
   type Json,
   jsonText,
   knownSettings,
+  maskedResult,
   numberValue,
   type Plain,
   type Planned,
@@ -32,7 +33,7 @@ import {
   tryParseJson,
 } from "../../framework/index.ts";
 import { buildInvocation } from "../command/invocation.ts";
-import { createOutputMasker } from "../command/secrets.ts";
+import { createResultMasker } from "../command/secrets.ts";
 import { checkNotEmpty, writeOnlyEnvironment } from "../command/settings.ts";
 import { defineScriptQuery, type ReadScriptResult, toReadFailure } from "../custom/read-scripts.ts";
 import { scriptSettingNames, scriptSettings } from "../custom/schema.ts";
@@ -55,7 +56,10 @@ const customFactsSettings = {
     observed: true,
     volatile: true,
     reveals: ["read", "environment"],
-    description: "The decoded JSON output of the script.",
+    incomplete: maskedResult(
+      'It contains a secret. Stop printing the secret, or use a query with "sensitive = true".',
+    ),
+    description: "The decoded JSON output of the script. Secrets are masked, and using it then fails.",
   }),
 };
 
@@ -110,7 +114,7 @@ function interpretReadResult(result: ReadScriptResult, settings: CustomFactsQuer
         state: "unreadable",
         why: "could not be read: the output of the read script is not a single JSON value",
       }
-    : { state: "present", facts: toMaskedPlain(json, createOutputMasker(settings)) };
+    : { state: "present", facts: toMaskedPlain(json, createResultMasker(settings)) };
 }
 
 /** Converts JSON to a plain value and masks secrets in all strings, keys and numbers. */

@@ -31,7 +31,7 @@ import {
   tryParseJson,
   type ValidateRequest,
 } from "../../framework/index.ts";
-import { type CommandSecretSettings, createOutputMasker } from "../command/secrets.ts";
+import { type CommandSecretSettings, createOutputMasker, createResultMasker } from "../command/secrets.ts";
 import { checkComparison, createComparison } from "../custom/comparison.ts";
 import { getChild, parsePath } from "../custom/json-path.ts";
 import {
@@ -158,7 +158,7 @@ function observe(present: string, settings: Stored<HttpRequestSettings>): Partia
 function observedBody(present: string, settings: Stored<HttpRequestSettings>): string {
   const { body } = settings;
   const observed = body === null ? present : createComparison(settings).observed(body, present);
-  return observed === body ? observed : createOutputMasker(toSecretSettings(settings))(observed);
+  return observed === body ? observed : createResultMasker(toSecretSettings(settings))(observed);
 }
 
 function writeObject({

@@ -6,6 +6,7 @@ import {
   excerpt,
   ignoreSecretChanges,
   knownSettings,
+  maskedResult,
   number,
   type Planned,
   publicResult,
@@ -18,12 +19,11 @@ import {
   sensitiveResult,
   string,
   takeCauseLines,
-  unreadable,
   warningAt,
 } from "../../framework/index.ts";
 import { buildInvocation, commandText } from "../command/invocation.ts";
 import { commandTitle } from "../command/plan-title.ts";
-import { containsSecret, createOutputMasker } from "../command/secrets.ts";
+import { createResultMasker } from "../command/secrets.ts";
 import { commandSettings, writeOnlyEnvironment } from "../command/settings.ts";
 import { checkCommand } from "../command/validate-settings.ts";
 import {
@@ -37,6 +37,10 @@ const { stdin: _, ...command } = commandSettings();
 const { default: _shell, ...interpreter } = command.interpreter;
 
 const reveals = ["run", "argv", "script", "interpreter", "environment", "cwd", "user"] as const;
+
+const maskedErrors = maskedResult(
+  'It contains a secret. Add "2>&1" to the command, set "sensitive = true", and use "sensitive_stdout".',
+);
 
 const querySettings = {
   ...command,
@@ -66,17 +70,18 @@ const querySettings = {
   }),
   stderr: string({
     ...publicResult("stderr"),
+    incomplete: maskedErrors,
     reveals,
     description: "The standard error, without its final newlines.",
   }),
   sensitive_stdout: string({
     ...sensitiveResult("stdout"),
-    description:
-      "The output, if `sensitive` is set. The query fails if it contains a value of `secret_environment`.",
+    description: "The output, if `sensitive` is set. It is not masked.",
   }),
   sensitive_stderr: string({
     ...sensitiveResult("stderr"),
-    description: "The errors, if `sensitive` is set.",
+    incomplete: maskedErrors,
+    description: "The errors, if `sensitive` is set. Secrets are masked, as in `stderr`.",
   }),
   exit_code: number({ ...readResult, description: "The exit status." }),
 };
@@ -135,12 +140,7 @@ function interpret(response: ReadScriptResult, settings: QueryKey): ReadResult<R
   const isAccepted = settings.any_exit_code === true || (settings.success_codes ?? [0]).includes(status);
   if (!isAccepted || takeCauseLines(stderr).cause === "not-started")
     return toReadFailure("the command", response, settings);
-  // The values of `secret_environment` must not reach the state, even in a sensitive result.
-  const mask = createOutputMasker({ secret_environment: settings.secret_environment });
-  if (settings.sensitive && containsSecret(settings, stdout))
-    return unreadable(
-      'could not be read: the output contains a value of "secret_environment", which must not be stored',
-    );
+  const mask = createResultMasker({ ...settings, sensitive: false });
   return {
     state: "present",
     facts: { status, stdout: settings.sensitive ? stdout : mask(stdout), stderr: mask(stderr) },
