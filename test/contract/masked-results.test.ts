@@ -119,3 +119,33 @@ test.each([
   expect(readCopy()).toBe("private text");
   expect(await apply(read("", "content"))).toContain('set "sensitive = true"');
 });
+
+test("reads a world-readable file that mentions the placeholder", async () => {
+  writeFileSync(`${root}/public`, "a (secret) word", { mode: 0o644 });
+  expect(await apply(step("read", "read_file", 'path = "ROOT/public"') + copy("step.read.content"))).toBe("");
+  expect(readCopy()).toBe("a (secret) word");
+});
+
+test("fails if the state already holds masked output, without running the command again", async () => {
+  const print = step("print", "command", 'run = "echo >>ROOT/runs; echo stored | tr a-z A-Z"');
+  expect(await apply(print)).toBe("");
+  writeFileSync(embedded.statePath, readState().replace("STORED", "/var/lib/(secret)ql"));
+  expect(await apply(print)).toBe("");
+  expect(await apply(print + copy("step.print.stdout"))).toContain("sensitive = true");
+  expect(readFileSync(`${root}/runs`, "utf8")).toBe("\n");
+});
+
+test("applies the same rules to data sources", async () => {
+  const data = (type: string, settings: string) =>
+    `data "conn3x_${type}" "it" {\n${settings}\nssh = { address = "a", transport = "local" }\n}\n`;
+  writeFileSync(`${root}/private`, secret, { mode: 0o600 });
+  const file = (more: string) => data("file", `path = "${root}/private"\n${more}`);
+  const command = data("command", `run = "cat ${root}/private"`);
+  expect(await apply(copy("data.conn3x_file.it.content"), file(""))).toContain('"sensitive = false"');
+  expect(await apply(copy("data.conn3x_file.it.content"), file("sensitive = false"))).toContain("masked");
+  expect(await apply(copy("data.conn3x_command.it.stdout"), command)).toContain("sensitive = true");
+  expect(await apply(copy("data.conn3x_command.it.exit_code"), command)).toBe("");
+  expect(readState()).not.toContain(secret);
+  expect(await apply(copy("data.conn3x_file.it.sensitive_content"), file("sensitive = true"))).toBe("");
+  expect(readCopy()).toBe(secret);
+});

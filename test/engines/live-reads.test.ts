@@ -66,7 +66,12 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
             handler +
             step("found", "stat", `path = ${at("tool")}`) +
             step("version", "query", `run = ${at("tool")}`, "when = step.found.exists") +
-            step("log", "read_file", `path = ${at("log")}`, "depends_on = [handler.note]") +
+            step(
+              "log",
+              "read_file",
+              `path = ${at("log")}\nsensitive = false`,
+              "depends_on = [handler.note]",
+            ) +
             step(
               "report",
               "file",
@@ -105,6 +110,27 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       if (runner !== "plain") expect(await conn3x("drift", ...option)).toMatchObject({ status: 0 });
     },
   );
+
+  test("masks the secret of an unchanged step when a saved plan is applied", async () => {
+    const { apply, conn3x, workspace } = openProject(engine, "embedded");
+    const file = step("env", "file", `path = ${at("env")}\nsecret_content = "hunter2-hunter2"`);
+    await apply(circuit(file));
+    const text = circuit(file + step("print", "command", 'run = "cat ${local.root}/env"'));
+    writeFileSync(join(workspace.directory, "main.circuit.hcl"), text);
+    expect(await conn3x("plan", "-out=saved")).toMatchObject({ status: 0 });
+    expect(await conn3x("apply", "saved")).toMatchObject({ status: 0 });
+    const state = readFileSync(join(workspace.directory, "terraform.tfstate"), "utf8");
+    expect(state).toContain("(secret)");
+    expect(state).not.toContain("hunter2");
+  });
+
+  test.for(["embedded", "plain"] as const)("%s: fails if masked output is used", async (runner) => {
+    const { apply, path } = openProject(engine, runner);
+    const print = 'run = "echo /var/lib/postgresql"\nsecret_environment = { PGUSER = "postgres" }';
+    const copy = step("copy", "file", `path = ${at("copy")}\ncontent = step.print.stdout`);
+    await expect(apply(circuit(step("print", "query", print) + copy))).rejects.toThrow("masked");
+    expect(existsSync(path("copy"))).toBe(false);
+  });
 
   test.for(["embedded", "plain"] as const)(
     "%s: fails in the plan if an enabled step uses the secret result of a skipped step",
@@ -203,7 +229,7 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       const { apply, read, write, expectEmptyPlan } = openProject(engine, runner);
       const text = (address: string, file: string) =>
         circuit(
-          step("found", "read_file", `path = ${at(file)}\nknown_in_plan = true`) +
+          step("found", "read_file", `path = ${at(file)}\nsensitive = false\nknown_in_plan = true`) +
             step(
               "copy",
               "file",

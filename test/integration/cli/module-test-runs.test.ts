@@ -97,7 +97,10 @@ test("applies, repairs drift, runs handlers and destroys, without a stored state
   const { status, output, cwd, root } = await runTest(`
 run "first" {
   read "page" {
-    read_file { path = step.page.path }
+    read_file {
+      path      = step.page.path
+      sensitive = false
+    }
   }
   assert { condition = read.page.content == "Shop" && action.page == "create" && action.overwrite == "skip" }
 }

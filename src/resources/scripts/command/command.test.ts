@@ -217,7 +217,7 @@ describe("outcome", () => {
   });
   test.each([
     ["password", "password"],
-    ["a123", "(not shown: it contains a secret of the command)"],
+    ["a123", "a123"],
   ])("stores the sensitive output %j of a command with a short secret as %j", (output, stored) => {
     const settings = { sensitive: true, store_sensitive_stdout: true, secret_environment: { PIN: "123" } };
     expect(outcome(settings, [commandResponse(0, output)])?.attributes.sensitive_stdout).toBe(stored);

@@ -24,7 +24,7 @@ test("keeps secrets out of the results and errors", () => {
   expect(readLocally(queryKind, { run, sensitive: true }).why).not.toContain("error");
   const secret = { run: "printenv TOKEN", secret_environment: { TOKEN: "hunter2-hunter2" } };
   expect(readLocally(queryKind, secret).stdout).toBe("(secret)\n");
-  expect(readLocally(queryKind, { ...secret, sensitive: true }).why).toContain("must not be stored");
+  expect(readLocally(queryKind, { ...secret, sensitive: true }).sensitive_stdout).toBe("hunter2-hunter2\n");
   const short = { run: "echo token", sensitive: true, secret_environment: { PIN: "123" } };
   expect(readLocally(queryKind, short).sensitive_stdout).toBe("token\n");
 });
