@@ -245,7 +245,7 @@ export {
   warnAboutEditedFileOwner,
   warnAboutSecretOwner,
 } from "./text/secret-form.ts";
-export { publicSettings, secretInFile } from "./text/secret-exposure.ts";
+export { findPublicSecret, publicSettings, secretInFile } from "./text/secret-exposure.ts";
 export { switchUserFunctions } from "../../host/shell/users/switch-user.ts";
 export { mayInheritGroup } from "../../host/shell/walk/may-inherit-group.ts";
 export { pathRuleFunctions } from "../../host/shell/walk/path-rule.ts";
@@ -276,5 +276,4 @@ export { dependingOn } from "./setting-diagnostics.ts";
 export type { HandlerNeed } from "./action-definition.ts";
 export { getFacts } from "./fact-query.ts";
 export { independentBatch } from "./step-batch.ts";
-export { findPublicSecret } from "./find-public-secret.ts";
 export { isPrivateText } from "./text/text-file.ts";

@@ -38,6 +38,24 @@ const exposureError = (name: string, place: string, advice: string): Diagnostic 
   );
 
 /**
+ * Reports the first of the named settings that is sensitive.
+ *
+ * @param advice describes a safe way to pass the secret
+ * @param isWritten whether the host already has the value. The result is then a warning, which refuses nothing.
+ */
+export function findPublicSecret(
+  { isSensitive }: { readonly isSensitive: (name: never) => boolean },
+  names: readonly string[],
+  advice: string,
+  isWritten = false,
+  place = "it",
+): Diagnostic | undefined {
+  const name = names.find((one) => isSensitive(one as never));
+  if (name === undefined) return undefined;
+  return { ...exposureError(name, place, advice), severity: isWritten ? "warning" : "error" };
+}
+
+/**
  * Returns a `findExposure` hook for settings that always end up in a public place, such as `/etc/fstab`. A value that the
  * host already has only causes a warning, so that the other settings can still change.
  */
@@ -47,11 +65,13 @@ export const publicSettings =
     place: string,
     advice = "Keep the secret out of this setting.",
   ) =>
-  ({ planned, prior, isSensitive }: PublicRequest<N>): Diagnostic | undefined => {
-    const secret = planned.state === "absent" ? [] : names.filter(isSensitive);
-    const changed = secret.find((name) => !isDeepStrictEqual(planned[name], prior?.[name]));
-    const error = secret[0] && exposureError(changed ?? secret[0], place, advice);
-    return error ? { ...error, severity: changed ? "error" : "warning" } : undefined;
+  ({ planned, prior, ...request }: PublicRequest<N>): Diagnostic | undefined => {
+    if (planned.state === "absent") return undefined;
+    const changed = names.filter((name) => !isDeepStrictEqual(planned[name], prior?.[name]));
+    return (
+      findPublicSecret(request, changed, advice, false, place) ??
+      findPublicSecret(request, names, advice, true, place)
+    );
   };
 
 /**
