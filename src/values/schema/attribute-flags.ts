@@ -27,7 +27,7 @@ export function explainIgnoreRestriction(schema: BlockSchema, name: string): str
   return undefined;
 }
 
-/** A setting whose value is written to the host, but is never stored in a plan or state. */
+/** A setting whose value is written to the host, but is never stored in the state. */
 export interface WriteOnlySetting {
   readonly name: string;
   /**

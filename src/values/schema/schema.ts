@@ -125,7 +125,7 @@ export interface AttributeOptions<P extends Plain = Plain> {
     | "elements"
     | ((before: P, after: P, setting: (name: string) => Plain | undefined) => ReleasedParts | undefined);
   /**
-   * Makes the setting write-only, so that its value is sent to the host but never stored in a plan or state. The option
+   * Makes the setting write-only, so that its value is sent to the host but never stored in the state. The option
    * names the computed boolean attribute that reports whether the host still has the written value.
    */
   readonly writeOnly?: string;

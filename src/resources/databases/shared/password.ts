@@ -7,7 +7,7 @@ export const passwordSettings = (description: string, check?: (password: string)
     sensitive: true,
     writeOnly: "password_intact",
     keepsOnHost: "value",
-    description: `${description} The password is never stored in a plan or the state, and can be an ephemeral value. If omitted, the current password is left unchanged.`,
+    description: `${description} The password is never stored in the state, and can be an ephemeral value. If omitted, the current password is left unchanged.`,
     check: (password) => (password === "" ? "must not be empty" : check?.(password)),
   }),
   password_intact: bool({

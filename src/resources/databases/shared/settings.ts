@@ -71,7 +71,7 @@ export const loginSettings = (description: { readonly host: string; readonly use
     writeOnly: "login_password_set",
     credential: { refresh: true, delete: true },
     description:
-      "The password of `login_user`. It is never stored in a plan or the state, and can be an ephemeral value. Changing it does not update the step.",
+      "The password of `login_user`. It is never stored in the state, and can be an ephemeral value. Changing it does not update the step.",
   }),
   login_password_set: credentialFlag("login_password"),
   credentials: credentialsKey,

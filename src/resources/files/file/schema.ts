@@ -63,7 +63,7 @@ export const fileSettings = {
     twin: "sha256",
     oneOf: "body",
     description:
-      "The content of the file as a write-only string. It is never stored in a plan or in the state, and `sha256` is null. The value can be ephemeral. Unless `mode` is set, a new file gets `0600` instead of `0644`. Conn3x detects changes using a salted scrypt hash. With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.",
+      "The content of the file as a write-only string. It is never stored in the state, and `sha256` is null. The value can be ephemeral. Unless `mode` is set, a new file gets `0600` instead of `0644`. Conn3x detects changes using a salted scrypt hash. With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.",
   }),
   secret_encoding: oneOf(["text", "base64"], {
     optional: true,

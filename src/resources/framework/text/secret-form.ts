@@ -29,7 +29,7 @@ export const secretForm = (regular: string, notes = "") =>
     writeOnly: "secret_intact",
     secretFormOf: regular,
     oneOf: regular,
-    description: `The write-only form of \`${regular}\`, which accepts ephemeral values. It is never stored in a plan or in the state, and Conn3x detects changes using a salted scrypt hash. A file that the step creates gets mode \`0600\` by default. ${notes}With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.`,
+    description: `The write-only form of \`${regular}\`, which accepts ephemeral values. It is never stored in the state, and Conn3x detects changes using a salted scrypt hash. A file that the step creates gets mode \`0600\` by default. ${notes}With an external engine, this setting requires OpenTofu or Terraform 1.11 or later.`,
   }) as const;
 
 /** Declares the attribute `secret_intact`, which reports the drift of a {@link secretForm}. */

@@ -83,7 +83,7 @@ export const ansibleSettings = {
     writeOnly: "secret_vars_set",
     credential: { refresh: ["check"] },
     description:
-      "Further variables that contain secrets. They are masked in all output, are never stored in a plan or the state, and accept ephemeral values. A new value runs the step again.",
+      "Further variables that contain secrets. They are masked in all output, are never stored in the state, and accept ephemeral values. A new value runs the step again.",
     check: (variables, show) =>
       Object.values(variables).includes(null as never)
         ? "must not contain null"

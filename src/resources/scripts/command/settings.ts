@@ -154,7 +154,7 @@ export const commandSettings = (flags: { readonly hostEffect?: false } = {}) => 
   }),
 });
 
-const neverStored = "The setting is never stored in a plan or the state, and accepts ephemeral values.";
+const neverStored = "The setting is never stored in the state, and accepts ephemeral values.";
 
 /**
  * Returns the write-only form of `secret_environment`, which resources use. A data source cannot have write-only settings.

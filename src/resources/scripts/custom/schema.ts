@@ -62,7 +62,7 @@ export const customSettings = {
     writeOnly: "secret_intact",
     oneOf: "want",
     description:
-      "The desired state as a secret, which never appears in a plan or in the state. It accepts ephemeral values and implies `sensitive`.",
+      "The desired state as a secret, which never appears in the state. It accepts ephemeral values and implies `sensitive`.",
   }),
   ...comparisonSettings("text"),
   create: changeScript(

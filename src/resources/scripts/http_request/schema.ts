@@ -58,7 +58,7 @@ export const httpRequestSettings = {
     sensitive: true,
     writeOnly: "secret_intact",
     description:
-      "The request body as a secret, which is never stored in a plan or the state. It accepts ephemeral values and implies `sensitive`. A new value is always sent, including the paths in `ignore`, so list the secrets that the server does not return there. Any change in the rest of the response counts as drift.",
+      "The request body as a secret, which is never stored in the state. It accepts ephemeral values and implies `sensitive`. A new value is always sent, including the paths in `ignore`, so list the secrets that the server does not return there. Any change in the rest of the response counts as drift.",
   }),
   secret_intact: bool({
     computed: true,
@@ -102,7 +102,7 @@ export const httpRequestSettings = {
     writeOnly: "secret_headers_set",
     credential: { refresh: true, delete: true },
     description:
-      "Headers that contain secrets, such as tokens. They are masked wherever output is shown, are never stored in a plan or the state, and accept ephemeral values. Changing them does not update the object.",
+      "Headers that contain secrets, such as tokens. They are masked wherever output is shown, are never stored in the state, and accept ephemeral values. Changing them does not update the object.",
     check: allOf(rejectNullValues, checkHeaders),
   }),
   secret_headers_set: credentialFlag("secret_headers"),

@@ -45,7 +45,7 @@ export const debconfSettings = {
     writeOnly: "password_set",
     oneOf: "answer",
     description:
-      "The answer to a question of type password. It is never stored in a plan or in the state. Packages erase a password after they use it, so the step sets it only when the configured value changes and never reports drift for it.",
+      "The answer to a question of type password. It is never stored in the state. Packages erase a password after they use it, so the step sets it only when the configured value changes and never reports drift for it.",
     check: checkAnswer,
   }),
   password_set: bool({ computed: true, description: "True if `password` is set, and null otherwise." }),

@@ -142,7 +142,7 @@ export const releaseDirectorySettings = {
     sensitive: true,
     writeOnly: "secret_environment_set",
     description:
-      "Environment variables with secrets for the build commands, such as the token of a package registry. They are never stored in a plan or the state, and accept ephemeral values. If they are set, the output of the build is not shown. Changing them does not build the release again.",
+      "Environment variables with secrets for the build commands, such as the token of a package registry. They are never stored in the state, and accept ephemeral values. If they are set, the output of the build is not shown. Changing them does not build the release again.",
     check: environmentVariables,
   }),
   secret_environment_set: credentialFlag("secret_environment"),
