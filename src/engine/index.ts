@@ -66,4 +66,4 @@ export { findStoredSecrets } from "./state/stored-secrets.ts";
 export { type StoredInstance, listStoredInstances, decodeStoredInstance } from "./state/stored-instances.ts";
 export { outputValues } from "./state/stored-object.ts";
 export { formatState } from "./state/write-state.ts";
-export { ignoreStateInGit } from "./state/ignore-in-git.ts";
+export { ignoreStateInGit } from "./encryption/ignore-in-git.ts";

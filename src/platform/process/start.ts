@@ -52,7 +52,7 @@ export const startProgram = ((program: string, ...rest: []) => {
  * Starts a program with Node's `spawn`, even if starting other programs is disabled, because commands such as
  * `validate` need a plug-in's schema. Plug-ins are authorized separately in `src/plugins/plugin-opt-in.ts`,
  * the programs of key providers in `src/engine/encryption/external-provider.ts`, Git for `init` in
- * `src/cli/modules/download-package.ts` and for the state in `src/engine/state/ignore-in-git.ts`, AWS credential programs in `src/engine/state/backend/s3/credential-source.ts`,
+ * `src/cli/modules/download-package.ts` and for the state in `src/engine/encryption/ignore-in-git.ts`, AWS credential programs in `src/engine/state/backend/s3/credential-source.ts`,
  * and `ssh-keygen` in `src/fleet/trust/ssh-keygen.ts`.
  *
  * If no file descriptors are left, Node returns a process without streams. This function adds empty ones, so that callers

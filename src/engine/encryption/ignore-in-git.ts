@@ -7,10 +7,10 @@ import { makeDirectory } from "../../platform/files/make-directory.ts";
 import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
 import { appendFileSync } from "../../platform/files/write.ts";
 import { isExecutionForbidden, startPermittedProgram } from "../../platform/process/start.ts";
-import type { EncryptionInputs } from "../encryption/load-keyring.ts";
-import { openKeyring } from "../encryption/with-encryption.ts";
 import type { Project } from "../engine.ts";
-import { resolveBackend } from "./backend/resolve-backend.ts";
+import { resolveBackend } from "../state/backend/resolve-backend.ts";
+import type { EncryptionInputs } from "./load-keyring.ts";
+import { openKeyring } from "./with-encryption.ts";
 
 /**
  * Makes Git ignore the state with its backups, history and journal, unless the state is remote, encrypted or tracked.
