@@ -28,7 +28,7 @@ it("compiles the production example without the settings that its hosts do not h
   const join = (directories: typeof tree) =>
     directories.flatMap(({ outputs }) => [...outputs.values()]).join("");
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
-  expect(countLines(root)).toBeLessThanOrEqual(615);
+  expect(countLines(root)).toBeLessThanOrEqual(617);
   expect(all.match(/\btry\(/g)!.length).toBeLessThanOrEqual(54);
   expect(root).not.toMatch(/bastion|circuit_logins|conn3x_when/);
   expect(all).not.toMatch(/\.revision,\s+\[\]/);
@@ -42,11 +42,11 @@ describe.each(names)("the compiled circuit %s", (name) => {
     return { source, compiled: [...emitHcl(configuration).values()].join("") };
   }
 
-  it("has at most three times the lines of its source, plus 60 and its drift blocks", async () => {
+  it("has at most three times the lines of its source, plus 60 and what it passes on for its caller", async () => {
     const { source, compiled } = await compile();
-    // Each step passes on the drift mode of its caller in a block of a fixed size. Private copies omit it if it is unused.
+    // Each step passes on the drift mode and the sensitive values of its caller. Private copies omit them if they are unused.
     const rest = compiled.replace(
-      /^( *)(?:dynamic "drift"|# \S+:\d+\nvariable "conn3x_drift") \{\n[\s\S]*?^\1\}\n\n?/gm,
+      /^( *)(?:dynamic "drift" \{|# \S+:\d+\nvariable "conn3x_drift" \{|sensitive_values = (?:try\(|\{))\n[\s\S]*?^\1[})]\n\n?/gm,
       "",
     );
     expect(countLines(rest)).toBeLessThanOrEqual(3 * countLines(source) + 60);

@@ -1,6 +1,6 @@
 /** @module Finds the resource whose instances an expression selects, also through loops and splats. */
 import type { Expression, ForExpression, SplatExpression } from "../../lang/hcl/syntax-tree.ts";
-import { kinds } from "../../resources/index.ts";
+import { dataSources, kinds } from "../../resources/index.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 
 /** The resource address of each `for` variable that holds instances. Other `for` variables map to undefined. */
@@ -42,7 +42,8 @@ export function findResource(node: Expression, loops: LoopVariableResources): st
       // An attribute of a resource with `for_each` is an instance, as in `conn3x_file.a.web1`.
       const address = findResource(object, loops);
       if (address !== undefined && /^data\.\w+$/.test(address)) return `${address}.${node.name}`;
-      const schema = findKind(address)?.schema;
+      const schema = (findKind(address) ?? dataSources.get(/^data\.(\w+)/.exec(address ?? "")?.[1] ?? ""))
+        ?.schema;
       return (schema?.attributes[node.name] ?? schema?.blocks[node.name]) ? undefined : address;
     }
     case "index":

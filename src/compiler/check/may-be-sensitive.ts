@@ -52,6 +52,18 @@ export function createSensitivityTest(
     return setting !== undefined && once(setting, () => test(setting, resource.forEach));
   }
 
+  /** Checks a whole Conn3x resource, such as the collection of a loop. */
+  function isSensitiveResource(address: string): boolean {
+    const resource = resources.find((one) => one.address === address);
+    const attributes = findKind(address)?.schema.attributes;
+    if (resource === undefined || attributes === undefined) return true;
+    return Object.entries(attributes).some(([name, { computed, sensitive }]) => {
+      const setting = findAttribute(resource.body, name)?.expression;
+      if (setting === undefined) return computed && sensitive && !("sensitive" in attributes);
+      return name === "sensitive" || sensitive || once(setting, () => test(setting, resource.forEach));
+    });
+  }
+
   function test(
     node: Expression | undefined,
     forEach?: Expression,
@@ -82,7 +94,8 @@ export function createSensitivityTest(
     if (root === "local") return isSensitiveLocal(name);
     if (root === "each") return test(forEach);
     const call = root === "module" ? modules.get(name) : undefined;
-    return call === undefined ? root !== "conn3x_facts" : once(call, () => hasSensitiveOutput(call));
+    if (call !== undefined) return once(call, () => hasSensitiveOutput(call));
+    return root !== "conn3x_facts" && isSensitiveResource(`${root}.${name}`);
   }
   return test;
 }

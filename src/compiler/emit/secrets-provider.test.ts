@@ -20,10 +20,14 @@ const compile = (main: string, plain = "") =>
   });
 
 test("generates no second configuration if the provider's settings use no secret", () => {
-  const text = `${ephemeral("a")}locals {\nb = provider::conn3x::sops("s.yaml")\n}\n${circuit('"literal"')}`;
-  const outputs = emitHcl(compile(text));
+  const outputs = emitHcl(compile(ephemeral("a") + circuit('"literal"')));
   expect([...outputs.keys()]).toEqual(["main.circuit.tf", "conn3x_override.tf"]);
   expect(outputs.get("main.circuit.tf")).not.toContain("secrets");
+});
+
+test("generates a second configuration for a decrypted file, whose values the provider has to mask", () => {
+  const text = `locals {\nb = provider::conn3x::sops("s.yaml")\n}\n${circuit('"literal"')}`;
+  expect([...emitHcl(compile(text)).keys()]).toContain("conn3x_secrets.tf");
 });
 
 test("selects the second configuration only for the resources that the login depends on", () => {

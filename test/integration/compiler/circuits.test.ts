@@ -12,14 +12,14 @@ import { blockToJson } from "../../../src/compiler/emit/json-body.ts";
 import { expressionToJson } from "../../../src/compiler/emit/json-expression.ts";
 import { resourceBlock } from "../../../src/compiler/emit/resource-block.ts";
 import { rewriteBody, rewriteExpression } from "../../../src/compiler/lower/rewrite-expression.ts";
-import type { Configuration } from "../../../src/compiler/model.ts";
+import type { Configuration, Resource } from "../../../src/compiler/model.ts";
 import { getItemName } from "../../../src/compiler/overrides/merge-block.ts";
 import { compileFiles } from "../../../src/compiler/testing/compile-files.ts";
 import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.ts";
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { formatText } from "../../../src/lang/hcl/format/format.ts";
-import type { Expression } from "../../../src/lang/hcl/syntax-tree.ts";
+import type { Body, Expression } from "../../../src/lang/hcl/syntax-tree.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
 const fixtures = join(import.meta.dirname, "../../fixtures/circuits");
@@ -68,13 +68,16 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
   });
 });
 
-/** Removes the logins, which compiled files share through a local value that the model does not have. */
+/** Removes the logins and the sensitive values, which only compiled files have in this form. */
 const withoutLogins = (configuration: Configuration): Configuration => ({
   ...configuration,
   locals: new Map([...configuration.locals].filter(([name]) => !/^conn3x_.+_ssh$/.test(name))),
   resources: configuration.resources.map(({ body, ...resource }) => ({
     ...resource,
-    body: { ...body, items: body.items.filter((item) => getItemName(item) !== "ssh") },
+    body: {
+      ...body,
+      items: body.items.filter((item) => !/^(ssh|sensitive_values)$/.test(getItemName(item))),
+    },
   })),
 });
 
@@ -94,10 +97,16 @@ function inlineLoopLocals(configuration: Configuration): Configuration {
       ...resource,
       forEach: resource.forEach && inline(resource.forEach),
       body: rewriteBody(resource.body, inline),
-      lifecycle: resource.lifecycle && rewriteBody(resource.lifecycle, inline),
+      lifecycle: resource.lifecycle && rewriteBody(withoutAddedChecks(resource.lifecycle, resource), inline),
     })),
   };
 }
+
+/** Removes the checks of results that the compiler adds when it reads a compiled file. They have the range of their resource. */
+const withoutAddedChecks = (body: Body, { range }: Resource): Body => ({
+  ...body,
+  items: body.items.filter(({ start, end }) => start !== range.start || end !== range.end),
+});
 
 /** Returns every resource, local value, output and variable default as a sorted list of JSON strings. */
 function inJson({ resources, locals, variables, outputs }: Configuration): readonly string[] {
@@ -120,8 +129,8 @@ const byAddress = (a: { readonly address: string }, b: { readonly address: strin
 describe("the override file", () => {
   it("names the provider by its full address", () => {
     const outputs = emitHcl(compile('circuit "a" {\n  hosts = {}\n}\n'));
-    expect(withoutHeader(outputs.get("conn3x_override.tf")!)).toBe(
-      'terraform {\n  required_providers {\n    conn3x = {\n      source = "registry.opentofu.org/conn3x/conn3x"\n    }\n  }\n}\n',
+    expect(withoutHeader(outputs.get("conn3x_override.tf")!).split("\n\n")[0]).toBe(
+      'terraform {\n  required_providers {\n    conn3x = {\n      source = "registry.opentofu.org/conn3x/conn3x"\n    }\n  }\n}',
     );
   });
 
