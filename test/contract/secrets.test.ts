@@ -102,8 +102,9 @@ test("shows the output of a command that has no sensitive settings", async () =>
 });
 
 test("masks a sensitive value in the side effects of a plan", async () => {
-  const path = `${embedded.host.root}/link`;
-  symlinkSync("t0ps3cret/old", path);
-  const { changes } = await embedded.plan(step(`link {\n path = "${path}"\n target = var.pw\n}`), { before });
+  const { root } = embedded.host;
+  symlinkSync("t0ps3cret/old", `${root}/t0ps3cret`);
+  const link = `link {\n path = "${root}/\${var.pw}"\n target = "new"\n}`;
+  const { changes } = await embedded.plan(step(link), { before });
   expect(changes[0]!.decision.besides).toEqual([expect.stringContaining("(sensitive value)/old")]);
 });

@@ -1,5 +1,5 @@
 /** Tests reads such as `stat`, conditions as guards, and sequential loops. The hosts are local. */
-import { existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { kinds } from "../../src/resources/index.ts";

@@ -59,7 +59,8 @@ test("a renamed step that fails applies the edits of its predecessor again", asy
   const failure = new InstanceFailure(errorDiagnostic("file-not-found", "File not found", ""));
   const read = vi.fn().mockRejectedValue(failure);
   const context = { ...createContext(true, false), stopping: new AbortController().signal, facts: { read } };
-  const work = { context, kind, request: { prior, planned, plannedPrivate } } as unknown as DecodedStep;
+  const request = { prior, planned, plannedPrivate };
+  const work = { context, kind, request, desired: { later_edits: [edit] } } as unknown as DecodedStep;
   await expect(reapplyLaterEdits(work, failure)).rejects.toBe(failure);
   expect(read.mock.calls.map(([, , object]) => object)).toMatchObject([{ path, line: "a" }]);
 });

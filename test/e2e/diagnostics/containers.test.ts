@@ -63,6 +63,11 @@ describeLab("diagnostic codes of containers", () => {
       settings: `${web}; environment = { A = "1\\r\\n2" }`,
       detail: "Podman converts CR LF to LF",
     });
+    const exposed = { detail: "It appears in the process list" };
+    const labels = 'labels = { a = sensitive("hush") }';
+    triggers("container", "secret-exposed", { settings: `${web}; ${labels}`, ...exposed });
+    triggers("container_network", "secret-exposed", { settings: `name = "labelled"; ${labels}`, ...exposed });
+    triggers("container_volume", "secret-exposed", { settings: `name = "labelled"; ${labels}`, ...exposed });
     triggers("container", "referenced-object-not-found", {
       settings: `${web}; networks = ["missing"]`,
       detail: 'The network "missing"',

@@ -76,6 +76,18 @@ describeLab("diagnostic codes of public settings", () => {
       'key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIGV4YW1wbGUgZXhhbXBsZSBleGFtcGxlIGV4YW1wbGUh"; name = sensitive("hush")',
     detail,
   });
+  triggers("cron", "secret-exposed", {
+    settings: 'name = "a"; schedule = "@daily"; command = sensitive("hush")',
+    detail,
+  });
+  triggers("timer", "secret-exposed", {
+    settings: 'name = "a"; on_calendar = "daily"; command = sensitive("hush")',
+    detail,
+  });
+  triggers("systemd_unit", "secret-exposed", {
+    settings: 'name = "a.service"; content = sensitive("[Service]\\nExecStart=/bin/true\\n")',
+    detail,
+  });
   triggers("download", "secret-exposed", {
     settings: 'path = "/srv/new"; url = "https://localhost/a"',
     after: step("edit", "line", 'path = "/srv/new"; line = sensitive("hush")'),

@@ -24,6 +24,12 @@ describeLab("compose", { timeout: 300_000 }, () => {
       'name = "bad"; engine = "docker"; directory = "/srv/bad"; secret_environment = { PORT = "hush" }; content = "services: { web: { image: a, ports: [$PORT] } }"',
     detail: /containerPort: \(sensitive\)$/,
   });
+  triggers("compose", "secret-exposed", {
+    setUp: "mkdir /srv/public; printf 'services: { web: { image: hush } }' >/srv/public/compose.yaml",
+    settings:
+      'name = "public"; engine = "docker"; directory = "/srv/public"; content = sensitive("services: { web: { image: hush } }")',
+    detail: "chmod 600",
+  });
   triggers("compose", "port-bypasses-firewall", {
     setUp: "apt-get install -y ufw && ufw allow 22/tcp && ufw --force enable && ufw deny 8080/tcp",
     settings:

@@ -49,7 +49,7 @@ timeout 20 sh -c 'until [ -s /tmp/received ]; do sleep 0.1; done'; cat /tmp/rece
 
     await run("apply -auto-approve");
     await must(`chmod 644 ${job.file}`);
-    expect(await run("plan")).toMatch(/1 to update|Every user of the host can read/);
+    expect(await run("plan")).toMatch(/1 to update|every user of the host can read/);
     await must(`chmod 600 ${job.file}`);
     for (const drift of ["sed -i s/C4nary/Dr1fted/", "rm"]) {
       await run("apply -auto-approve");
