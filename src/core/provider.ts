@@ -113,6 +113,8 @@ export interface ReadResponse {
   readonly realNames?: RealNames;
   /** Readable descriptions of the drift, such as "The file has an extra key". They may quote sensitive settings. */
   readonly differences?: DriftDescriptionsByAttribute;
+  /** The actual and the expected content of a copied file that has drifted. Only a final read returns it. */
+  readonly contents?: Decision["contents"];
 }
 
 /** A request to plan the change of one instance. */

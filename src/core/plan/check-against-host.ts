@@ -65,6 +65,7 @@ import { listOwnerClaims } from "../ownership/owner-claims.ts";
 import { createTrustTest } from "../path-rule/create-trust-test.ts";
 import type { PlanRequest } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import { hasCopiedContent } from "../read/describe-drift.ts";
 import { withholdContents } from "../read/untrusted-reads.ts";
 import { decodePlanned, privateDataForCreate } from "../stored/planned-private-data.ts";
 import { decodePrivate } from "../stored/private-data.ts";
@@ -145,9 +146,10 @@ export async function checkAgainstHost(checked: CheckedStep): Promise<PlanCheckR
 /** Reads the host in one round trip. Steps that are planned concurrently have recorded their changes when it ends. */
 async function inspectStep(step: CheckedStep) {
   const { context, kind, session, object, isNew, decision, config, prior, priorPrivate } = step;
+  const purpose = isNew || hasCopiedContent(kind, prior) ? "plan_create" : "plan_check";
   const read = () =>
     Promise.all([
-      context.facts.read(session, kind, object, isNew ? "plan_create" : "plan_check"),
+      context.facts.read(session, kind, object, purpose),
       context.machines.register(session),
       readStepExposure(step, step),
       ...step.needs.map((need) => readNeed(context, session, need)),
@@ -340,7 +342,12 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
     }),
     contents: listContentHashes(kind.schema).some((name) => ignored.has(name))
       ? undefined
-      : kind.plan?.contents?.({ ...toPlanRequest(kind, object), facts, localFiles: step.local }),
+      : kind.plan?.contents?.({
+          ...toPlanRequest(kind, object),
+          prior: step.stored,
+          facts,
+          localFiles: step.local,
+        }),
     fileDiffs: kind.plan?.editedFiles && diffStepFiles(kind, { facts, object, getOperations }),
     ...existing,
   };

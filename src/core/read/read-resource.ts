@@ -72,7 +72,7 @@ import {
 } from "../stored/refreshed-private-data.ts";
 import { withIntactFlags } from "../stored/write-only-settings.ts";
 import { plainObject, withPlain } from "../terraform-value-conversion.ts";
-import { describeDrift } from "./describe-drift.ts";
+import { describeDrift, readDriftedContent } from "./describe-drift.ts";
 import { belongsToInstance, exactNames, getExistence } from "./step-facts.ts";
 import { hasUnsavedChange } from "./unsaved-changes.ts";
 
@@ -394,7 +394,7 @@ async function buildConcealedResponse(
  * definitely absent. If it cannot be read, its state is left unchanged.
  */
 async function buildReadResponse(
-  { hashes }: ProviderContext,
+  context: ProviderContext,
   request: ReadRequest,
   kind: StepKind,
   {
@@ -435,7 +435,7 @@ async function buildReadResponse(
   // If the host's value is equivalent to the last applied one, keep the applied form. The state then returns to its
   // original value once drift is undone.
   const seen = await withIntactFlags(
-    hashes,
+    context.hashes,
     kind,
     observeObject(kind, object, found.facts),
     found.facts,
@@ -450,6 +450,9 @@ async function buildReadResponse(
   return {
     state,
     ...describeDrift(kind, object, seen, found.facts),
+    ...(request.isFinal &&
+      !valuesEqual(state, applied) &&
+      (await readDriftedContent({ context, session, kind }, applied))),
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
     private: encodePlanned(
       kind.schema,

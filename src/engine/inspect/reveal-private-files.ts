@@ -6,8 +6,13 @@
 import { listLocalSources, type Provider } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import { isContentPlaceholder, isPrivatePlaceholder } from "../../revision/content-placeholder.ts";
+import {
+  isContentPlaceholder,
+  isPrivatePlaceholder,
+  parsePlaceholderSize,
+} from "../../revision/content-placeholder.ts";
 import { revealFileDiff } from "../../revision/file-diff.ts";
+import { getInlineText } from "../../revision/inline-text.ts";
 import { isEntries } from "../../values/compact-entries.ts";
 import { containsAnyMark, unmarkDeep } from "../../values/marks.ts";
 import { getPath, getStep, getStringAt, isElements, rebuild, setPath } from "../../values/nested-values.ts";
@@ -92,8 +97,10 @@ function withContent(change: PlannedChange, placeholder: string, text: string, m
   const filled = fillPlaceholders(change, mask, ({ data }) => (data === placeholder ? text : String(data)));
   const source =
     change.decision.contents && listLocalSources(change.type, unmarkDeep(change.after).value)[0]?.path;
-  if (!source) return filled;
-  const expected = readRegularSync(source).toString("utf8");
+  const expected = source
+    ? readRegularSync(source).toString("utf8")
+    : [change.after, change.before].map(getInlineText).find((one) => !parsePlaceholderSize(one ?? ""));
+  if (expected === undefined) return filled;
   const contents = { before: maskFoundText(text, expected, mask), after: mask(expected) };
   return { ...filled, decision: { ...filled.decision, contents } };
 }
@@ -130,8 +137,9 @@ function fillPlaceholders(
   }));
   return {
     ...change,
-    before: fill(before, after, []),
-    after: maskExpected(after, existing ?? before),
+    // A drift report has the host's values in `after`, and a plan has them in `before`.
+    before: fill(maskExpected(before, after), after, []),
+    after: fill(maskExpected(after, existing ?? before), before, []),
     decision: { ...decision, drift, ...(existing && { existing: fill(existing, after, []) }) },
   };
 }

@@ -153,7 +153,7 @@ export interface CompositeFactQuery<F> {
  *
  * - `refresh`: to refresh the state.
  * - `plan_check`: to check a planned change.
- * - `plan_create`: to check the plan for a new object.
+ * - `plan_create`: to check the plan for an object whose content is not in the state, such as a new one.
  * - `plan_removal`: to forecast a planned removal, and to describe which content it keeps or loses.
  * - `in_place`: to detect before an apply whether another object has replaced the managed one.
  * - `act`: to determine the operations immediately before a change.

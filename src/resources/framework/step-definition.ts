@@ -421,7 +421,8 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   ) => (Omit<SideEffects, "removes"> & Partial<SideEffects>) | undefined;
   /** Returns changed content that is not stored in any setting, so that the plan can show it as a diff. */
   readonly contents?: (
-    request: PlanRequest<S> & { readonly facts: F; readonly localFiles: LocalFiles },
+    request: PlanRequest<S> &
+      Pick<CheckRequest<S, F>, "prior"> & { readonly facts: F; readonly localFiles: LocalFiles },
   ) => ContentChange | undefined;
   /**
    * Returns the current content of the files that the step edits, by path. The plan then calls `apply` or `delete`

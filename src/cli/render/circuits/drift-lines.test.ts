@@ -1,8 +1,12 @@
 import { expect, test } from "vitest";
+import { toContentPlaceholder } from "../../../revision/content-placeholder.ts";
 import type { PropertyChange } from "../../../revision/plan-decision.ts";
+import { findDifferences } from "../../../revision/value-differences.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
-import { boolValue, stringValue } from "../../../values/value.ts";
+import { fromPlain, type Plain } from "../../../values/plain-data.ts";
+import { listType, mapType, setType, stringType, type Type } from "../../../values/type.ts";
+import { boolValue, stringValue, type Value } from "../../../values/value.ts";
 import { lineText } from "../plan-line.ts";
 import { change } from "../testing/plan-builders.ts";
 import { renderDriftBody } from "./drift-lines.ts";
@@ -10,18 +14,48 @@ import { renderDriftBody } from "./drift-lines.ts";
 const driftLines = (kind: string, drift: readonly PropertyChange[]) =>
   renderDriftBody(change({ kind, decision: { action: "none", drift } }), false);
 
-test.each([
-  ["tree jq cron", "jq cron", ['~ names: expected "tree", found nothing']],
-  ["jq", "cron jq tree", ['~ names: expected nothing, found "cron" and "tree"']],
-  ["jq tree cron", "cron htop", ['~ names: expected "jq" and "tree", found "htop"']],
-  ["jq tree", "jq htop", ['~ names[1]: expected "tree", found "htop"']],
-])("describes the drift of a list from %j to %j", (expected, found, lines) => {
-  const [old, now] = [expected.split(" "), found.split(" ")];
-  const element = (text: string | undefined) => (text === undefined ? undefined : stringValue(text));
-  const changes = [0, 1, 2]
-    .filter((i) => old[i] !== now[i])
-    .map((i) => ({ path: at("names", i), before: element(old[i]), after: element(now[i]) }));
-  expect(driftLines("package", changes).map(lineText)).toEqual(lines);
+/** Renders the drift between two values of a setting. */
+function compare(expected: Value, found: Value): string[] {
+  const drift = findDifferences(expected, found, at("groups"));
+  const [before, after] = [{ groups: expected }, { groups: found }];
+  const drifted = change({ kind: "user", before, after, decision: { action: "none", drift } });
+  return renderDriftBody(drifted, false).map(lineText);
+}
+
+const [list, set, map] = [listType(stringType), setType(stringType), mapType(stringType)];
+const many = Array.from({ length: 20 }, (_, i) => `group${i}`);
+
+test.each<[Type, Plain, Plain, string]>([
+  [list, ["ops"], ["ops", "sudo"], ': expected ["ops"], found ["ops", "sudo"]'],
+  [list, ["a", "b", "c"], ["b", "c"], ': expected ["a", "b", "c"], found ["b", "c"]'],
+  [list, ["a", "b"], ["b", "c"], ': expected ["a", "b"], found ["b", "c"]'],
+  [list, [], ["sudo"], ': expected [], found ["sudo"]'],
+  [set, ["ops"], ["ops", "sudo"], ': expected ["ops"], found ["ops", "sudo"]'],
+  [mapType(list), { k: ["a"] }, { k: ["a", "b"] }, '["k"]: expected ["a"], found ["a", "b"]'],
+  [map, { k: "a" }, { k: "a", l: "b" }, '["l"]: expected nothing, found "b"'],
+  [map, null, { k: "a" }, " none -> { k = a } (expected -> found)"],
+])("reports whole lists and sets, and names the key of a map: case %#", (type, expected, found, text) => {
+  expect(compare(fromPlain(expected, type), fromPlain(found, type))).toEqual([`~ groups${text}`]);
+});
+
+test.each([list, set])("shows a long $kind as a diff with a legend", (type) => {
+  const lines = compare(fromPlain(many, type), fromPlain([...many.slice(1), "sudo"], type));
+  expect(lines[0]).toMatch(/^~ groups .*\(- expected, \+ found\)$/);
+  expect(lines.filter((one) => /^[-+]/.test(one))).toEqual(["-   group0,", "+   sudo,"]);
+});
+
+test("hides a list whose sensitive element has moved", () => {
+  const expected = { type: list, data: [stringValue("a"), secret("hunter2")] };
+  expect(compare(expected, fromPlain(["hunter2"], list))).toEqual([
+    "~ groups: expected (sensitive value), found (sensitive value)",
+  ]);
+});
+
+test.each([[[]], [many]])("hides the length of a private element: case %#", (others) => {
+  const found = [...others, toContentPlaceholder(Buffer.from("hunter2"))];
+  const [text] = compare(fromPlain([...others, "a"], list), fromPlain(found, list));
+  expect(text).toContain("another value (not shown because");
+  expect(text).not.toContain("7 bytes");
 });
 
 const secret = (text: string) => withMark(stringValue(text), "sensitive");

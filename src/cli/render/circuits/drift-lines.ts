@@ -2,19 +2,32 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
 import { kinds } from "../../../resources/index.ts";
-import { isContentPlaceholder } from "../../../revision/content-placeholder.ts";
+import {
+  containsPlaceholder,
+  formatContentPlaceholder,
+  isContentPlaceholder,
+  parsePlaceholderSize,
+} from "../../../revision/content-placeholder.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import type { PropertyChange } from "../../../revision/plan-decision.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import { formatPath } from "../../../values/path.ts";
+import { withMark } from "../../../values/marks.ts";
+import { getPath, isElements } from "../../../values/nested-values.ts";
+import { at, formatPath } from "../../../values/path.ts";
 import { toPlain } from "../../../values/plain-data.ts";
 import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
-import { formatSingleLine } from "../value-lines.ts";
+import { formatSingleLine, isHidden } from "../value-lines.ts";
+import { getFileText } from "./content-diff.ts";
 import { describeHostDifferences, differenceLines } from "./drift-descriptions.ts";
 import { describeHiding, formatContentSize } from "./hidden-content-summary.ts";
-import { asString, hasHiddenValue, isMultiLineText, settingLines } from "./setting-lines.ts";
+import {
+  asString,
+  hasHiddenValue,
+  isMultiLineText,
+  maxInlineCollectionLength,
+  settingLines,
+} from "./setting-lines.ts";
 import { isHash, renderSecretDrift } from "./write-only-and-file-diffs.ts";
 
 type AttributeSchemasByName = Readonly<Record<string, AttributeSchema>>;
@@ -34,27 +47,39 @@ export function renderDriftBody(change: PlannedChange, expand: boolean): readonl
   const sentences = [...described.values()].flatMap((differences = []) =>
     differences.map(({ text }) => text),
   );
-  const others = omitDerivedChanges(kinds.get(type)?.schema.attributes ?? {}, decision.drift).filter(
+  const drift = decision.drift.map((one) => toContentDrift(change, one) ?? toListDrift(change, one) ?? one);
+  const distinct = [...new Map(drift.map((one) => [formatPath(one.path), one])).values()];
+  const others = omitDerivedChanges(kinds.get(type)?.schema.attributes ?? {}, distinct).filter(
     ({ path }) => described.get(getRootName(path)) === undefined,
   );
-  return [...differenceLines(sentences, expand), ...driftLines(type, others)];
+  return [...differenceLines(sentences, expand), ...others.flatMap((one) => changeLines(type, one))];
 }
 
-/**
- * Returns the lines for drifted attributes. In each change, `before` is the expected value and `after` is the actual
- * value.
- */
-function driftLines(type: string, changes: readonly PropertyChange[]): readonly PlanOutputLine[] {
-  const attributes = kinds.get(type)?.schema.attributes ?? {};
-  const settings = groupBy(omitDerivedChanges(attributes, changes), ({ path }) => getRootName(path));
-  return [...settings].flatMap(([name, changesToSetting]) => {
-    const secret = Object.keys(attributes).find((other) => attributes[other]!.writeOnly === name);
-    if (secret !== undefined) return [renderSecretDrift(secret)];
-    return (
-      renderListDifference(name, changesToSetting) ??
-      changesToSetting.flatMap((change) => changeLines(type, change))
-    );
-  });
+/** Converts the drift of a file's encoded content, or of the hash of a copied file, to drift of its text. */
+function toContentDrift(change: PlannedChange, one: PropertyChange): PropertyChange | undefined {
+  const { contents, drift } = change.decision;
+  const name = drift.some(({ path }) => formatPath(path) === "content") ? "" : formatPath(one.path);
+  if (change.type !== "conn3x_file" || (name !== "content_base64" && name !== "sha256")) return undefined;
+  const [expected, found] = [
+    getFileText(change.before, contents?.after),
+    getFileText(change.after, contents?.before),
+  ];
+  if (expected === undefined || found === undefined || expected === found) return undefined;
+  const isComparable = !parsePlaceholderSize(expected) || parsePlaceholderSize(found);
+  const data = isComparable ? found : formatContentPlaceholder(Buffer.byteLength(found));
+  return { path: at("content"), before: { ...one.before!, data: expected }, after: { ...one.after!, data } };
+}
+
+/** Converts the drift of a list element to drift of the whole list, because one missing element shifts all later ones. */
+function toListDrift({ before, after }: PlannedChange, one: PropertyChange): PropertyChange | undefined {
+  const end = one.path.findIndex((step) => "index" in step);
+  if (end === -1) return undefined;
+  const path = one.path.slice(0, end);
+  const sides = [getPath(before, path)!, getPath(after, path)!];
+  // A secret may have moved to an index that is not marked.
+  const isSecret = [...sides, one.before, one.after].some(hasHiddenValue);
+  const [expected, found] = sides.map((list) => (isSecret ? withMark(list, "sensitive") : list));
+  return { path, before: expected, after: found };
 }
 
 /** Filters out changes that are derived from another change, such as the hash of changed content. */
@@ -71,33 +96,14 @@ function omitDerivedChanges(
   });
 }
 
-/**
- * Describes drift in a list whose length has changed by naming the missing and extra elements. Comparing by index would
- * be misleading, because one missing element shifts all later elements.
- *
- * @returns undefined if the drift is not a change in the length of a list
- */
-function renderListDifference(name: string, changes: readonly PropertyChange[]): PlanOutputLine | undefined {
-  if (!changes.every(({ path }) => /^\w+\[\d+\]$/.test(formatPath(path)))) return undefined;
-  const texts = (side: "before" | "after") =>
-    changes.flatMap(({ [side]: value }) => (value === undefined ? [] : [formatSingleLine(value)]));
-  const [expected, found] = [texts("before"), texts("after")];
-  if (expected.length === found.length || [...expected, ...found].includes(undefined)) return undefined;
-  const missing: typeof expected = [];
-  for (const text of expected) {
-    const at = found.indexOf(text);
-    if (at === -1) missing.push(text);
-    else found.splice(at, 1);
-  }
-  return expectedLine(name, missing.join(" and ") || absentValueText, found.join(" and ") || absentValueText);
-}
-
-const absentValueText = "nothing";
-
 const expectedLine = (name: string, expected: string, found: string): PlanOutputLine =>
   line(0, "~", `${name}: expected ${expected}, found ${found}`);
 
+/** Returns the lines for a drifted value. `before` is the expected value and `after` is the actual value. */
 function changeLines(type: string, { path, before, after }: PropertyChange): readonly PlanOutputLine[] {
+  const attributes = kinds.get(type)?.schema.attributes ?? {};
+  const secret = Object.keys(attributes).find((other) => attributes[other]!.writeOnly === getRootName(path));
+  if (secret !== undefined) return [renderSecretDrift(secret)];
   const name = displayName(kinds.get(type)?.schema, formatPath(path));
   if (formatPath(path) === "sha256" && (isHash(before) || isHash(after)))
     return [line(0, "~", "content differs from the last apply")];
@@ -107,17 +113,23 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
         name,
         (!isContentPlaceholder(before) && formatInlineValue(before)) ||
           formatContentSize(asString(before) ?? JSON.stringify(toPlain(before!))),
-        `${formatContentSize(asString(after)!)} (${describeHiding(asString(after)!)})`,
+        formatInlineValue(after)!,
       ),
     ];
   const [expected, found] = [before, after].map(formatInlineValue);
-  if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
+  const isLongList =
+    [before, after].some((value) => value && isElements(value.data)) &&
+    `${expected}${found}`.length > maxInlineCollectionLength;
+  // A diff would print the placeholder of a private element, which contains its length.
+  const isDiffed = isLongList && !hasHiddenValue(after) && !containsPlaceholder(toPlain(after ?? before!));
+  if (expected !== undefined && found !== undefined && !isDiffed)
+    return [expectedLine(name, expected, found)];
   const [first, ...rest] = settingLines(name, before, after, false, type);
   // Add a legend, because `+` lines here show the value found on the host, whereas in a plan they show the desired
   // value.
-  return first === undefined
-    ? []
-    : [first.text === name ? { ...first, note: { text: "(- expected, + found)" } } : first, ...rest];
+  const legend = rest.length > 0 ? "(- expected, + found)" : "(expected -> found)";
+  if (first === undefined) return [];
+  return [[before, after].some(hasHiddenValue) ? first : { ...first, note: { text: legend } }, ...rest];
 }
 
 /**
@@ -125,6 +137,12 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
  * shows as a diff or a line count instead.
  */
 function formatInlineValue(value: Value | undefined): string | undefined {
-  if (value === undefined) return absentValueText;
+  if (value === undefined) return "nothing";
+  if (isElements(value.data) && !isHidden(value)) {
+    const elements = value.data.map(formatInlineValue);
+    return elements.includes(undefined) ? undefined : `[${elements.join(", ")}]`;
+  }
+  if (isContentPlaceholder(value) && !isHidden(value))
+    return `${formatContentSize(asString(value)!)} (${describeHiding(asString(value)!)})`;
   return hasHiddenValue(value) && isMultiLineText(asString(value)) ? undefined : formatSingleLine(value);
 }

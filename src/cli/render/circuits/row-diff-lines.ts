@@ -25,6 +25,7 @@ import { line, type PlanOutputLine } from "../plan-line.ts";
 import { scriptSettings } from "../step-descriptions.ts";
 import { valuesDiffer } from "../value-diff.ts";
 import { getEntries } from "../value-lines.ts";
+import { renderContentDiff, withheldLine } from "./content-diff.ts";
 import { differenceLines, findRevertedDifferences } from "./drift-descriptions.ts";
 import { renderRelease } from "./released-setting-lines.ts";
 import {
@@ -33,13 +34,11 @@ import {
   hasHiddenValue,
   isMultiLineText,
   nullToUndefined,
-  renderHiddenContent,
   settingLines,
   textLines,
 } from "./setting-lines.ts";
 import { listSettingsInTitle } from "./settings-in-title.ts";
 import { shortenOverwrittenText } from "./shorten-overwritten-text.ts";
-import { renderSourceFileDiff } from "./source-file-diff.ts";
 import { toRedactedObject } from "./step-title.ts";
 import { isWithheldByImport, renderUnstoredDifferences } from "./write-only-and-file-diffs.ts";
 
@@ -237,8 +236,10 @@ function renderChangedSettings(
   if (differing.length === 0 && valuesDiffer(old.get("rendered"), now.get("rendered")))
     differing.push("rendered");
   // Skip the file diff for a replacement. `renderAdoptedReplacement` shows the content that will be overwritten.
-  const copied =
-    replacesWithOtherObject(change) && before === change.before ? undefined : renderSourceFileDiff(change);
+  const content =
+    replacesWithOtherObject(change) && before === change.before
+      ? undefined
+      : renderContentDiff(change, before);
   const reverted = findRevertedDifferences(change, before);
   const sentences = [...reverted.values()]
     .flat()
@@ -246,11 +247,11 @@ function renderChangedSettings(
   const onlyOne = differing.length === 1 && reverted.size === 0;
   const withheld = settings.filter((name) => !releases.has(name) && isWithheldByImport(change, name));
   return [
-    ...(copied === undefined ? withheld.map(() => withheldLine(change)) : []),
+    ...(content === undefined ? withheld.map(() => withheldLine) : []),
     ...differenceLines(sentences, expand),
     ...differing.flatMap((name) => {
       if (reverted.has(name)) return [];
-      if (name === "content" && copied !== undefined) return [];
+      if (content !== undefined && (name === "content" || name === "content_base64")) return [];
       const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
       return settingLines(
         displayName(kind?.schema, name),
@@ -259,7 +260,7 @@ function renderChangedSettings(
         change.type,
       );
     }),
-    ...(copied ??
+    ...(content ??
       (kind === undefined ? [] : renderUnstoredDifferences(kind.schema, before, after, differing))),
     // Write-only values are not stored in the state, so the plan can show that they changed but cannot show a diff.
     ...settings.flatMap((name) =>
@@ -272,15 +273,6 @@ function renderChangedSettings(
     ...[...releases.values()].flat(),
   ];
 }
-
-/**
- * Returns the placeholder line for an imported file whose content was not downloaded. The line includes the content's
- * size if the plan has it.
- */
-const withheldLine = ({ decision: { contents } }: PlannedChange): PlanOutputLine =>
-  contents === undefined
-    ? line(0, "-", "(current content not shown because the file is not world-readable)")
-    : renderHiddenContent(contents.before);
 
 /** Returns the default value for a setting that is being unset, so that the plan shows the default instead of null. */
 function withDefaultValue(

@@ -99,7 +99,7 @@ function withoutEndOfFileMarker(
 }
 
 /** The maximum length, in characters, of a line that shows both the old and the new value of a list or map in full. */
-const maxInlineCollectionLength = 100;
+export const maxInlineCollectionLength = 100;
 
 const isCollection = (value: Value | undefined): boolean =>
   value !== undefined && !isUnknown(value) && (isElements(value.data) || getEntries(value).size > 0);
@@ -148,7 +148,7 @@ export function renderTextChange(
 }
 
 /** Returns a line such as `(120 bytes on the host, not shown)` for file content that was not downloaded. */
-export const renderHiddenContent = (placeholder: string): PlanOutputLine =>
+const renderHiddenContent = (placeholder: string): PlanOutputLine =>
   line(0, "-", `(${formatContentSize(placeholder)} on the host, ${describeHiding(placeholder)})`);
 
 const endsWithNewline = (text: string): boolean => text.endsWith("\n");

@@ -251,6 +251,7 @@ function buildRefreshedInstance(
     before,
     object: read?.state ?? before,
     ...(read && log.differences(typeName, read.state)),
+    contents: read?.contents,
     ...(read?.isRestored && { isRestored: true }),
     private: read?.private ?? stored.private,
     login: findLogin?.(instance, before)?.login,

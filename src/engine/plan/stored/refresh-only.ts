@@ -9,6 +9,7 @@ import { storableVariables } from "../../evaluate/variables/ephemeral-values.ts"
 import type { Plan } from "../../plan.ts";
 import { goneReason } from "../choose-action.ts";
 import { type PlannedInstance, toPlannedChange } from "../planned-instance.ts";
+import { hideSensitiveFileDiffs } from "../sensitive-file-diffs.ts";
 import { hasStateChanged, type RefreshedInstance, type RefreshedInstances } from "./refresh.ts";
 
 /**
@@ -23,9 +24,11 @@ export function refreshOnlyPlan(
   // List the changes in the order in which the resources are applied, not in the order of the state file.
   const resources = new Set([...loaded.resources.keys(), ...refreshed.keys()]);
   const all = [...resources].flatMap((address) => [...(refreshed.get(address)?.values() ?? [])]);
+  const changes = all.map((one) => toPlannedChange(toDriftInstance(one, loaded), undefined, one));
+  const realNames = all.map((one) => one.realNames);
   return {
     mode: "refresh-only",
-    changes: all.map((instance) => toPlannedChange(toDriftInstance(instance, loaded), undefined, instance)),
+    changes: hideSensitiveFileDiffs(changes, undefined, realNames),
     outputs: [],
     diagnostics,
     stateChanged: hasStateChanged(refreshed),
@@ -62,6 +65,7 @@ function toDriftInstance(instance: RefreshedInstance, loaded: LoadedConfiguratio
       edits: [],
       drift,
       requiresReplace: [],
+      ...(instance.contents && { contents: instance.contents }),
       ...(instance.isRestored && { isRestored: true }),
     },
   };

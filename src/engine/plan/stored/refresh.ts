@@ -89,6 +89,7 @@ export interface RefreshedInstance {
   readonly realNames?: RealNames;
   /** Detailed descriptions of the drift that the refresh found, keyed by attribute. */
   readonly differences?: DriftDescriptionsByAttribute;
+  readonly contents?: ReadResponse["contents"];
   /**
    * True if the object no longer exists because its host was rebuilt or replaced by another machine at the same
    * address.
@@ -358,6 +359,7 @@ function withReadResponse(
     ...(response.isRestored && { isRestored: true }),
     ...(response.unread === true && { unreached: true }),
     ...(response.differences && { differences: response.differences }),
+    ...(response.contents && { contents: response.contents }),
     ...(response.realNames && { realNames: response.realNames }),
   };
 }

@@ -4,6 +4,7 @@
 import { isUtf8 } from "node:buffer";
 import type { Claim } from "../../framework/index.ts";
 import {
+  type CheckRequest,
   type ContentChange,
   computeSha256,
   type Desired,
@@ -20,7 +21,7 @@ import {
   toContentPlaceholder,
   Unknown,
 } from "../../framework/index.ts";
-import { hasDifferentContent } from "./facts.ts";
+import { decodeForDiff, hasDifferentContent } from "./facts.ts";
 import { contentSettings, type FileSettings } from "./schema.ts";
 
 const inlineSettings = ["content", "content_base64", "secret_content"] as const;
@@ -127,23 +128,27 @@ function measureContent(
 
 /**
  * Returns the old and new file content for the plan's diff when the state does not store it. This applies to files
- * copied from `source` and files that are not world-readable. If either version cannot be shown, both are summarised
- * by size.
+ * that are or were copied from `source`, and files that are not world-readable. A version that cannot be shown, or that
+ * the settings contain, is summarised by size.
  */
 export function compareContents({
   planned,
+  prior,
   facts,
   localFiles,
-}: FileContentInputs & { readonly facts: FileFacts }): ContentChange | undefined {
+}: FileContentInputs & Pick<CheckRequest<FileSettings, FileFacts>, "prior"> & { readonly facts: FileFacts }):
+  | ContentChange
+  | undefined {
   if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
   const { content, size, lineCount } = facts;
   const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
-    const bytes = hasPrivateContent(facts) ? getInlineContent(planned) : undefined;
-    return bytes && { before: formatContentPlaceholder(size, lineCount), after: toContentPlaceholder(bytes) };
+    const bytes = hasPrivateContent(facts) || prior?.source ? getInlineContent(planned) : undefined;
+    const before = (content && decodeForDiff(content)) ?? formatContentPlaceholder(size, lineCount);
+    return bytes && { before, after: toContentPlaceholder(bytes) };
   }
   const source = localFiles.get(sourcePath);
-  if (source?.state !== "file") return undefined;
+  if (source?.state !== "file" || source.sha256 !== planned.sha256) return undefined;
   if (content !== undefined && isUtf8(content) && source.text !== undefined)
     return { before: content.toString("utf8"), after: source.text };
   const lines = source.text === undefined ? undefined : source.text.split("\n").length - 1;

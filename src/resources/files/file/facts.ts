@@ -190,7 +190,7 @@ function readContent(
  * Decodes content for a diff if it is valid UTF-8 or other line-based text, such as Latin-1. Returns undefined for
  * binary content. The plan shows such content by its size, and decoding would inflate each invalid byte to three bytes.
  */
-function decodeForDiff(content: Buffer): string | undefined {
+export function decodeForDiff(content: Buffer): string | undefined {
   const text = content.toString("utf8");
   return isUtf8(content) || (text.includes("\n") && !isBinary(text)) ? text : undefined;
 }
