@@ -46,12 +46,12 @@ function createFixture(mode = "0644") {
     patch(text: string, output: string, ...options: string[]): string {
       const [, indent, hunks] = /^( +) {2}(@@ .*\n(?:\1[-+ ] .*\n)*)/m.exec(output) ?? [];
       if (hunks === undefined) {
-        expect(output).not.toMatch(/^ {6,}[-+] (?!source )/m);
+        expect(output).not.toMatch(/^ {6,}[-+] /m);
         return text;
       }
       const diff = hunks.replace(new RegExp(`^${indent}(.) `, "gm"), "$1").replace(/^ @@/gm, "@@");
       writeFileSync(circuit.path("copy"), text);
-      const input = `--- a\n+++ b\n${diff.replace(/^[-+]source .*\n/gm, "")}`;
+      const input = `--- a\n+++ b\n${diff}`;
       execFileSync("patch", ["--force", "--fuzz=0", ...options, circuit.path("copy")], { input });
       return readFileSync(circuit.path("copy"), "utf8");
     },
@@ -133,7 +133,8 @@ describe.each(forms)("%s", (form) => {
     await apply(secret);
     const fromSecret = await shown(declare(form, edited));
     expect(fromSecret).toMatch(/secret_content \(sensitive\) changes/);
-    expect(fromSecret.includes("+ head")).toBe(fromSecret.includes("- (current content not shown)"));
+    if (form === "source") expect(fromSecret).not.toContain("head");
+    else expect(fromSecret).toMatch(/- \(current content not shown\)\n +\+ head/);
     expect(fromSecret).not.toContain("port 22");
   });
 });

@@ -1,4 +1,4 @@
-/** `conn3x plan` and `conn3x drift` name an SSH key and a firewall rule that were added on the host. */
+/** `conn3x plan` and `conn3x drift` name an SSH key, a firewall rule and a group membership that were added on the host. */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -24,9 +24,9 @@ describeLab("descriptions of drift", () => {
     return result.output.replace(/\s+/g, " ");
   }
 
-  test("name an extra key and an extra firewall rule", { timeout: 300_000 }, async () => {
+  test("name an extra key, an extra firewall rule and an extra group", { timeout: 300_000 }, async () => {
     const [host] = lab.hosts;
-    await host.must("useradd -m kim; apt-get install -y --no-install-recommends nftables");
+    await host.must("useradd -m kim; groupadd ops; apt-get install -y --no-install-recommends nftables");
     writeFileSync(
       join(directory, "main.circuit.hcl"),
       `circuit "web" {
@@ -38,6 +38,12 @@ describeLab("descriptions of drift", () => {
     private_key_file = "${lab.lab.keyFile}"
     agent            = false
     become           = true
+  }
+  step "kim" {
+    user {
+      name   = "kim"
+      groups = ["ops"]
+    }
   }
   step "keys" {
     authorized_key {
@@ -64,6 +70,7 @@ describeLab("descriptions of drift", () => {
     await run(0, "apply", "-auto-approve");
     const fingerprint =
       await host.must(`set -e; echo '${publicKey(2)} alice@laptop' >>~kim/.ssh/authorized_keys
+usermod -aG sudo kim
 nft insert rule inet conn3x input tcp dport 8000 accept
 ssh-keygen -lf ~kim/.ssh/authorized_keys | tail -n 1 | cut -d' ' -f2`);
     const key = `The file has an extra key: ssh-ed25519 ${fingerprint.trim()} (alice@laptop).`;
@@ -72,6 +79,7 @@ ssh-keygen -lf ~kim/.ssh/authorized_keys | tail -n 1 | cut -d' ' -f2`);
     for (const engine of [[], ...findEngines().map(({ program }) => [`-engine=${program}`])]) {
       const drift = await run(2, "drift", ...engine);
       for (const sentence of [key, rule]) expect(drift).toContain(sentence);
+      expect(drift).toContain('groups: expected ["ops"], found ["ops", "sudo"]');
       expect(drift).not.toMatch(/exclusive|in_sync|will be/);
       // The rules that Conn3x wrote are recognised, although nft lists some of them in another spelling.
       expect(drift.replaceAll(rule, "")).not.toContain("ruleset");

@@ -335,6 +335,7 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
       prior: isNew ? undefined : step.stored,
       removals,
     });
+  const request = { ...toPlanRequest(kind, object), facts, localFiles: step.local };
   return {
     ...getSideEffects(kind, found, effective, removals, {
       changes: step.changes,
@@ -342,12 +343,7 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
     }),
     contents: listContentHashes(kind.schema).some((name) => ignored.has(name))
       ? undefined
-      : kind.plan?.contents?.({
-          ...toPlanRequest(kind, object),
-          prior: step.stored,
-          facts,
-          localFiles: step.local,
-        }),
+      : kind.plan?.contents?.(request, hasCopiedContent(kind, step.prior)),
     fileDiffs: kind.plan?.editedFiles && diffStepFiles(kind, { facts, object, getOperations }),
     ...existing,
   };

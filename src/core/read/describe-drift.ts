@@ -48,6 +48,6 @@ export async function readDriftedContent(
   const found = await context.facts.read(session, kind, object, "plan_check");
   if (found.state !== "present") return {};
   const localFiles = await inspectLocalFiles(kind, applied, context.ansibleScans);
-  const request = { ...toPlanRequest(kind, object), prior: undefined, facts: found.facts, localFiles };
-  return { contents: kind.plan!.contents!(request) };
+  const request = { ...toPlanRequest(kind, object), facts: found.facts, localFiles };
+  return { contents: kind.plan!.contents!(request, true) };
 }

@@ -447,12 +447,11 @@ async function buildReadResponse(
     return { state: current, private: encodePrivate(kind.schema, settled), diagnostics: [] };
   }
   const state = withPlain(kind.schema, applied, seen);
+  const reportsDrift = request.isFinal && !valuesEqual(state, applied);
   return {
     state,
     ...describeDrift(kind, object, seen, found.facts),
-    ...(request.isFinal &&
-      !valuesEqual(state, applied) &&
-      (await readDriftedContent({ context, session, kind }, applied))),
+    ...(reportsDrift && (await readDriftedContent({ context, session, kind }, applied))),
     ...(found.realNames === undefined ? {} : { realNames: found.realNames }),
     private: encodePlanned(
       kind.schema,

@@ -6,11 +6,7 @@
 import { listLocalSources, type Provider } from "../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
-import {
-  isContentPlaceholder,
-  isPrivatePlaceholder,
-  parsePlaceholderSize,
-} from "../../revision/content-placeholder.ts";
+import { isContentPlaceholder, isPrivatePlaceholder } from "../../revision/content-placeholder.ts";
 import { revealFileDiff } from "../../revision/file-diff.ts";
 import { getInlineText } from "../../revision/inline-text.ts";
 import { isEntries } from "../../values/compact-entries.ts";
@@ -99,7 +95,7 @@ function withContent(change: PlannedChange, placeholder: string, text: string, m
     change.decision.contents && listLocalSources(change.type, unmarkDeep(change.after).value)[0]?.path;
   const expected = source
     ? readRegularSync(source).toString("utf8")
-    : [change.after, change.before].map(getInlineText).find((one) => !parsePlaceholderSize(one ?? ""));
+    : getInlineText(change.decision.action === "none" ? change.before : change.after);
   if (expected === undefined) return filled;
   const contents = { before: maskFoundText(text, expected, mask), after: mask(expected) };
   return { ...filled, decision: { ...filled.decision, contents } };

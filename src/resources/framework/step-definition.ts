@@ -419,10 +419,10 @@ export interface PlanHooks<S, F, A, N extends string = never> {
       Pick<ChangeContext, "changes"> &
       Partial<Pick<CheckRequest<S, F>, "prior">> & { readonly facts: F; readonly removals: PlannedRemovals },
   ) => (Omit<SideEffects, "removes"> & Partial<SideEffects>) | undefined;
-  /** Returns changed content that is not stored in any setting, so that the plan can show it as a diff. */
+  /** Returns changed content that no setting stores, for the diff. `wasCopied` is true if the old one came from a local file. */
   readonly contents?: (
-    request: PlanRequest<S> &
-      Pick<CheckRequest<S, F>, "prior"> & { readonly facts: F; readonly localFiles: LocalFiles },
+    request: PlanRequest<S> & { readonly facts: F; readonly localFiles: LocalFiles },
+    wasCopied: boolean,
   ) => ContentChange | undefined;
   /**
    * Returns the current content of the files that the step edits, by path. The plan then calls `apply` or `delete`

@@ -5,7 +5,7 @@ import { findDifferences } from "../../../revision/value-differences.ts";
 import { withMark } from "../../../values/marks.ts";
 import { at } from "../../../values/path.ts";
 import { fromPlain, type Plain } from "../../../values/plain-data.ts";
-import { listType, mapType, setType, stringType, type Type } from "../../../values/type.ts";
+import { listOf, mapOf, setOf, stringType, type Type } from "../../../values/type.ts";
 import { boolValue, stringValue, type Value } from "../../../values/value.ts";
 import { lineText } from "../plan-line.ts";
 import { change } from "../testing/plan-builders.ts";
@@ -22,7 +22,7 @@ function compare(expected: Value, found: Value): string[] {
   return renderDriftBody(drifted, false).map(lineText);
 }
 
-const [list, set, map] = [listType(stringType), setType(stringType), mapType(stringType)];
+const [list, set, map] = [listOf(stringType), setOf(stringType), mapOf(stringType)];
 const many = Array.from({ length: 20 }, (_, i) => `group${i}`);
 
 test.each<[Type, Plain, Plain, string]>([
@@ -31,7 +31,7 @@ test.each<[Type, Plain, Plain, string]>([
   [list, ["a", "b"], ["b", "c"], ': expected ["a", "b"], found ["b", "c"]'],
   [list, [], ["sudo"], ': expected [], found ["sudo"]'],
   [set, ["ops"], ["ops", "sudo"], ': expected ["ops"], found ["ops", "sudo"]'],
-  [mapType(list), { k: ["a"] }, { k: ["a", "b"] }, '["k"]: expected ["a"], found ["a", "b"]'],
+  [mapOf(list), { k: ["a"] }, { k: ["a", "b"] }, '["k"]: expected ["a"], found ["a", "b"]'],
   [map, { k: "a" }, { k: "a", l: "b" }, '["l"]: expected nothing, found "b"'],
   [map, null, { k: "a" }, " none -> { k = a } (expected -> found)"],
 ])("reports whole lists and sets, and names the key of a map: case %#", (type, expected, found, text) => {
@@ -41,7 +41,7 @@ test.each<[Type, Plain, Plain, string]>([
 test.each([list, set])("shows a long $kind as a diff with a legend", (type) => {
   const lines = compare(fromPlain(many, type), fromPlain([...many.slice(1), "sudo"], type));
   expect(lines[0]).toMatch(/^~ groups .*\(- expected, \+ found\)$/);
-  expect(lines.filter((one) => /^[-+]/.test(one))).toEqual(["-   group0,", "+   sudo,"]);
+  expect(lines.filter((one) => /^[-+]/.test(one))).toEqual(["-   group0", "+   sudo"]);
 });
 
 test("hides a list whose sensitive element has moved", () => {
@@ -53,8 +53,8 @@ test("hides a list whose sensitive element has moved", () => {
 
 test.each([[[]], [many]])("hides the length of a private element: case %#", (others) => {
   const found = [...others, toContentPlaceholder(Buffer.from("hunter2"))];
-  const [text] = compare(fromPlain([...others, "a"], list), fromPlain(found, list));
-  expect(text).toContain("another value (not shown because");
+  const text = compare(fromPlain([...others, "a"], list), fromPlain(found, list)).join("\n");
+  expect(text).toMatch(/another value.*not shown/);
   expect(text).not.toContain("7 bytes");
 });
 

@@ -2,12 +2,7 @@
 import type { PlannedChange } from "../../../engine/index.ts";
 import { displayName } from "../../../resources/framework/drift-descriptions.ts";
 import { kinds } from "../../../resources/index.ts";
-import {
-  containsPlaceholder,
-  formatContentPlaceholder,
-  isContentPlaceholder,
-  parsePlaceholderSize,
-} from "../../../revision/content-placeholder.ts";
+import { isContentPlaceholder, parsePlaceholderSize } from "../../../revision/content-placeholder.ts";
 import { getRootName } from "../../../revision/edits-and-drift.ts";
 import type { PropertyChange } from "../../../revision/plan-decision.ts";
 import { withMark } from "../../../values/marks.ts";
@@ -15,7 +10,7 @@ import { getPath, isElements } from "../../../values/nested-values.ts";
 import { at, formatPath } from "../../../values/path.ts";
 import { toPlain } from "../../../values/plain-data.ts";
 import { type AttributeSchema, isConfigurable } from "../../../values/schema/schema.ts";
-import type { Value } from "../../../values/value.ts";
+import { stringValue, type Value } from "../../../values/value.ts";
 import { line, type PlanOutputLine } from "../plan-line.ts";
 import { formatSingleLine, isHidden } from "../value-lines.ts";
 import { getFileText } from "./content-diff.ts";
@@ -23,6 +18,7 @@ import { describeHostDifferences, differenceLines } from "./drift-descriptions.t
 import { describeHiding, formatContentSize } from "./hidden-content-summary.ts";
 import {
   asString,
+  formatCompactValue,
   hasHiddenValue,
   isMultiLineText,
   maxInlineCollectionLength,
@@ -60,13 +56,10 @@ function toContentDrift(change: PlannedChange, one: PropertyChange): PropertyCha
   const { contents, drift } = change.decision;
   const name = drift.some(({ path }) => formatPath(path) === "content") ? "" : formatPath(one.path);
   if (change.type !== "conn3x_file" || (name !== "content_base64" && name !== "sha256")) return undefined;
-  const [expected, found] = [
-    getFileText(change.before, contents?.after),
-    getFileText(change.after, contents?.before),
-  ];
-  if (expected === undefined || found === undefined || expected === found) return undefined;
-  const isComparable = !parsePlaceholderSize(expected) || parsePlaceholderSize(found);
-  const data = isComparable ? found : formatContentPlaceholder(Buffer.byteLength(found));
+  const expected = getFileText(change.before, contents?.after);
+  const data = getFileText(change.after, contents?.before);
+  if (expected === undefined || data === undefined || expected === data) return undefined;
+  if (parsePlaceholderSize(expected) && !parsePlaceholderSize(data)) return undefined;
   return { path: at("content"), before: { ...one.before!, data: expected }, after: { ...one.after!, data } };
 }
 
@@ -117,14 +110,8 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
       ),
     ];
   const [expected, found] = [before, after].map(formatInlineValue);
-  const isLongList =
-    [before, after].some((value) => value && isElements(value.data)) &&
-    `${expected}${found}`.length > maxInlineCollectionLength;
-  // A diff would print the placeholder of a private element, which contains its length.
-  const isDiffed = isLongList && !hasHiddenValue(after) && !containsPlaceholder(toPlain(after ?? before!));
-  if (expected !== undefined && found !== undefined && !isDiffed)
-    return [expectedLine(name, expected, found)];
-  const [first, ...rest] = settingLines(name, before, after, false, type);
+  if (expected !== undefined && found !== undefined) return [expectedLine(name, expected, found)];
+  const [first, ...rest] = settingLines(name, toLines(before), toLines(after), false, type);
   // Add a legend, because `+` lines here show the value found on the host, whereas in a plan they show the desired
   // value.
   const legend = rest.length > 0 ? "(- expected, + found)" : "(expected -> found)";
@@ -132,15 +119,22 @@ function changeLines(type: string, { path, before, after }: PropertyChange): rea
   return [[before, after].some(hasHiddenValue) ? first : { ...first, note: { text: legend } }, ...rest];
 }
 
+/** Converts a list to a text with a line per element, so that a diff names only the missing and extra elements. */
+const toLines = (value: Value | undefined): Value | undefined =>
+  value && isElements(value.data) && !hasHiddenValue(value)
+    ? stringValue(value.data.map((element) => `${formatCompactValue(element)}\n`).join(""))
+    : value;
+
 /**
- * Formats a value on one line. Returns undefined for multi-line strings, including sensitive ones, which the caller
- * shows as a diff or a line count instead.
+ * Formats a value on one line. Returns undefined for long lists and multi-line strings, including sensitive ones, which
+ * the caller shows as a diff or a line count instead.
  */
 function formatInlineValue(value: Value | undefined): string | undefined {
   if (value === undefined) return "nothing";
   if (isElements(value.data) && !isHidden(value)) {
     const elements = value.data.map(formatInlineValue);
-    return elements.includes(undefined) ? undefined : `[${elements.join(", ")}]`;
+    const text = `[${elements.join(", ")}]`;
+    return elements.includes(undefined) || text.length > maxInlineCollectionLength ? undefined : text;
   }
   if (isContentPlaceholder(value) && !isHidden(value))
     return `${formatContentSize(asString(value)!)} (${describeHiding(asString(value)!)})`;

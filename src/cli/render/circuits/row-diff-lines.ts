@@ -30,6 +30,7 @@ import { differenceLines, findRevertedDifferences } from "./drift-descriptions.t
 import { renderRelease } from "./released-setting-lines.ts";
 import {
   asString,
+  formatChange,
   formatCompactValue,
   hasHiddenValue,
   isMultiLineText,
@@ -252,6 +253,9 @@ function renderChangedSettings(
     ...differing.flatMap((name) => {
       if (reverted.has(name)) return [];
       if (content !== undefined && (name === "content" || name === "content_base64")) return [];
+      // A line that starts with a plus or minus sign would read as a line of the file.
+      if (content !== undefined && name === "source")
+        return [line(0, "~", formatChange(name, old.get(name), now.get(name)))];
       const next = withDefaultValue(kind?.schema.attributes[name], old.get(name), now.get(name));
       return settingLines(
         displayName(kind?.schema, name),

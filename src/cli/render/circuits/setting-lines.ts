@@ -55,10 +55,7 @@ export function settingLines(
       line(0, "~", `${name} ${defaultFormatter.leaf(before, [])} -> ${defaultFormatter.leaf(after, [])}`),
     ];
   if (isCollection(before ?? after)) {
-    const [old, now] = [before, after].map((value) =>
-      value === undefined ? "none" : formatCompactValue(value),
-    );
-    const change = `${name} ${old} -> ${now}`;
+    const change = formatChange(name, before, after);
     if (change.length <= maxInlineCollectionLength) return [line(0, "~", change)];
   }
   return diffLines(
@@ -165,11 +162,16 @@ export function textLines(text: string, mark: "+" | " ", maxLines = Infinity): P
   ];
 }
 
+/** Formats a change on one line, such as `groups none -> [ops]`. */
+export const formatChange = (name: string, ...sides: readonly (Value | undefined)[]): string =>
+  `${name} ${sides.map((one) => (one && !isNull(one) ? formatCompactValue(one) : "none")).join(" -> ")}`;
+
 /** Formats a value on one line without unnecessary quotes, such as `0644` or `[a, b]`. */
 export function formatCompactValue(value: Value): string {
   if (containsAnyMark(value)) return "(sensitive)";
   if (isUnknown(value)) return knownAfterApply;
   const { data } = value;
+  if (isContentPlaceholder(value)) return `(${formatContentSize(String(data))}, not shown)`;
   if (typeof data === "string")
     return /^[^\s"',]+$/u.test(data) && !isBinary(data) ? data : formatQuotedString(value);
   if (isElements(data)) return `[${data.map(formatCompactValue).join(", ")}]`;

@@ -4,7 +4,6 @@
 import { isUtf8 } from "node:buffer";
 import type { Claim } from "../../framework/index.ts";
 import {
-  type CheckRequest,
   type ContentChange,
   computeSha256,
   type Desired,
@@ -131,19 +130,15 @@ function measureContent(
  * that are or were copied from `source`, and files that are not world-readable. A version that cannot be shown, or that
  * the settings contain, is summarised by size.
  */
-export function compareContents({
-  planned,
-  prior,
-  facts,
-  localFiles,
-}: FileContentInputs & Pick<CheckRequest<FileSettings, FileFacts>, "prior"> & { readonly facts: FileFacts }):
-  | ContentChange
-  | undefined {
+export function compareContents(
+  { planned, facts, localFiles }: FileContentInputs & { readonly facts: FileFacts },
+  wasCopied: boolean,
+): ContentChange | undefined {
   if (facts.kind !== "file" || !hasDifferentContent(facts, planned)) return undefined;
   const { content, size, lineCount } = facts;
   const sourcePath = definiteValue(planned.source);
   if (sourcePath === undefined) {
-    const bytes = hasPrivateContent(facts) || prior?.source ? getInlineContent(planned) : undefined;
+    const bytes = hasPrivateContent(facts) || wasCopied ? getInlineContent(planned) : undefined;
     const before = (content && decodeForDiff(content)) ?? formatContentPlaceholder(size, lineCount);
     return bytes && { before, after: toContentPlaceholder(bytes) };
   }
