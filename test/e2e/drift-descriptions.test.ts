@@ -86,7 +86,9 @@ ssh-keygen -lf ~kim/.ssh/authorized_keys | tail -n 1 | cut -d' ' -f2`);
 
       const plan = await run(0, "plan", ...engine);
       for (const sentence of [key, rule]) expect(plan).toContain(`${sentence} It will be removed.`);
-      expect(plan).not.toMatch(/exclusive|in_sync|also /);
+      const membership = "also removes the user from sudo";
+      expect(plan).toContain(membership);
+      expect(plan.replace(membership, "")).not.toMatch(/exclusive|in_sync|also /);
     }
 
     await run(0, "apply", "-auto-approve");
