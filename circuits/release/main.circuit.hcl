@@ -138,6 +138,10 @@ circuit "release" {
   handler "restart" {
     when   = var.service != null
     expose = true
+
+    # The previous release may not suit a schema that another host or an earlier apply has migrated.
+    restore_on_failure = false
+
     service {
       name   = coalesce(var.service, "none")
       action = var.service_action

@@ -199,7 +199,6 @@ circuit "monitoring" {
     notify = [handler.reload]
   }
   handler "reload" {
-    restore_on_failure = true
     check {
       command { run = "promtool check config /etc/prometheus/prometheus.yml" }
     }

@@ -288,6 +288,8 @@ export interface ApplyRequest {
   readonly lastRun?: Value | undefined;
   /** Checks whether a handler of the instance's service runs later in this apply. Only the embedded engine sends it (rule C25). */
   readonly precedesHandler?: (() => boolean) | undefined;
+  /** Returns a `run_once` step whose change a handler's old files may not suit. Only the embedded engine sends it (rule C24). */
+  readonly findSharedChange?: (() => string | undefined) | undefined;
   /**
    * Called once a handler has made its change and is only monitoring the result, so that the next handler can start.
    */
@@ -486,7 +488,7 @@ export interface Provider {
    */
   prefetch?(request: ApplyRequest, followsChanges: boolean): Promise<ApplyResponse>;
   /**
-   * Restores the files of a handler with `restore_on_failure` that will not finish in this run, if its service needs that.
+   * Restores the files of a handler that will not finish in this run, if its service needs that.
    *
    * @param request the planned change of the handler, which may have unknown values
    * @returns warnings that describe the outcome

@@ -18,7 +18,7 @@ import type { SyntaxNodeBuilder } from "../lower/syntax-builder.ts";
  * - `path`: the circuit and the module calls that lead to the module, such as `web/kernel/`.
  * - `names`: the names of the hosts to run on, in rollout order.
  * - `notifies`: whether the caller needs {@link changesOutput} to trigger handlers or maintenance actions.
- * - `restored_by`: the names of the handlers with `restore_on_failure` that the call notifies, or null.
+ * - `restored_by`: the names of the restoring handlers that the call notifies, or null.
  * - `hosts`: all hosts of the outermost `circuit` block, keyed by name.
  *
  * Each host has `name`, `address`, `port`, `vars`, `groups` and two sets of SSH settings. `ssh` is used to connect to

@@ -8,7 +8,7 @@ import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diag
 import { quoted } from "../../diagnostics/quote-names.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
-import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Block, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import type { BlockSchema } from "../../values/schema/schema.ts";
 import {
   type CircuitDeclaration,
@@ -177,7 +177,8 @@ function declareCopy(
     runOn: undefined,
     when: build.call("alltrue", build.tuple(conditions)),
     isExposed: false,
-    restoreOnFailure: origin!.restoreUser && range,
+    restoreOnFailure: findAttribute(body, "restore_on_failure") && range,
+    restoresByDefault: origin!.restoreUser !== undefined && !findAttribute(body, "restore_on_failure"),
     checks,
     login: build.attributeOf(instance, "ssh"),
   };

@@ -55,11 +55,15 @@ export function declareHandler(
   const others = blocks.filter(
     (item) => item.type !== "ssh" && !isCheckBlock(item) && !stepOnlyBlocks.includes(item.type),
   );
+  const action = declareKind(block, "handler", others, kinds, report, [
+    ...handlerArguments,
+    ...handlerBlocks,
+  ]);
   return {
     name: name.value,
     nameRange: name,
     block,
-    ...declareKind(block, "handler", others, kinds, report, [...handlerArguments, ...handlerBlocks]),
+    ...action,
     description: readDescription(attributes.get("description"), report),
     allowances: declareAllowances(attributes.get("allow_findings"), report),
     ssh: declareSsh(attributes, logins, "a handler", report),
@@ -67,6 +71,8 @@ export function declareHandler(
     when,
     isExposed: readFlag("expose", attributes, report) !== undefined,
     restoreOnFailure: readFlag("restore_on_failure", attributes, report),
+    restoresByDefault:
+      action.kind?.name === "service" && !attributes.has("restore_on_failure") && !attributes.has("run_on"),
     checks: declareHandlerChecks(blocks, report),
   };
 }

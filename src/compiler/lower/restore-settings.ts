@@ -1,10 +1,10 @@
 /**
- * @module Builds the settings that link a handler with `restore_on_failure` to its notifying steps. The link is a name
+ * @module Builds the settings that link a handler that restores files to its notifying steps. The link is a name
  * instead of a reference, because the handler already depends on the steps.
  */
 import { isDeepStrictEqual } from "node:util";
 import { printExpression } from "../../lang/hcl/print/print.ts";
-import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { resolveModuleArgument } from "../calls/module-call-scope.ts";
 import { callVariable } from "../calls/module-interface-names.ts";
 import type {
@@ -37,7 +37,9 @@ const describeUser = (...declarations: readonly (SshDeclaration | undefined)[]):
 
 /** Returns the user of a handler that restores files. A procedure ignores the setting in the modules that it calls. */
 export const findRestoreUser = (handler: HandlerDeclaration, circuit: CircuitDeclaration): RestoreUser =>
-  handler.restoreOnFailure && !circuit.isInProcedure ? describeUser(circuit.ssh, handler.ssh) : undefined;
+  (handler.restoreOnFailure || handler.restoresByDefault) && !circuit.isInProcedure
+    ? describeUser(circuit.ssh, handler.ssh)
+    : undefined;
 
 /** Builds a name such as `web/reload` or `web/nginx/reload`. A module that is called outside a circuit has no path. */
 function buildRestoreName(
@@ -59,7 +61,7 @@ export function buildRestoreSettings(
   if (findRestoreUser(handler, circuit) === undefined) return [];
   const build = buildAt(handler.nameRange);
   return [
-    build.attribute("restore_on_failure", build.keyword(true)),
+    ...(handler.restoreOnFailure ? [build.attribute("restore_on_failure", build.keyword(true))] : []),
     build.attribute("restore_name", buildRestoreName(handler.name, circuit, build)),
   ];
 }
@@ -70,16 +72,15 @@ const listRestoringHandlers = ({ notify }: StepOrModuleCall, circuit: CircuitDec
     const { exposed, handler: name } = notification;
     const call = circuit.calls.find((one) => one.name === exposed?.module);
     const own = circuit.handlers.find((one) => one.name === name);
-    const user = call
-      ? call.call.configuration?.resources.find(
-          ({ origin }) =>
-            origin?.isExposed && origin.circuit === call.circuit && origin.member === exposed!.name,
-        )?.origin?.restoreUser
-      : own && findRestoreUser(own, circuit);
-    return user ? [{ notification, call, user: { ...describeUser(circuit.ssh), ...user } }] : [];
+    const called = call?.call.configuration?.resources.find(
+      ({ origin }) => origin?.isExposed && origin.circuit === call.circuit && origin.member === exposed!.name,
+    );
+    const user = call ? called?.origin?.restoreUser : own && findRestoreUser(own, circuit);
+    const isExplicit = called ? findAttribute(called.body, "restore_on_failure") : own?.restoreOnFailure;
+    return user ? [{ notification, call, isExplicit, user: { ...describeUser(circuit.ssh), ...user } }] : [];
   });
 
-/** Builds the `restored_by` setting of a step that may notify a handler with `restore_on_failure`. */
+/** Builds the `restored_by` setting of a step that may notify a handler that restores files. */
 export function buildRestoredBy(step: StepDeclaration, context: StepCompileContext): Attribute | undefined {
   const names = step.kind?.role === "step" ? buildRestoringNames(step, context) : undefined;
   return names && buildAt(step.nameRange).attribute("restored_by", names);
@@ -102,7 +103,6 @@ export function buildRestoringNames(
       ? build.path("var", callVariable, "restored_by")
       : undefined;
   const handlers = listRestoringHandlers(step, circuit);
-  if (handlers.length === 0) return inherited;
   const names = handlers
     .filter(({ user }) => isDeepStrictEqual(user, ownUser))
     .map(({ notification, call }) =>
@@ -110,6 +110,8 @@ export function buildRestoringNames(
         ? buildExposedNames(notification, call, context)
         : buildRestoreName(notification.handler, circuit, build),
     );
+  // An empty list makes the plan report that an explicit request cannot be met.
+  if (names.length === 0 && !handlers.some(({ isExplicit }) => isExplicit)) return inherited;
   if (inherited)
     return build.call("flatten", build.tuple([...names, build.call("coalesce", inherited, build.tuple([]))]));
   return names.some(({ kind }) => kind === "for")

@@ -10,6 +10,7 @@ export interface ApplyMemory {
   readonly restarts: ReadonlyMap<string, HostRestartHistory>;
   /** The progress of each handler that has any, by host and directory. */
   readonly restores: ReadonlyMap<string, readonly (readonly [string, RestoreProgress])[]>;
+  readonly lastingChanges: ReadonlyMap<string, string>;
   readonly deliveries: ReadonlyMap<string, HostDeliveries>;
   readonly hostsWithNewKeys: ReadonlySet<string>;
 }

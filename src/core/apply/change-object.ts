@@ -10,7 +10,7 @@ import { protectChange } from "../guards/protect-change.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { prepareChannel, withSpareChannel } from "../operations/spare-channels.ts";
-import { prepareNextHandler, saveOldVersions, savesFiles } from "../restore/index.ts";
+import { mustSaveFiles, prepareNextHandler, saveOldVersions } from "../restore/index.ts";
 import { assertInputsUnchanged } from "./assert-inputs-unchanged.ts";
 
 /**
@@ -30,7 +30,7 @@ export async function changeObject(
   const { context, session, progress } = step;
   let spare: SpareChannel | undefined;
   const modify = async (plain: HostWriter) => {
-    if (savesFiles(step.kind, step.request.planned)) spare = prepareChannel(plain, operations);
+    if (mustSaveFiles(step, step.request.planned)) spare = prepareChannel(plain, operations);
     const writer = withSpareChannel(plain, spare);
     await saveOldVersions(step, object, operations);
     const change = step.isProtected ? undefined : await findChangeToProtect(step, object, operations);

@@ -26,6 +26,7 @@ import { checkUnmount, wasUnmounted } from "../covers/unmount-in-place.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
 import { mayBeUnconfirmed, rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { findChangeToProtect, findDeclaredChange } from "../guards/change-to-protect.ts";
+import { makesLastingChanges } from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
@@ -228,6 +229,8 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
     throw error;
   });
   await recordLeftVersions(scope);
+  if (operations.length > 0 && makesLastingChanges(kind.type))
+    context.restores.recordLastingChange(session, kind);
   if (kind.program !== undefined)
     verifyRemoval(kind, prior, await context.facts.read(session, kind, prior, "verify"));
   // Concurrent removals may have released more directories in the meantime.

@@ -34,6 +34,7 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
       return begun.length > 0 ? [[host, begun.map(({ store, progress }) => [store, progress] as const)]] : [];
     }),
   ),
+  lastingChanges: context.restores.lastingChanges,
   deliveries: new Map(
     [...context.plannedChanges.hosts].flatMap(([host, { deliveries }]) =>
       deliveries ? [[host, deliveries]] : [],
@@ -87,6 +88,7 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
       const handler = context.restores.hosts.get(host)?.get(store);
       if (handler !== undefined) handler.progress = structuredClone(progress);
     }
+  for (const [host, change] of memory.lastingChanges) context.restores.lastingChanges.set(host, change);
   for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
 }
 

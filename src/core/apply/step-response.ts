@@ -11,10 +11,11 @@ import { fromPlain } from "../../values/plain-data.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { getOnboardingRole } from "../adoption/onboarding-role.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
-import { declaresAbsence } from "../guards/kind-safeguards.ts";
+import { declaresAbsence, makesLastingChanges } from "../guards/kind-safeguards.ts";
 import { findServiceStart } from "../handlers/deferred-start.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
 import { recordPeer } from "../objects/object-peers.ts";
+import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyResponse } from "../provider.ts";
 import { recordNewVersions } from "../restore/index.ts";
 import { encodePrivate } from "../stored/private-data.ts";
@@ -74,6 +75,8 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
     isUnchanged && declaresAbsence(kind.type, state)
       ? "not_needed"
       : (after.idle ?? (after.outcome?.changed === false ? "no_change_reported" : undefined));
+  if (makesLastingChanges(kind.type) && !idle && !isUnchanged && getOwnerRevision(state) !== priorRevision)
+    context.restores.recordLastingChange(step.session, kind);
   const diagnostics = [
     ...step.progress.warnings,
     ...warnAboutLostAccess(desired, getFacts(step.found), after.facts),

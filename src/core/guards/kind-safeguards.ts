@@ -74,6 +74,9 @@ export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
 /** Checks whether older configuration files may not suit the changes of a resource type: new code, a schema or a password. */
 export const makesLastingChanges = (type: string): boolean => findSafety(type)?.restore === "lasting";
 
+/** Checks whether a handler runs a command. Like a lasting change, it prevents a restore by default, as it may be a migration. */
+export const isCommandHandler = isTypeOf("command_action");
+
 /** Checks whether a step of a kind that predicts lockouts itself can change the access of the session's login. */
 export function mayChangeOwnLogin(kind: StepKind, object: PlainObject, { access }: ReadOnlySession): boolean {
   if (isSudoers(kind)) return true;

@@ -31,7 +31,7 @@ export type SkippedAction = Pick<ApplyResponse, "idle" | "skipReason">;
 interface ActionOptions {
   readonly settings: PlainObject;
   readonly login: Value | undefined;
-  /** The handler's record, if it has `restore_on_failure`. */
+  /** The handler's record, if it restores files. */
   readonly restoring?: RestoringHandler | undefined;
   /** Whether this is a final run, which is not verified (rule C22). */
   readonly isFinal?: boolean;
@@ -82,7 +82,7 @@ export async function runAction(
   await assertNotFrozen(context, session);
   const service = kind.restarts?.(toObjectRequest(kind, settings));
   const change = { context, session, request, progress, action: "apply", changeRecord: undefined } as const;
-  const restore = createHandlerRestore(change, restoring, service);
+  const restore = await createHandlerRestore(change, restoring, service);
   const handler: ActionRun = { ...change, kind, settings, isFinal, host, service, restore };
 
   const mustStart = service !== undefined && context.restarts.getDeferred(host).has(service.serviceKey);
@@ -136,8 +136,8 @@ async function decideAction(
     isRestart: mustStart || service?.isRestart,
   };
   const verification = listVerification(handler);
-  // The next handler must not start before this one is known to have succeeded.
-  const mayOverlap = request.onWatching !== undefined && verification.length === 0 && !restore.isEnabled;
+  const mayOverlap =
+    request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers();
   const { run, watch } = isJustStarted
     ? { run: [], watch: [] }
     : (mayOverlap && kind.runInParts?.(runRequest)) || { run: kind.run(runRequest), watch: [] };
@@ -209,6 +209,6 @@ const findFault = ({ session, progress }: ActionRun, operations: readonly Operat
     toDiagnostic,
   );
 
-/** With `restore_on_failure`, the outcome of the restore gives the next step. */
+/** If the handler has saved files, the outcome of their restore gives the next step. */
 const describeNextStep = ({ isEnabled }: HandlerRestore): string =>
   isEnabled ? "" : " The handler stays pending, so the next apply runs it again.";

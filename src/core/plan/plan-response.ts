@@ -33,7 +33,6 @@ import {
   getRestoreName,
   listRestoringHandlers,
   recordHandler,
-  savesFiles,
 } from "../restore/index.ts";
 import {
   decodePlanned,
@@ -98,7 +97,9 @@ export async function buildPlanResponse(
     ...(checkResult.found === "different" && lacksInheritedValue(kind.schema, planned)
       ? ["may already be up to date, which only the apply can determine"]
       : []),
-    ...(notifiesRestore && !savesFiles(kind, planned) && !isUpToDate(checkResult) ? [unrestorableNote] : []),
+    ...(notifiesRestore && listRestoringHandlers(planned)!.length === 0 && !isUpToDate(checkResult)
+      ? [unrestorableNote]
+      : []),
   ];
   const fileDiffs = getVisibleFileDiffs(kind, request, planned, [removalResult, checkResult]);
   const ownPrivate =

@@ -16,11 +16,13 @@ import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
+import { hasNothingToRestore } from "./default-restore.ts";
 import { getStoreName } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
   describeStores,
   getRestoreName,
+  hasSavedFiles,
   listGroup,
   listInitialMarkers,
   queryMarkers,
@@ -100,11 +102,9 @@ export async function finishHandler(
 ): Promise<void> {
   if (handler === undefined) return;
   const seen = listChanges(prior);
-  if (
-    wasPending ||
-    hasSavedFiles(context, handler) ||
-    listChanges(planned).some((one) => !seen.includes(one))
-  )
+  const mayHaveFiles =
+    wasPending || hasSavedFiles(context, handler) || listChanges(planned).some((one) => !seen.includes(one));
+  if (mayHaveFiles && !hasNothingToRestore(context, handler))
     await discard(context, handler, note, findSuccessor(context, handler));
   handler.progress.outcome = "finished";
 }
@@ -118,13 +118,8 @@ const findSuccessor = (context: ProviderContext, handler: RestoringHandler): Res
         !progress.outcome && typeof (declared && getOwnerRevision(declared.planned)) !== "string",
     );
 
-const hasSavedFiles = (context: ProviderContext, handler: RestoringHandler): boolean =>
-  handler.progress.saving !== undefined ||
-  handler.progress.hasInheritedFiles ||
-  listInitialMarkers(context, handler).length > 0;
-
 /**
- * Finishes a handler that is deleted without a final run, is renamed or loses `restore_on_failure`. The host is contacted
+ * Finishes a handler that is deleted without a final run, is renamed or stops restoring files. The host is contacted
  * only if this run has seen saved files there.
  */
 export async function abandonHandler(

@@ -10,14 +10,17 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
+import { isCommandHandler } from "../guards/kind-safeguards.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { type HandlerChannels, prepareHandlerChannels } from "../operations/spare-channels.ts";
 import { getChangeKey } from "../plan/earlier-changes.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
+import { findLastingChange, hasNothingToRestore } from "./default-restore.ts";
 import { isReverted } from "./finish-handler.ts";
+import { isFirstStart } from "./first-start.ts";
 import { withTimeLimit } from "./recover-service.ts";
 import { listStores } from "./restorable-step.ts";
-import { isFirstStart, keepFirstFiles, restoreAfterFailure } from "./restore-on-failure.ts";
+import { describeDeclined, keepFirstFiles, restoreAfterFailure } from "./restore-on-failure.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { findAction, listGroup, listServiceHandlers, sendStoreRequest } from "./restoring-handlers.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";
@@ -47,32 +50,45 @@ export function prepareNextHandler(
   handler.session.findOrphanedCommand([]).catch(() => undefined);
 }
 
-export type HandlerRestore = ReturnType<typeof createHandlerRestore>;
+export type HandlerRestore = Awaited<ReturnType<typeof createHandlerRestore>>;
 
 /**
  * Returns the part that restoring takes in a handler's run.
  *
- * @param handler undefined without `restore_on_failure`. Such a run restores nothing, but it is still recorded, because its
- * action also loads the files that are saved for the service's other handlers.
+ * @param record undefined if the handler never restores files. Its run is still recorded, because its action also loads
+ * the files that are saved for the service's other handlers.
  */
-export function createHandlerRestore(
+export async function createHandlerRestore(
   { context, session, request, progress }: HostChange,
-  handler: RestoringHandler | undefined,
+  record: RestoringHandler | undefined,
   service: ServiceRestart | undefined,
 ) {
+  // The markers can name further handlers of the service.
+  if (record) await context.machines.getId(session);
+  const handler = record && !hasNothingToRestore(context, record) ? record : undefined;
+  // The action changes the status of the service, and ends a deferred start.
+  const isFirst = handler && (await isFirstStart(context, handler));
   /** Returns the handlers whose saved files the action affects. */
-  async function listAffected(): Promise<readonly RestoringHandler[]> {
-    if (handler === undefined)
-      return listServiceHandlers(context, session, service && computeShortHash(service.serviceKey));
-    // The markers can name further handlers of the service.
-    await context.machines.getId(session);
-    return listGroup(context, handler);
-  }
+  const listAffected = (): readonly RestoringHandler[] =>
+    handler
+      ? listGroup(context, handler)
+      : listServiceHandlers(context, session, service && computeShortHash(service.serviceKey));
   return {
     isEnabled: handler !== undefined,
+    /** Checks whether the next handler must wait for the result, because a restore could change its files or its service. */
+    affectsOthers: (): boolean =>
+      handler !== undefined &&
+      context.restores
+        .listHandlers(session)
+        .some(
+          (one) =>
+            one !== handler &&
+            (listAffected().includes(one) ||
+              [...one.progress.savedSteps].some((step) => handler.progress.savedSteps.has(step))),
+        ),
     /** Repeats the removals of files that an earlier restore has undone. */
     async deleteReturnedFiles(): Promise<void> {
-      if (handler) await deleteReturnedFiles(context, await listAffected(), progress.note);
+      if (handler) await deleteReturnedFiles(context, listAffected(), progress.note);
     },
     /** See {@link isReverted}. */
     isReverted: async () => handler !== undefined && isReverted(context, handler, request),
@@ -89,18 +105,18 @@ export function createHandlerRestore(
      * @returns the operations of the action. If the first is a built-in script, it writes the record or fails.
      */
     async recordStart(run: readonly Operation[], isRestart: boolean): Promise<readonly Operation[]> {
-      const stores = (await listAffected()).flatMap((one) =>
+      const stores = listAffected().flatMap((one) =>
         one === handler || one.progress.saving ? one.store : [],
       );
-      const record = stores.length > 0 ? markStarted({ stores }, isRestart) : undefined;
+      const mark = stores.length > 0 ? markStarted({ stores }, isRestart) : undefined;
       const [first, ...rest] = run;
       // Without `work`, the text of a script identifies it in later runs.
-      const isJoined = record !== undefined && first?.do === "script" && first.work !== undefined;
-      if (record && !isJoined) await sendStoreRequest(session, "record the start of the handler", record);
+      const isJoined = mark !== undefined && first?.do === "script" && first.work !== undefined;
+      if (mark && !isJoined) await sendStoreRequest(session, "record the start of the handler", mark);
       if (handler) handler.progress.outcome = "started";
       if (!isJoined) return run;
       const joined = script`(
-${record}
+${mark}
 ) || { echo 'Failed to record the start of the handler, so its action did not run.' >&2; exit 1; }
 ${first.script}`;
       return [{ ...first, script: joined }, ...rest];
@@ -108,20 +124,22 @@ ${first.script}`;
     /** Wraps `run`, so that its failure restores the files and adds the outcome to the error. */
     onFailure:
       <T>(run: (writer: HostWriter) => Promise<T>) =>
-      (writer: HostWriter): Promise<T> => {
-        // The action ends a deferred start.
-        const recover = handler && isFirstStart(context, handler) ? keepFirstFiles : restoreAfterFailure;
-        return run(writer).catch(async (error: unknown) => {
+      (writer: HostWriter): Promise<T> =>
+        run(writer).catch(async (error: unknown) => {
           const failure = toDiagnostic(error);
+          const lasting = !handler && record?.progress.hasUnsavedFiles && findLastingChange(context, record);
+          if (lasting) throw new InstanceFailure(appendDetail(failure, describeDeclined(lasting)));
           // An interrupt has not found a fault, so the handler counts as unfinished.
           if (handler === undefined || failure.code === "run-interrupted") throw error;
+          const recover = isFirst ? keepFirstFiles : restoreAfterFailure;
           throw new InstanceFailure(appendDetail(failure, await recover(context, handler, failure)));
-        });
-      },
+        }),
     /** Remembers the handler's name, because a later restore on the host reports the handlers that it does not repeat. */
     recordSuccess(name: string): void {
       const { hosts, completed } = context.restores;
       const host = getHostIdentity(session);
+      if (isCommandHandler(request.type))
+        context.restores.recordLastingChange(session, context.kinds.get(request.type)!);
       if (hosts.has(host))
         completed.set(host, [...(completed.get(host) ?? []), { name, serviceKey: service?.serviceKey }]);
     },

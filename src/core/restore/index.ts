@@ -3,6 +3,7 @@
  * `createHandlerRestore` wraps a handler's run. See "Restoring files" in docs/dev/architecture.md.
  */
 
+export { mustSaveFiles } from "./default-restore.ts";
 export { abandonHandler, finishHandler } from "./finish-handler.ts";
 export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export {

@@ -9,7 +9,7 @@ import type { Value } from "../../values/value.ts";
 import { isRestorableObject, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 
-/** Returns the `restored_by` of an object, or undefined if it notifies no handler with `restore_on_failure`. */
+/** Returns the `restored_by` of an object, or undefined if it notifies no handler that restores files. */
 export function listRestoringHandlers(object: Value): readonly string[] | undefined {
   const names = getFields(object)?.get("restored_by")?.data ?? null;
   return isElements(names) ? names.flatMap(({ data }) => (typeof data === "string" ? data : [])) : undefined;

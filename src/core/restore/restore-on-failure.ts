@@ -3,12 +3,13 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { getHostIdentity } from "../../host/login/index.ts";
 import { hasFlag } from "../../host/shell/restore/restore-markers.ts";
 import { keepFiles, markHealthy, restoreFiles, selectLines } from "../../host/shell/restore/restore-store.ts";
-import { isSkipped } from "../../revision/skipped-instances.ts";
 import { settle } from "../concurrency.ts";
 import type { UnfinishedChange } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decideRestore } from "./decide-restore.ts";
+import { findLastingChange, restoresByDefault } from "./default-restore.ts";
 import { discardInheritedFiles, discardOldVersions } from "./finish-handler.ts";
+import { hasRunBefore, isFirstStart } from "./first-start.ts";
 import { recoverService, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
@@ -16,23 +17,37 @@ import {
   findAction,
   findServiceHash,
   listGroup,
-  listInitialMarkers,
   queryMarkers,
   sendStoreRequest,
 } from "./restoring-handlers.ts";
 
-/**
- * Checks whether this run has found a handler's service stopped, and the handler has never succeeded. The old files are then
- * not known to work. They may be the stock configuration of a package, which must not be loaded now or at the next boot.
- */
-export function isFirstStart(context: ProviderContext, handler: RestoringHandler): boolean {
-  const history = context.restarts.hosts.get(getHostIdentity(handler.session));
-  const key = findAction(handler)?.service?.serviceKey ?? "";
-  return (
-    (history?.started.has(key) || history?.deferred.has(key)) === true &&
-    !listGroup(context, handler).some((one) => hasRunBefore(context, one) || wasRestored(context, one))
-  );
+/** Reports the lasting change of an earlier apply that has kept the new files. */
+async function findEarlierChange(group: readonly RestoringHandler[]): Promise<string | undefined> {
+  const markers = await queryMarkers(group[0]!.session);
+  return group.some(({ store }) => hasFlag(markers, store, "kept")) ? "an earlier apply" : undefined;
 }
+
+/** Leaves the new files in place, and returns their paths. After a lasting change, later runs keep them too. */
+async function keep(
+  context: ProviderContext,
+  group: readonly RestoringHandler[],
+  isFinal: boolean,
+): Promise<readonly string[]> {
+  const keeping = keepFiles(describeStores(context, group), isFinal);
+  return selectLines(await sendStoreRequest(group[0]!.session, "keep the new files", keeping), "changed");
+}
+
+const describeObstacle = (change: string): string => `The old files may not suit the changes of ${change}`;
+
+/** Explains in a handler's error why the default has not restored its files. */
+export const describeDeclined = (change: string): string =>
+  `${describeObstacle(change)}, so the new files stay. To restore them in such cases, set restore_on_failure = true in the handler.`;
+
+const checkSentences = {
+  passed: "The handler's check passes.",
+  failed: "The handler's check fails, so the service may fail at its next start.",
+  missing: "The handler has no check, so the service may fail at its next start.",
+};
 
 /** Deletes the old versions after a failed first start, because the next attempt may find the service running. */
 export async function keepFirstFiles(context: ProviderContext, handler: RestoringHandler): Promise<string> {
@@ -55,13 +70,19 @@ export async function restoreAfterFailure(
     ? 'To allow more time, set "timeout" in the action, or "command_timeout" in the ssh settings.\n'
     : "";
   const group = listGroup(context, handler);
-  return (
-    advice +
-    (await restore(context, group).then(
-      (output) => recover(context, group, output, { hasTimedOut }),
-      describeError,
-    ))
-  );
+  try {
+    const obstacle =
+      restoresByDefault(group) && (findLastingChange(context, handler) ?? (await findEarlierChange(group)));
+    if (!obstacle) {
+      const output = await restore(context, group);
+      return advice + (await recover(context, group, output, { hasTimedOut }));
+    }
+    for (const { progress } of group) progress.outcome = "kept";
+    await keep(context, group, true);
+    return `${advice}${describeDeclined(obstacle)}\n${nextStep}`;
+  } catch (error) {
+    return advice + describeError(error);
+  }
 }
 
 /**
@@ -72,27 +93,27 @@ export async function restoreAfterFailure(
 export async function restoreUnfinished(
   context: ProviderContext,
   handler: RestoringHandler,
-  { isIncomplete, findLastingChange }: UnfinishedChange,
+  change: UnfinishedChange,
 ): Promise<readonly Diagnostic[]> {
-  const { session, progress } = handler;
+  const [{ session, progress }, { isIncomplete }] = [handler, change];
   const group = listGroup(context, handler);
   const isHandled = progress.outcome !== undefined && progress.outcome !== "started";
   if (isHandled) return [];
   if (!group.some((one) => one.progress.saving)) return discardInheritedFiles(context, handler);
-  if (isFirstStart(context, handler)) await keepFirstFiles(context, handler);
-  if (!group.some((one) => hasRunBefore(context, one))) return [];
   const cause = `${session.login.host}: the apply ${context.stopping.aborted ? "was interrupted" : "failed"} before this handler could finish`;
   // A verification that was interrupted has not shown that the new files work.
   const isDoubtful = isIncomplete || progress.outcome === "started";
   try {
-    const stores = describeStores(context, group);
-    const markers = await queryMarkers(session);
-    const wasKept = group.some(({ store }) => hasFlag(markers, store, "kept"));
-    const obstacle = findLastingChange() ?? (wasKept ? "an earlier apply" : undefined);
+    if (await isFirstStart(context, handler)) return keepFirstFiles(context, handler).then(() => []);
+    const [isDefault, isNew] = [restoresByDefault(group), !group.some((one) => hasRunBefore(context, one))];
+    const lasting = isDefault || isNew ? findLastingChange(context, handler) : change.findLastingChange();
+    const obstacle = lasting ?? (await findEarlierChange(group));
+    // This is a first installation, whose old files are those of the package.
+    if (isNew && obstacle) return await keep(context, group, true).then(() => []);
     const evidence = { isDoubtful, hasLastingChange: obstacle !== undefined };
     // A step that has not run may have been about to replace a secret, which can then no longer be masked.
     const { decision, check } = await decideRestore(evidence, () => runChecks(group, isIncomplete));
-    if (decision === "restore") {
+    if (check === undefined || (decision === "restore" && !(isDefault && obstacle))) {
       const output = await restore(context, group);
       if (!/^(?:restored|returned|deleted|foreign|moved|failed) /m.test(output)) return [];
       const reason = check
@@ -101,18 +122,14 @@ export async function restoreUnfinished(
       const detail = `${cause}${reason}\n${await recover(context, group, output, { isPrivate: isIncomplete })}`;
       return [warningDiagnostic("files-restored", "Files were restored", detail)];
     }
-    const keeping = keepFiles(stores, obstacle !== undefined);
-    const paths = selectLines(await sendStoreRequest(session, "keep the new files", keeping), "changed");
-    if (paths.length === 0 || decision === "keep") return [];
+    const paths = await keep(context, group, obstacle !== undefined);
+    const isOrdinary = isDefault && !isDoubtful && check.status === "missing";
+    if (paths.length === 0 || decision === "keep" || isOrdinary) return [];
     for (const one of group) one.progress.outcome = "kept";
-    const reason = isDoubtful
-      ? `The old files may not suit the changes of ${obstacle}`
-      : "Its change is complete";
-    const state =
-      check.status === "passed"
-        ? "The handler's check passes."
-        : "The handler has no check, so the service may fail at its next start.";
+    const reason =
+      isDoubtful || decision === "restore" ? describeObstacle(obstacle!) : "Its change is complete";
     const files = `these changed or removed files stay as they are:${formatList(paths)}`;
+    const state = checkSentences[check.status];
     return [
       notRestoredWarning(`${cause}. ${reason}, so ${files}\n${state} Correct the failure, and apply again.`),
     ];
@@ -123,15 +140,6 @@ export async function restoreUnfinished(
 
 const notRestoredWarning = (detail: string) =>
   warningDiagnostic("files-not-restored", "Files were not restored", detail);
-
-/** An external engine drops a pending handler from the state, so an earlier restore is then the only evidence. */
-const hasRunBefore = (context: ProviderContext, handler: RestoringHandler): boolean =>
-  handler.lastRun === undefined
-    ? context.engine !== "embedded" && wasRestored(context, handler)
-    : !isSkipped(handler.lastRun);
-
-const wasRestored = (context: ProviderContext, handler: RestoringHandler): boolean =>
-  listInitialMarkers(context, handler).some(({ state }) => state === "restored");
 
 async function restore(context: ProviderContext, group: readonly RestoringHandler[]): Promise<string> {
   const { session } = group[0]!;
@@ -192,7 +200,9 @@ async function recover(
   );
   const risk = "\nIf one of them is the cause, the service may fail at its next start.";
   return [
-    restored.length > 0 ? `Conn3x restored these files:${formatList(restored)}` : "No file was restored.",
+    restored.length > 0
+      ? `Conn3x restored these files:${formatList(restored)}\nThey may give back access that the change removed.`
+      : "No file was restored.",
     left.size > 0 &&
       `${restored.length > 0 ? "The restore is partial. " : ""}These changes remain:${formatList([...left])}${check.status === "missing" ? risk : ""}`,
     health?.text ?? (restored.length > 0 && "The service has not loaded the new files."),

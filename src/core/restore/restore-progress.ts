@@ -10,6 +10,8 @@ export interface RestoreProgress {
   saving?: "first" | "continued";
   /** Whether an earlier handler of the service has passed on its old versions. */
   hasInheritedFiles?: boolean;
+  /** Whether a step has not saved its files, because a lasting change had ruled out their restore. */
+  hasUnsavedFiles?: boolean;
   hasRepeatedRemovals?: boolean;
   hasRemovedEdits?: boolean;
   /**

@@ -1,7 +1,7 @@
-/** @module Holds the records of one run about the handlers with `restore_on_failure` (rule C24). */
+/** @module Holds the records of one run about the handlers that restore files (rule C24). */
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
-import type { ActionKind } from "../../resources/framework/kind.ts";
+import type { ActionKind, Kind } from "../../resources/framework/kind.ts";
 import type { Value } from "../../values/value.ts";
 import type { HandlerChannels } from "../operations/spare-channels.ts";
 import type { ApplyRequest } from "../provider.ts";
@@ -9,7 +9,7 @@ import type { RestoreProgress } from "./restore-progress.ts";
 
 export type HandlerRequest = Pick<ApplyRequest, "prior" | "planned" | "config" | "sensitivePaths">;
 
-/** A handler with `restore_on_failure`, as far as the provider has seen it or its steps. */
+/** A handler that restores files, as far as the provider has seen it or its steps. */
 export interface RestoringHandler {
   /** The name of the handler's directory on the host. */
   readonly store: string;
@@ -19,6 +19,7 @@ export interface RestoringHandler {
   declared?: HandlerRequest & { readonly kind: ActionKind };
   /** The stored instance from before this run. */
   lastRun?: Value;
+  findSharedChange?: ApplyRequest["findSharedChange"];
   /** Resolves when the notifying steps have ended that an external engine runs next to another handler of the service. */
   runningSteps?: Promise<unknown>;
   /** The channels that the last step has opened for the handler, and the host's change counter at that time. */
@@ -33,6 +34,16 @@ export class RestoreRecords {
     string,
     { readonly name: string; readonly serviceKey: string | undefined }[]
   >();
+  /** The first change on each host that older files may not suit, such as an upgrade or a command. */
+  readonly lastingChanges = new Map<string, string>();
+  /** The first such change that a step has made on any host. */
+  lastingStep: string | undefined;
+
+  recordLastingChange(session: ReadOnlySession, { name, role }: Kind): void {
+    const [host, change] = [getHostIdentity(session), `a ${name} ${role === "step" ? "step" : "handler"}`];
+    if (!this.lastingChanges.has(host)) this.lastingChanges.set(host, change);
+    if (role === "step") this.lastingStep ??= change;
+  }
 
   getHandler(session: ReadOnlySession, store: string): RestoringHandler {
     const host = getHostIdentity(session);

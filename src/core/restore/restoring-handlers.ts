@@ -1,4 +1,4 @@
-/** @module Tracks the handlers with `restore_on_failure` during one run, and finds those that restore together (rule C24). */
+/** @module Tracks the handlers that restore files during one run, and finds those that restore together (rule C24). */
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { listMarkers, printReturned, type Stores } from "../../host/shell/restore/restore-store.ts";
@@ -31,10 +31,10 @@ import {
 } from "./restorable-step.ts";
 import type { HandlerRequest, RestoringHandler } from "./restore-records.ts";
 
-/** Returns the name under which a handler's steps save their files, or undefined without `restore_on_failure`. */
+/** Returns the name under which a handler's steps save their files, or undefined if it restores none. */
 export function getRestoreName(handler: Value): string | undefined {
   const fields = getFields(handler);
-  const name = fields?.get("restore_on_failure")?.data === true && fields.get("restore_name")?.data;
+  const name = fields?.get("restore_on_failure")?.data !== false && fields?.get("restore_name")?.data;
   return typeof name === "string" ? name : undefined;
 }
 
@@ -47,7 +47,7 @@ export function getRestoreName(handler: Value): string | undefined {
 export function recordHandler(
   context: ProviderContext,
   kind: Kind,
-  request: HandlerRequest & Pick<ApplyRequest, "login">,
+  request: HandlerRequest & Pick<ApplyRequest, "login" | "findSharedChange">,
 ): RestoringHandler | undefined {
   if (kind.role !== "action") return undefined;
   const { prior, planned, config, sensitivePaths, login } = request;
@@ -61,6 +61,7 @@ export function recordHandler(
     handler.declared = { kind, prior, planned, config, sensitivePaths: sensitivePaths ?? [] };
   if (!isNull(prior)) handler.lastRun ??= prior;
   handler.session = session;
+  handler.findSharedChange ??= request.findSharedChange;
   return handler;
 }
 
@@ -176,6 +177,11 @@ export const listInitialMarkers = (
   { machines }: ProviderContext,
   { session, store }: RestoringHandler,
 ): readonly RestoreMarker[] => machines.getRestoreMarkers(session).filter((one) => one.store === store);
+
+export const hasSavedFiles = (context: ProviderContext, handler: RestoringHandler): boolean =>
+  handler.progress.saving !== undefined ||
+  handler.progress.hasInheritedFiles ||
+  listInitialMarkers(context, handler).length > 0;
 
 /** Returns the output of `c3x_print_returned`, or undefined if the host had no removal when this run identified it. */
 export async function queryReturned(

@@ -29,6 +29,7 @@ import { toDiagnostic } from "../provider-context.ts";
 import type { FactReader } from "../read/fact-reader.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
+import { mustSaveFiles } from "./default-restore.ts";
 import {
   findRestoredMarker,
   getMarkerName,
@@ -64,7 +65,7 @@ export async function saveOldVersions(
   const { context, session, request, action } = step;
   const kind = context.kinds.get(request.type) as StepKind;
   const instance = action === "apply" ? request.planned : request.prior;
-  const isSaved = savesFiles(kind, instance);
+  const isSaved = mustSaveFiles({ ...step, kind }, instance);
   if (action === "remove" && !isSaved && !request.isRecreated)
     recordUnrestorable({ ...step, kind }, instance, "the removal of ");
   else if (action === "remove" && stopsUnitOnRemoval(kind, instance))
@@ -166,7 +167,7 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
   for (const edit of [...ended, ...wanted]) {
     const { kind, object } = toEditStep(edit) ?? {};
     if (kind === undefined || object === undefined || !Array.isArray(object.restored_by)) continue;
-    if (!savesFiles(kind, fromPlain(object, schemaType(kind.schema)))) continue;
+    if (!mustSaveFiles({ ...step, kind }, fromPlain(object, schemaType(kind.schema)))) continue;
     const isEnded = ended.includes(edit);
     if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
     const paths = [context.names.resolve(getHostIdentity(session), edit.path)].filter(isRestorablePath);
@@ -200,7 +201,7 @@ export async function recordNewVersions(
   { isIdle, hasDrift }: StepResult,
 ): Promise<string | undefined> {
   const { session, kind } = step;
-  const isSaved = savesFiles(kind, state);
+  const isSaved = mustSaveFiles(step, state);
   if (!isSaved && !isIdle) recordUnrestorable(step, state);
   const removals = listRemovalMarkers(step, state);
   if (!isSaved && removals.length === 0) return undefined;
@@ -253,8 +254,9 @@ export async function recordLeftVersions(step: StepScope & HostChange, error?: u
 /** Remembers a change that the handlers in `restored_by` cannot undo, so that their errors can name it. */
 function recordUnrestorable({ context, session, kind }: StepScope, object: Value, prefix = ""): void {
   if (leavesHostUnchanged(kind.type)) return;
-  for (const store of listStores(object))
-    context.restores
-      .getHandler(session, store)
-      .progress.unrestorable.push(`${prefix}${kind.name} ${formatId(kind, plainObject(object))}`);
+  for (const store of listStores(object)) {
+    const { progress } = context.restores.getHandler(session, store);
+    progress.unrestorable.push(`${prefix}${kind.name} ${formatId(kind, plainObject(object))}`);
+    progress.hasUnsavedFiles ||= savesFiles(kind, object);
+  }
 }

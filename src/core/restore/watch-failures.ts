@@ -4,14 +4,9 @@
  */
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
-import type { Kind } from "../../resources/framework/kind.ts";
-import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { getFields } from "../../values/nested-values.ts";
 import { isNull } from "../../values/value.ts";
 import { failureResponse } from "../apply/apply-response.ts";
-import { makesLastingChanges } from "../guards/kind-safeguards.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
-import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, type ProviderContext } from "../provider-context.ts";
 import { listStores } from "./restorable-step.ts";
@@ -28,19 +23,6 @@ interface HostActivity {
 /** Wraps the function that applies an instance. */
 export function watchFailures(context: ProviderContext, apply: Apply): Apply {
   const hosts = new Map<string, HostActivity>();
-  let lastingChange: string | undefined;
-  const applyAndRecord = async (kind: Kind, request: ApplyRequest): Promise<ApplyResponse> => {
-    const response = await apply(request);
-    const { state, idle, diagnostics } = response;
-    const isApplied = !hasErrors(diagnostics) && !idle && !isNull(state) && !wasSkipped(getFields(state));
-    if (
-      isApplied &&
-      makesLastingChanges(kind.type) &&
-      getOwnerRevision(state) !== getOwnerRevision(request.prior)
-    )
-      lastingChange ??= `a ${kind.name} step`;
-    return response;
-  };
   return async (request) => {
     const kind = context.kinds.get(request.type)!;
     const object = isNull(request.planned) ? request.prior : request.planned;
@@ -53,7 +35,7 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
     if (notified.some(({ progress }) => progress.outcome === "restored"))
       return failureResponse(request, alreadyRestoredError(session.login.host));
 
-    const applying = applyAndRecord(kind, request);
+    const applying = apply(request);
     for (const handler of notified)
       handler.runningSteps = Promise.allSettled([handler.runningSteps, applying]).then();
     activity.running.add(applying);
@@ -68,7 +50,7 @@ export function watchFailures(context: ProviderContext, apply: Apply): Apply {
         diagnostics.push(
           ...(await restoreUnfinished(context, handler, {
             isIncomplete: true,
-            findLastingChange: () => lastingChange,
+            findLastingChange: () => context.restores.lastingStep,
           })),
         );
     });

@@ -6,10 +6,11 @@ import type { RunObstacle } from "../../revision/handlers/run-evidence.ts";
 import { isRequested, unrestorableNote } from "../../revision/plan-decision.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
+import type { Value } from "../../values/value.ts";
 import { appliesObject } from "../forecast/instance-transition.ts";
-import { isCheck } from "../guards/kind-safeguards.ts";
+import { isCheck, leavesHostUnchanged } from "../guards/kind-safeguards.ts";
 import { removesObject } from "../objects/object-removal.ts";
-import { listRestoringHandlers, savesRemoval } from "../restore/index.ts";
+import { getRestoreName, listRestoringHandlers, savesFiles, savesRemoval } from "../restore/index.ts";
 import type { Change } from "./change.ts";
 
 const obstacle: RunObstacle = {
@@ -21,7 +22,7 @@ const obstacle: RunObstacle = {
 const markUnrestorable = <C extends Change>(step: C) =>
   [step, { besides: [...new Set(step.decision.besides).add(unrestorableNote)] }] as const;
 
-/** Yields additions to decisions: a note for the removal of a unit or a step without `restored_by`, and a handler's obstacle after a revert. */
+/** Yields additions to decisions: a note for a change that cannot be restored, and a handler's obstacle after a revert. */
 export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip: boolean) {
   const applied = changes.filter(appliesObject);
   const allSteps = applied.filter(({ type }) => kinds.get(type)?.role === "step" && !isCheck(type));
@@ -30,19 +31,26 @@ export function* reviewRestores<C extends Change>(changes: readonly C[], canSkip
     changes.filter((one) => removesObject(one) !== "no" && one.decision.keeps === undefined),
     ({ subject }) => subject.host,
   );
-  for (const handler of applied.filter((one) => getFields(one.after)?.get("restore_on_failure")?.data)) {
-    const { subject, references, decision } = handler;
-    const steps = byHost.get(subject.host)?.filter(({ resource }) => references?.includes(resource)) ?? [];
-    for (const step of steps)
-      if (!isUpToDate(step.decision) && listRestoringHandlers(step.after) === undefined)
-        yield markUnrestorable(step);
-    const name = String(getFields(handler.after)?.get("restore_name")?.data);
-    for (const step of removals.get(subject.host) ?? [])
-      if (
-        listRestoringHandlers(step.before)?.includes(name) &&
-        !savesRemoval(kinds.get(step.type)!, step.before)
-      )
-        yield markUnrestorable(step);
+  for (const handler of applied) {
+    const { subject, references, decision, after } = handler;
+    const name = getRestoreName(after);
+    if (name === undefined) continue;
+    const onHost = byHost.get(subject.host) ?? [];
+    const steps = onHost.filter(({ resource }) => references?.includes(resource));
+    const notifies = (object: Value) => listRestoringHandlers(object)?.includes(name);
+    // Only a user who has requested the restore needs to know its limits.
+    if (getFields(after)!.get("restore_on_failure")!.data === true) {
+      for (const step of new Set([...steps, ...onHost.filter((one) => notifies(one.after))]))
+        if (
+          !isUpToDate(step.decision) &&
+          !leavesHostUnchanged(step.type) &&
+          !savesFiles(kinds.get(step.type)!, step.after)
+        )
+          yield markUnrestorable(step);
+      for (const step of removals.get(subject.host) ?? [])
+        if (notifies(step.before) && !savesRemoval(kinds.get(step.type)!, step.before))
+          yield markUnrestorable(step);
+    }
     const isReverted =
       steps.length > 0 && steps.every((one) => one.decision.isRestored && isUpToDate(one.decision));
     if (canSkip && isReverted && !isRequested(decision))

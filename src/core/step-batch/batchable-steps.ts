@@ -22,7 +22,7 @@ import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { listOverwrittenStores, savesFiles } from "../restore/index.ts";
+import { listOverwrittenStores, mustSaveFiles } from "../restore/index.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
 /** A step in a step batch, together with its operations. */
@@ -52,7 +52,6 @@ export function selectCandidates(
 function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedStep | undefined {
   const kind = context.kinds.get(request.type)!;
   if (kind.role !== "step" || wasSkipped(getFields(request.planned))) return undefined;
-  if (savesFiles(kind, request.planned)) return undefined;
   // The later edits of a delivered file must be applied before the next step.
   if (hasLaterEdits(request.prior, request.planned)) return undefined;
   // Do not batch steps that are read over a separate SSH channel. The read that verifies a change could run before the
@@ -67,7 +66,8 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (isTransaction && oldId && oldId !== newId) return undefined;
   try {
     const step = decodeStep(context, kind, request);
-    if (listOverwrittenStores(step, request.planned).length > 0) return undefined;
+    if (mustSaveFiles(step, request.planned) || listOverwrittenStores(step, request.planned).length > 0)
+      return undefined;
     return hasMoved(step) || isOnlyRecorded(step) || step.plannedData.isHeld ? undefined : step;
   } catch (error) {
     if (error instanceof InstanceFailure) return undefined;

@@ -38,6 +38,7 @@ import { destroyObject } from "./destroy-instance.ts";
 import { planEarlyUpdate } from "./disabled-instance.ts";
 import { precedesHandler } from "./pending-handlers.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
+import { findLastingChange } from "./request-restore.ts";
 import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
 
@@ -101,6 +102,7 @@ export async function applyInstance(
     ...buildApplyRequest(context, instance, plan),
     ...(onWatching && { onWatching }),
     precedesHandler: () => !ignoreErrors && precedesHandler(context.decided, instance),
+    findSharedChange: () => findLastingChange(context, instance),
   };
   const response = skipResponse ?? (await applyWithRetries(context, request, attempts!));
   const isSkippedHandler = skipResponse !== undefined;

@@ -36,6 +36,7 @@ export async function requestRestore(context: ApplyContext, handler: PlannedInst
       ...{ planned, config, plannedPrivate },
       ...(existing?.login && { login: existing.login }),
       sensitivePaths: marks.map(({ path }) => path),
+      findSharedChange: () => findLastingChange(context, handler),
     },
     {
       isIncomplete: onHost.some((step) => notifies(step) && failureTracker.blocksHost(step)),
@@ -45,11 +46,15 @@ export async function requestRestore(context: ApplyContext, handler: PlannedInst
   reportAll(context, locateDiagnostics(handler, withoutSecrets(diagnostics ?? [], object, marks)));
 }
 
-/** Finds a change in the handler's circuit on its host, in a `run_once` step, or in a circuit that the handler depends on. */
-function findLastingChange(
+/**
+ * Finds a change in the handler's circuit on its host, in a `run_once` step, or in a circuit that the handler depends on.
+ *
+ * @param onHost the changes on the handler's host. Without them, only `run_once` steps count.
+ */
+export function findLastingChange(
   context: ApplyContext,
   { subject, loaded }: PlannedInstance,
-  onHost: readonly PlannedInstance[],
+  onHost?: readonly PlannedInstance[],
 ): string | undefined {
   const { decided, failureTracker, shard } = context;
   const hasChanged = (step: PlannedInstance) =>
@@ -58,7 +63,8 @@ function findLastingChange(
     const { circuit, runOnce } = resource.origin ?? {};
     const isEarlier = loaded?.allPredecessors.includes(address) ?? false;
     if (!makesLastingChanges(type.name) || !(isEarlier || circuit === subject.circuit)) continue;
-    const own = onHost.filter((step) => step.resource === address);
+    if (onHost === undefined && !runOnce) continue;
+    const own = onHost?.filter((step) => step.resource === address) ?? [];
     const isShared = runOnce || (circuit !== subject.circuit && own.length === 0);
     const step = (isShared ? (indexChanges(decided).byResource.get(address) ?? []) : own).find(hasChanged);
     if (step !== undefined) return stepPath(step.subject);

@@ -20,7 +20,7 @@ export interface RunRequest<S> extends IsSetAccessor<S> {
    * skip the restart.
    */
   readonly started: ServiceStart | undefined;
-  /** Whether the handler has `restore_on_failure`. Its success then discards the old files, so it must not be premature. */
+  /** Whether a failure of the handler restores files. Its success then discards the old files, so it must not be premature. */
   readonly restoresFiles?: boolean;
   /** Selects a restart or a reload regardless of the settings. It applies only to a kind with `restarts`. */
   readonly isRestart?: boolean | undefined;

@@ -30,13 +30,13 @@ const restoreSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether a failure of the handler restores the files that its notifying steps have changed since it last succeeded. Defaults to `false`.",
+      "Whether a failure of the handler restores the files that its notifying steps have changed since it last succeeded. By default, a `service` handler restores them unless the apply has also changed a package or a database, or run a command, on the host. Other handlers default to `false`.",
   }),
   restore_name: string({
     optional: true,
     hostEffect: false,
     description:
-      "The name that the notifying steps list in `restored_by`. It must be unique on the host, and `restore_on_failure` requires it. Conn3x sets it when it compiles a circuit.",
+      "The name that the notifying steps list in `restored_by`. It must be unique on the host, and no file is restored without it. Conn3x sets it when it compiles a circuit.",
   }),
 };
 

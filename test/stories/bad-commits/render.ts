@@ -65,7 +65,6 @@ export function renderFiles(
   const renderHandler = (isExposed = false) =>
     renderBlock(`handler "${action}"`, [
       isExposed && "expose = true",
-      "restore_on_failure = true",
       renderKind("service", { name: service.name, action }),
       service.hasCheck &&
         renderBlock("check", [

@@ -69,7 +69,7 @@ const actionSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "The time limit of the action in seconds. When it expires, the handler fails, and systemd continues its job. Defaults to `command_timeout` in the `ssh` settings, or else to 300 with `restore_on_failure`.",
+      "The time limit of the action in seconds. When it expires, the handler fails, and systemd continues its job. Defaults to `command_timeout` in the `ssh` settings, or else to 300 if the handler may restore files.",
     check: (seconds) => (seconds > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
   triggers: actionTriggers,
