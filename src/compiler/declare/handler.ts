@@ -72,7 +72,10 @@ export function declareHandler(
     isExposed: readFlag("expose", attributes, report) !== undefined,
     restoreOnFailure: readFlag("restore_on_failure", attributes, report),
     restoresByDefault:
-      action.kind?.name === "service" && !attributes.has("restore_on_failure") && !attributes.has("run_on"),
+      action.kind?.name === "service" &&
+      "restore_name" in action.kind.schema.attributes &&
+      !attributes.has("restore_on_failure") &&
+      !attributes.has("run_on"),
     checks: declareHandlerChecks(blocks, report),
   };
 }

@@ -56,6 +56,18 @@ test.each([
   expect(listRestoreLines(compiled)[0]).toBe(`restored_by = ${names}`);
 });
 
+test.each([
+  ["", "", ['restored_by = ["web/reload"]', 'restore_name = "web/reload"']],
+  ["", "restore_on_failure = false", []],
+  ["", 'run_on = { address = "lb" }', []],
+  ['ssh { become_user = "app" }', "", ['restore_name = "web/reload"']],
+])("links a step with %j to a service handler with %j by default", (stepBody, handlerBody, lines) => {
+  const reload = handler(handlerBody).replace(run, 'service {\nname = "a"\naction = "reload"\n}');
+  const compiled = compile(inCircuit(step("a", "handler.reload", stepBody) + reload));
+  expect(compiled.diagnostics).toEqual([]);
+  expect(listRestoreLines(compiled)).toEqual(lines);
+});
+
 test("names the handler of a module after its call", () => {
   const name = '"${coalesce(var.conn3x_call.path, "svc/")}reload"';
   expect(listRestoreLines(service)).toEqual([

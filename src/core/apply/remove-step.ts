@@ -43,7 +43,7 @@ import { withHandOver } from "../ownership/hand-over.ts";
 import { listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
-import { recordLeftVersions } from "../restore/index.ts";
+import { discardOrphanedFiles, recordLeftVersions } from "../restore/index.ts";
 import { isAnotherMachine } from "../stored/machine-id.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
@@ -77,8 +77,9 @@ export async function removeStep(
   );
   // A step that becomes skipped still needs its record if this run is killed too.
   const isEvidence = data.unsettled === true && !isNull(request.planned);
-  if (!hasErrors(response.diagnostics) && !isEvidence) await removeChangeRecords(context, request, data);
-  return response;
+  if (hasErrors(response.diagnostics) || isEvidence) return response;
+  await removeChangeRecords(context, request, data);
+  return prependDiagnostics(await discardOrphanedFiles(context, request), response);
 }
 
 /** Completes a failed removal with warnings if the step allows that. See `RemovalHooks.ignoresErrors`. */

@@ -16,8 +16,9 @@ import { getOwnerRevision } from "../ownership/host-owners.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { decodePlanned } from "../stored/planned-private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 import { hasNothingToRestore } from "./default-restore.ts";
-import { getStoreName } from "./restorable-step.ts";
+import { getMarkerName, getStoreName, listStores } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
   describeStores,
@@ -142,6 +143,31 @@ export async function abandonHandler(
   handler.progress.outcome = "finished";
   if (hasSavedFiles(context, handler))
     await discard(context, handler, note).catch((error) => note(leftoverWarning(error)));
+}
+
+/**
+ * Deletes the old versions of a removed step whose handler is neither stored nor configured, as in a destroy after a failed
+ * first apply. External engines do not show whether a handler follows.
+ */
+export async function discardOrphanedFiles(
+  context: ProviderContext,
+  { type, prior, login }: ApplyRequest,
+): Promise<readonly Diagnostic[]> {
+  const session =
+    context.engine === "embedded" &&
+    listStores(prior).length > 0 &&
+    findSession(context, login ?? getSshBlock(prior));
+  if (!session || context.machines.hasFailed(session)) return [];
+  const stores = listStores(prior).filter((store) => {
+    const handler = context.restores.getHandler(session, store);
+    return !handler.declared && !handler.lastRun && hasSavedFiles(context, handler);
+  });
+  if (stores.length === 0) return [];
+  const discarding = discardStore({ stores, owned: [getMarkerName(type, plainObject(prior).id)] });
+  return sendStoreRequest(session, "delete the old versions of the step's files", discarding).then(
+    () => [],
+    (error) => [leftoverWarning(error)],
+  );
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 
 export { mustSaveFiles } from "./default-restore.ts";
-export { abandonHandler, finishHandler } from "./finish-handler.ts";
+export { abandonHandler, discardOrphanedFiles, finishHandler } from "./finish-handler.ts";
 export { createHandlerRestore, type HandlerRestore, prepareNextHandler } from "./handler-restore.ts";
 export {
   attributeToRestore,

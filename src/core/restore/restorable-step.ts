@@ -6,7 +6,7 @@ import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { getFields, isElements } from "../../values/nested-values.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import type { Value } from "../../values/value.ts";
-import { isRestorableObject, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
+import { declaresAbsence, isRestorableObject, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 
 /** Returns the `restored_by` of an object, or undefined if it notifies no handler that restores files. */
@@ -64,12 +64,13 @@ export function findRestoredMarker(
 
 /**
  * Returns the markers of the removals that a step takes back by managing their object, which makes it the creator. A
- * returned file may have had a step of another kind.
+ * returned file may have had a step of another kind. A step that deletes the object only repeats the removal.
  */
 export function listRemovalMarkers(
   { context, session, kind }: StepScope,
   object: Value,
 ): readonly RestoreMarker[] {
+  if (declaresAbsence(kind.type, object)) return [];
   const id = getFields(object)?.get("id")?.data;
   const isPath = ownsFiles(kind) && String(id).startsWith("/");
   return context.machines.getRestoreMarkers(session).filter(({ state, step, to }) => {

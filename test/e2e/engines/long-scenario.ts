@@ -334,6 +334,8 @@ const steps = (validate: string | undefined): string => `
   }
 
   handler "restart" {
+    # The failed handler must be the only pending change.
+    restore_on_failure = false
     service {
       name   = "lab-web"
       action = "restart"
