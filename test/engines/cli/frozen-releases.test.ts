@@ -27,7 +27,7 @@ function openRelease(release: string): string {
 }
 
 test.skipIf(ansible === undefined).each(listFrozenReleases())(
-  "the state of %s has no change other than its pending handler",
+  "the state of %s has no change other than its pending handler and the links for the default restore",
   async (release) => {
     const cwd = openRelease(release);
     const { status, stdout } = await program.run(["plan", "-refresh=false", "-json"], {
@@ -38,7 +38,11 @@ test.skipIf(ansible === undefined).each(listFrozenReleases())(
       },
     });
     expect(status, stdout).toBe(0);
-    expect(listPlannedChanges(stdout)).toEqual(['create conn3x_command_action.web__queue["web1"]']);
+    expect(listPlannedChanges(stdout)).toEqual([
+      'create conn3x_command_action.web__queue["web1"]',
+      'update conn3x_file.db__config["db1"]',
+      'update conn3x_service_action.db__restart["db1"]',
+    ]);
   },
 );
 
