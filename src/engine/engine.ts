@@ -85,8 +85,8 @@ export interface Engine {
   /** Moves instances, resources or modules to other addresses in the state. An external engine stops at the first error. */
   moveInstances(request: StateEditRequest, moves: readonly StateMove[]): Promise<StateEditResult>;
   /**
-   * Overwrites the state, like `terraform state push`. Unless `force` is set, the new state is rejected if it is older
-   * or has a different lineage.
+   * Overwrites the state, like `terraform state push`. Unless `force` is set, the new state is rejected if it is older,
+   * has a different lineage, or has the same serial and other content.
    */
   pushState(request: StateWriteRequest, text: string, force: boolean): Promise<StateCommandResult>;
   /** Removes the journal of an interrupted run. Unless `force` is set, a journal that can be recovered is kept. */

@@ -89,14 +89,15 @@ export const stateCommands: readonly CommandDefinition[] = [
   command({
     name: "state push",
     summary: "Replace the stored state with a state file",
-    description: "A state with a different lineage or an older serial is rejected unless you pass -force.",
+    description:
+      "A state with a different lineage, an older serial, or the same serial and different content is rejected unless you pass -force. A push that changes the content raises the serial.",
     args: [{ name: "PATH", description: "State file to push, or - for standard input", required: true }],
     options: [
       state,
       stateEditEngine,
       ...lockOptions,
       ...variableOptions,
-      flag("force", "Push the state even if it has a different lineage or an older serial"),
+      flag("force", "Push the state even if it has a different lineage or is not newer"),
     ],
     load: async () => (await import("../commands/state.ts")).runStatePush,
   }),

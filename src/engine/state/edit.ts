@@ -1,5 +1,6 @@
 /** @module Modifies a state without contacting any host, for `state rm`, `state mv` and `state push`. */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import { contentHash } from "./backend/state-server.ts";
 import { toBackend } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import { readState } from "./read-state.ts";
@@ -7,7 +8,7 @@ import { checkNotSharded } from "./sharded-marker.ts";
 import { isEmptyState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
 import type { StateStore } from "./store.ts";
-import { serializeState } from "./write-state.ts";
+import { formatState, serializeState } from "./write-state.ts";
 
 export interface StateEditOptions {
   readonly path: StateLocation;
@@ -39,9 +40,10 @@ export function editState(
 }
 
 /**
- * Replaces the stored state. A local state file is first copied to a `.backup` file.
+ * Replaces the stored state. A local state file is first copied to a `.backup` file. As in OpenTofu, new content gets a
+ * new serial, which backends such as GitLab require, and which makes other copies of the old state outdated.
  *
- * @param force whether to overwrite a state that has a different lineage or a higher serial
+ * @param force whether to skip {@link checkPushAllowed}
  */
 export function pushState(
   options: StateEditOptions,
@@ -59,12 +61,18 @@ export function pushState(
     const closed = await store.close();
     if (conflict !== undefined || hasErrors(closed)) return [...closed, ...(conflict ? [conflict] : [])];
     await backend.backUp();
-    await backend.write(backend.encode(serializeState(pushed.state)));
+    const stored = store.identity.serial;
+    const isSame = stored === store.file.serial && hasSameContent(store.file, pushed.state);
+    const serial = Math.max(stored, pushed.state.serial) + (isSame ? 0 : 1);
+    if (serial > stored) await backend.write(backend.encode(serializeState({ ...pushed.state, serial })));
     return [];
   });
 }
 
-/** Returns an error if a pushed state has another lineage or a lower serial than the stored one. */
+const hasSameContent = (a: StateFile, b: StateFile): boolean =>
+  contentHash(formatState(a)) === contentHash(formatState(b));
+
+/** Returns an error if a pushed state has another lineage, a lower serial, or the same serial and other content. */
 export function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | undefined {
   // As in OpenTofu, an empty state can always be overwritten. A new workspace has such a state.
   if (isEmptyState(stored)) return undefined;
@@ -75,6 +83,12 @@ export function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnost
       `The pushed state has lineage ${pushed.lineage}, but the stored state has lineage ${stored.lineage}. Use -force to overwrite the stored state anyway.`,
     );
   }
+  if (pushed.serial === stored.serial && !hasSameContent(stored, pushed))
+    return errorDiagnostic(
+      "state-serial-conflict",
+      "Pushed state differs from the stored state with the same serial",
+      `Both states have serial ${stored.serial}, so the push could erase the results of another run. Compare the file with the output of "conn3x state pull". To keep the stored state, review the next plan, which repeats the changes that only the file records. Use -force to overwrite the stored state anyway.`,
+    );
   if (pushed.serial >= stored.serial) return undefined;
   return errorDiagnostic(
     "state-serial-older",

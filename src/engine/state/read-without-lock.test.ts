@@ -104,21 +104,27 @@ test.each([
   expect(files()).toEqual(before);
 });
 
-test("backs up and replaces the state on push, but requires force for an older serial or another lineage", async () => {
+test("backs up and replaces the state on push, but requires force for a serial that is not newer or another lineage", async () => {
   await put();
   const old = readFileSync(path, "utf8");
   const newer = old.replace(/"serial": \d+/, '"serial": 7').replace('"/a"', '"/b"');
   expect(await pushState(edit(), newer, false)).toEqual([]);
-  expect(readFileSync(path, "utf8")).toBe(newer);
+  const withSerial = (text: string, serial: number) => text.replace(/"serial": \d+/, `"serial": ${serial}`);
+  expect(readFileSync(path, "utf8")).toBe(withSerial(newer, 8));
   expect(readFileSync(`${path}.backup`, "utf8")).toBe(old);
+  // OpenTofu 1.12 accepts the same serial only with the same content, and then keeps that serial.
+  expect(await pushState(edit(), withSerial(newer, 8), false)).toEqual([]);
+  expect(await pushState(edit(), withSerial(old, 8), false)).toMatchObject([
+    { code: "state-serial-conflict" },
+  ]);
   expect(await pushState(edit(), old, false)).toMatchObject([
     { summary: "Pushed state is older than the stored state" },
   ]);
   expect(await pushState(edit(), newer.replace(/"lineage": "[^"]+"/, '"lineage": "x"'), false)).toMatchObject(
     [{ summary: "State lineage does not match" }],
   );
-  expect(readFileSync(path, "utf8")).toBe(newer);
+  expect(readFileSync(path, "utf8")).toBe(withSerial(newer, 8));
   expect(await pushState(edit(), old, true)).toEqual([]);
-  expect(readFileSync(path, "utf8")).toBe(old);
+  expect(readFileSync(path, "utf8")).toBe(withSerial(old, 9));
   expect(readdirSync(folder).sort()).toEqual(["terraform.tfstate", "terraform.tfstate.backup"]);
 });

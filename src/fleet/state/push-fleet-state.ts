@@ -20,7 +20,7 @@ import { combineStates, readShardStates } from "./read-fleet-state.ts";
 
 export interface FleetStatePush {
   readonly text: string;
-  /** Whether to accept a state with another lineage or a lower serial. */
+  /** Whether to accept a state that `checkPushAllowed` rejects. */
   readonly force: boolean;
   /** The time to wait for a run that uses the state, in milliseconds. */
   readonly lockTimeout: number;

@@ -165,8 +165,9 @@ describe("state", () => {
     const other = join(site.directory, "other");
     writeFileSync(other, pulled.replace(/"lineage": "[^"]*"/, '"lineage": "another"'));
     expect(await runExpectingError("state", "push", "other")).toContain("lineage does not match");
+    const { serial } = state();
     await runSuccessfully("state", "push", "-force", "saved");
-    expect(state()).toEqual(JSON.parse(pulled));
+    expect(state()).toEqual({ ...JSON.parse(pulled), serial: serial + 1 });
     for (const name of ["saved", "other"]) rmSync(join(site.directory, name));
     expect(await conn3x("plan", "-detailed-exitcode")).toMatchObject({ status: 0 });
   });

@@ -223,6 +223,7 @@ test("a killed state push is finished by the same command", async () => {
   });
   const pulled = formatState(combineStates(await readShardStates(storage)));
   const text = pulled
+    .replace(/(?<="serial": )\d+/, (serial) => String(Number(serial) + 1))
     .replace('"index_key": "a"', '"index_key": "z"')
     .replace('"index_key": "gone"', '"index_key": "d/x"');
   const push = (client: FleetStorage) => pushFleetState(client, { ...editTerms, text, force: false });
