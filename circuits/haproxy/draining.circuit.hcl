@@ -41,7 +41,7 @@ locals {
       # Conn3x sets the variable when the server is removed or destroyed, in which case it may be the last one.
       if [ "$1" = drain ] && [ "$${CONN3X_MAINTENANCE-}" != removal ]; then
         # Health checks lag behind, so the last server that is up may already be broken.
-        wait_until lock_if_spare "is the last server that is up. It was not drained. First return another server to service: start or repair its host, and apply a working release with -limit and the name of that host. If the change cannot wait, accept a short outage: apply with -limit=$${server#*/} -exclude=CIRCUIT/BLOCK, which skips that maintenance block."
+        wait_until lock_if_spare "is the last server that is up. It was not drained. First return another server to service: start or repair its host, and apply a working release with -limit and the name of that host."
       else
         flock 9
       fi

@@ -36,8 +36,8 @@ import {
   encodeActionPrivate,
   getDeletionCause,
   isBeforeAction,
+  withBeforeActionAdvice,
   withCauseVariable,
-  withStoredSettingsNote,
 } from "./before-action.ts";
 import { getFinalRunNeed, getHandlerObject } from "./final-runs.ts";
 import { runAction, type SkippedAction } from "./run-action.ts";
@@ -199,7 +199,7 @@ async function deleteAction(
     const failure = toDiagnostic(error);
     // The plan does not read the host of an action, so only the apply finds out that the host is gone.
     if (cause === "change" || !isDeclaredGone(context, login)) {
-      const response = failureResponse(request, withStoredSettingsNote(failure));
+      const response = failureResponse(request, withBeforeActionAdvice(failure, prior, cause));
       return prependDiagnostics(progress.warnings, {
         ...response,
         private: encodeActionPrivate(context, prior),

@@ -69,9 +69,16 @@ export function withCauseVariable(settings: PlainObject, cause: MaintenanceCause
   };
 }
 
-/** Explains why an edit has not repaired a `before` action. The next step is left to the action's own error. */
-export const withStoredSettingsNote = (error: Diagnostic): Diagnostic =>
-  appendDetail(
+/** Adds the way around a failed `before` action to its error, and explains why an edit has not repaired the action. */
+export function withBeforeActionAdvice(
+  error: Diagnostic,
+  action: Value,
+  cause: MaintenanceCause,
+): Diagnostic {
+  const [host, name] = [getMaintenanceField(action, "host"), getMaintenanceField(action, "name")];
+  const bypass = `If the change cannot wait, accept an outage of ${host}: run "conn3x apply" with -limit=${host} -exclude=${name?.replace(/\/[^/]*$/, "")}, which skips the maintenance block. `;
+  return appendDetail(
     error,
-    'A "before" action uses its stored settings, so an edit of the action takes effect only after an apply without other changes.',
+    `${cause === "change" && host && name ? bypass : ""}A "before" action uses its stored settings, so an edit of the action takes effect only after an apply without other changes.`,
   );
+}

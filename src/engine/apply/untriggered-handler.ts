@@ -45,7 +45,8 @@ export async function skipUntriggeredHandler(
   const isReplaced = decision.action === "replace" && decision.requiresReplace.length > 0;
   if (subject.role !== "handler" || !(isReplaced || isIdle(decision))) return undefined;
   // A `before` action has already run when its instance was deleted, so it needs the new revision.
-  if (!isIdle(decision) && getActionPhase(toActionChange(instance)) === "before") return undefined;
+  const isBeforeAction = getActionPhase(toActionChange(instance)) === "before";
+  if (isBeforeAction && !(isIdle(decision) && isUntriggered())) return undefined;
   const { object, private: priorPrivate } = existing!;
   const prior = isUntriggered()
     ? setPath(object, at("triggers"), () => getPath(config, at("triggers"))!)

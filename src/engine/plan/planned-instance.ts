@@ -46,7 +46,7 @@ export interface PlannedInstance {
   readonly resumesCreate?: true;
   /** True for a handler that has not run since an earlier apply changed the object of a step that is now idle. */
   readonly hasPendingNotification?: true;
-  /** The revisions that enter or leave the triggers of a handler only because a notification has moved (rule C21). */
+  /** The revisions that do not trigger a handler, because their notification has moved (C21) or comes too late (C16). */
   readonly movedRevisions?: ReadonlySet<unknown>;
   readonly self: InstanceBindings;
   /** The instance's evaluated configuration with sensitivity marks removed, or null for a deletion. */

@@ -15,6 +15,7 @@ import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { compareKeys } from "../state/write-state.ts";
 import { blameHost } from "./failed-hosts.ts";
 import { withInstanceLocation } from "./instance-diagnostics.ts";
+import { withoutLateDrains } from "./late-drains.ts";
 import { markIdleHandlers } from "./mark-idle-handlers.ts";
 import { withMovedNotifications } from "./moves/moved-notifications.ts";
 import { explainCircuitOrder } from "./objects/explain-circuit-order.ts";
@@ -66,7 +67,7 @@ export async function reviewInstances(
   };
   const notifiers = planning.shard?.importNotifiers(decided.filter((one) => !isDeletion(one)));
   const notified = withMovedNotifications(decided, planning.moves, getSuccessor);
-  const instances = markIdleHandlers(notified, getSuccessor, notifiers);
+  const instances = markIdleHandlers(withoutLateDrains(notified), getSuccessor, notifiers);
   const final = instances.map(({ decision }, i) =>
     decision === own[i]!.decision ? own[i]! : { ...own[i]!, decision },
   );

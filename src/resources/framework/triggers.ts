@@ -4,6 +4,7 @@
  */
 
 import {
+  announcesChange,
   areTriggersEquivalent,
   hasDisabledStep,
   runsInPlace,
@@ -54,6 +55,8 @@ export function runAgainOnTriggers<S extends { readonly triggers: typeof actionT
   if (areTriggersEquivalent(before, after)) return;
   const maintenance = diff.config("maintenance");
   const phase = isPlainObject(maintenance) ? maintenance.phase : undefined;
+  // A drain comes too late for a change that an apply without the action has already made.
+  if (phase === "before" && !announcesChange(before, after)) return;
   // A skipped `after` action is replaced too, because its new revision triggers the next action. A skipped `before`
   // action is not, because deleting the stored instance would run it.
   const when = diff.config("when");

@@ -3,6 +3,7 @@
 import { splitHostKey } from "../../values/address.ts";
 import { isPlainObject, type Plain, type PlainObject } from "../../values/plain-data.ts";
 import { Unknown } from "../../values/value.ts";
+import { isRevision } from "../revision.ts";
 import { skippedRevision } from "./markers.ts";
 
 /** Checks whether a handler must run because the last step that notified it has been removed. */
@@ -42,6 +43,23 @@ export function runsInPlace(before: PlainObject, after: PlainObject): boolean {
  */
 export const hasDisabledStep = (before: Plain, after: Plain): boolean =>
   countSkipped(after) > countSkipped(before);
+
+/**
+ * Checks whether triggers show a change that is still to come. A step or handler that is about to run has an unknown
+ * revision, and one that is about to be removed or disabled leaves fewer revisions. A new revision that is known stems from an
+ * earlier apply.
+ */
+export function announcesChange(before: Plain, after: Plain): boolean {
+  const [old, now] = [listEntries(before), listEntries(after)];
+  const isPast = (entry: Plain): boolean =>
+    (typeof entry === "string" && isRevision(entry)) || old.includes(entry);
+  return now.length < old.length || !now.every(isPast);
+}
+
+const listEntries = (entry: Plain): readonly Plain[] =>
+  Array.isArray(entry) || isPlainObject(entry)
+    ? Object.values(entry).flatMap(listEntries)
+    : [entry].filter(hasRevision);
 
 const countSkipped = (entry: Plain): number =>
   Array.isArray(entry) || isPlainObject(entry)

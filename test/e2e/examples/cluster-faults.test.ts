@@ -91,10 +91,11 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
     await expect.poll(readServers, { timeout: 30_000 }).toMatchObject({ "shop/web2": "DOWN" });
     configure(project, 2, [1, 2], 3);
     const refusal = await project.run(1, "apply", "-auto-approve", "-limit=web1");
-    expect(refusal).toMatch(/-limit=web1\s+-exclude=CIRCUIT\/BLOCK/);
+    expect(refusal).toMatch(/-limit=web1\s+-exclude=shop\/balancer/);
     expect(refusal).not.toContain("out of service");
     await project.apply("-limit=web1", "-exclude=shop/balancer");
     expect(await fetchPage(`http://${balancer().address}/`)).toBe("shop 2 on web1");
+    await project.apply("-limit=web1");
     await web(2).start();
     await project.apply("-limit=web2");
     await project.apply();

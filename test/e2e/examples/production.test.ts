@@ -116,7 +116,6 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
       ],
       [0, () => expectPage("release 3 as shop_b").then(() => app2.start())],
       [0, async () => expect(await app2.must("curl -sS localhost:8080")).toBe("release 3 as shop_b\n")],
-      [0],
       [0, () => reinstall(db).then(() => db.must(lean))],
       [0],
       [0, async () => expect((await db.exec("systemctl start restic-backup")).status).toBe(1)],
