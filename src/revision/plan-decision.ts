@@ -114,6 +114,8 @@ export type KeepOnHostReason =
   | "there_before"
   /** A package has claimed the file since Conn3x created it. */
   | "packaged"
+  /** The content is in `drift.ignore`, and has changed on the host. */
+  | "modified"
   /** Another resource manages the same object on the host, such as the same package. */
   | "shared"
   /** The old and new instance of a replacement manage the same object on the host. */
@@ -244,8 +246,9 @@ export interface Decision {
 export const getScheduledAction = ({ action, removesFirst }: Decision): InstancePlanAction =>
   removesFirst ? "delete" : action;
 
-/** Checks whether a removal leaves its object on the host in any case. A directory may still be emptied before its removal. */
-export const isCertainlyKept = ({ keeps }: Decision): boolean => keeps !== undefined && keeps !== "not_empty";
+/** Checks whether a removal leaves its object on the host in any case. Earlier removals may still empty a directory or undo an edit. */
+export const isCertainlyKept = ({ keeps }: Decision): boolean =>
+  keeps !== undefined && keeps !== "not_empty" && keeps !== "modified";
 
 /** Returns `Decision.revokes`, unless the object is kept as it is or there is nothing to revoke. */
 export const getRevocation = ({ revokes, keeps, removesNothing }: Decision): Decision["revokes"] =>

@@ -96,6 +96,12 @@ export function ownershipSuite(
         expect((await driver.plan(await driver.read(adopted), edited)).decision.action).toBe("none");
       }
       await driver.apply(after, undefined);
+      if (mode === "warn" || !setting.startsWith("content")) return;
+
+      // The removal has kept the modified content (D2).
+      await shell(row.theirs(root));
+      await driver.apply(await driver.apply(undefined, { ...edited, on_remove: "delete" }), undefined);
+      expect(await stage().shell(row.theirs(root))).not.toBe(0);
     }
   });
 }

@@ -155,6 +155,8 @@ export const keepReasonTexts: Record<Exclude<KeepOnHostReason, "no_object">, str
   default: 'to remove it, first apply the unchanged step with on_remove = "delete"',
   there_before: "Conn3x did not create it",
   packaged: 'a package needs it; to remove it, first apply the unchanged step with on_remove = "delete"',
+  modified:
+    'its ignored content was modified on the host; to remove it, first apply the unchanged step with on_remove = "delete"',
   shared: "another step or resource also manages it",
   same_object: "the replacement is the same object",
   managed_contents: "another step manages a path inside it",

@@ -31,6 +31,7 @@ import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import { concealLaterEdits } from "../later-edits/conceal-edits.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
+import { keepsModifiedContent } from "../objects/ignored-content.ts";
 import { isIsolated } from "../objects/is-isolated.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { applyDiagnostic } from "../operations/partial-failure.ts";
@@ -183,7 +184,7 @@ interface Removal extends HostChange {
 
 /**
  * Deletes a managed object, such as a file, from the host. The caller must hold the step's lock. If the object
- * stays, returns the warnings about that. There are none if a package or another instance, such as its replacement, now has it.
+ * stays, returns the warnings about that. There are none if a package, an application or another instance now has it.
  */
 async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | undefined> {
   const { context, kind, prior, data, request, session, progress } = scope;
@@ -210,8 +211,12 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
     });
     return hasDirectories ? removal.map(withStableWorkKey) : removal;
   };
-  const [first, claimant] = await Promise.all([decide(), findClaimingPackage(context, session, kind, prior)]);
-  if (claimant !== undefined) return [];
+  const [first, claimant, isModified] = await Promise.all([
+    decide(),
+    findClaimingPackage(context, session, kind, prior),
+    keepsModifiedContent(scope, request, data, "remove"),
+  ]);
+  if (claimant !== undefined || isModified) return [];
   // Check again whether another step has just written this object. Reading the host may have revealed that two paths
   // refer to the same file through a symlink.
   if (isWrittenByAnother(scope, request.prior)) return [];

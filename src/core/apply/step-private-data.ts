@@ -7,9 +7,9 @@ import {
 } from "../../model/created-keys.ts";
 import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../values/nested-values.ts";
+import { getDriftMode } from "../../revision/drift-policy.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { findIgnoredContent } from "../objects/ignored-content.ts";
 import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
 import { recordInstance } from "../ownership/step-scope.ts";
@@ -104,11 +104,13 @@ export function reportBegin(work: StartedStep): SaveConfirmation | undefined {
 
 /**
  * Returns the private state to store after an apply. Drift under `mode = "warn"` is not reverted, so it must stay
- * recorded. Otherwise the next plan would mistake it for a configuration change.
+ * recorded. Otherwise the next plan would mistake it for a configuration change. Ignored content stays recorded too,
+ * so that a removal can compare it with the content that Conn3x wrote.
  */
 function privateDataAfterApply({ request, ignored, data: planned }: DecodedStep): PrivateData {
   const { unsettled: _unsettled, imported: _imported, readAt: _readAt, unread: _unread, ...data } = planned;
-  const isTolerated = parseDriftPolicy(getFields(request.planned)!).mode === "warn";
+  const isTolerated =
+    getDriftMode(request.planned) === "warn" || findIgnoredContent(request.planned) !== undefined;
   return {
     ...data,
     applied: new Map([...data.applied].filter(([name]) => isTolerated && ignored.has(name))),

@@ -5,6 +5,7 @@ import { raw } from "../../host/shell/script.ts";
 import { getFacts } from "../../resources/framework/fact-query.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { warnAboutLostAccess } from "../../resources/framework/text/secret-form.ts";
+import { getDriftMode } from "../../revision/drift-policy.ts";
 import { assignRevision } from "../../revision/revision.ts";
 import { getFields, rebuild } from "../../values/nested-values.ts";
 import { fromPlain } from "../../values/plain-data.ts";
@@ -47,7 +48,8 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
     (after.idle !== undefined && !editsDeliveredFile(context, kind, filled, "restored")) ||
     request.decision?.onboarding?.outcome === "output_only" ||
     getOnboardingRole(kind.type, filled) === "read";
-  const result = { isIdle: after.idle !== undefined, hasDrift: data.applied.size > 0 };
+  const hasDrift = data.applied.size > 0 && getDriftMode(filled) === "warn";
+  const result = { isIdle: after.idle !== undefined, hasDrift };
   const revised = assignRevision(filled, {
     kept: keepsRevision ? priorRevision : undefined,
     onboarding: isUnchanged ? request.decision?.onboarding : undefined,

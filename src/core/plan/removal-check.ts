@@ -13,7 +13,7 @@ import { downgradePersistentErrors } from "../../resources/framework/setting-dia
 import { isDeclaredAbsent } from "../../resources/framework/settings.ts";
 import { buildDeleteOperations, checkStep, hasPlanCheck } from "../../resources/framework/step-lifecycle.ts";
 import { diffStepFiles } from "../../resources/framework/text/file-edit.ts";
-import type { Decision } from "../../revision/plan-decision.ts";
+import { type Decision, recreatesObject } from "../../revision/plan-decision.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -23,10 +23,12 @@ import { forecastRemoval } from "../forecast/forecast-removal.ts";
 import { mayBeRolledBack } from "../guards/abandoned-change.ts";
 import { withPermissionAdvice } from "../hosts/host-diagnostics.ts";
 import { editsDeliveredFile } from "../later-edits/plan-edits.ts";
+import { keepsModifiedContent } from "../objects/ignored-content.ts";
 import { getKeepReason, isKeptByDefault, revokesAccess } from "../objects/object-removal.ts";
 import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-package.ts";
 import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-ownership.ts";
-import type { PlanRequest } from "../provider.ts";
+import type { StepScope } from "../ownership/step-scope.ts";
+import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { attributeToRestore } from "../restore/index.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
@@ -80,7 +82,7 @@ export async function checkRemoval(
       : [];
     if (mayLeaveAccess && keeps !== undefined) return { diagnostics: [], leavesAccess };
     const look = kind.removal?.checkLeftovers?.({ prior: withDefaults(kind, stored) });
-    const [checkResult, left, edits, forecast, removalNotes, claimant] = await Promise.all([
+    const [checkResult, left, edits, forecast, removalNotes, kept] = await Promise.all([
       checkAbsentState(context, kind, session, {
         stored,
         ownership: getRemovalOwnership({ context, session, kind }, { prior, data }),
@@ -93,10 +95,9 @@ export async function checkRemoval(
       describeRemoval(context, kind, session, { prior, priorPrivate }, data).then((lines) =>
         attributeToRestore({ context, session, kind }, prior, lines),
       ),
-      findClaimingPackage(context, session, kind, stored),
+      findKeptFile({ context, session, kind }, { prior, isRecreated: recreatesObject(decision) }, data),
     ]);
-    if (claimant !== undefined)
-      return { diagnostics: [], keeps: "packaged", removalNotes: [`belongs to the package ${claimant}`] };
+    if (kept !== undefined) return kept;
     // An account without access to revoke is simply kept.
     if (forecast?.needsNoOperation && isKeptByDefault(kind, stored))
       return { diagnostics: [], keeps: "default", leavesAccess };
@@ -120,6 +121,21 @@ export async function checkRemoval(
     if (error instanceof HostError || error instanceof InstanceFailure) return emptyCheckResult;
     throw error;
   }
+}
+
+/** Returns the result for a file that stays, because a package or an application now has it. */
+async function findKeptFile(
+  scope: StepScope,
+  request: Pick<ApplyRequest, "prior" | "isRecreated">,
+  data: PrivateData,
+): Promise<PlanCheckResult | undefined> {
+  const [claimant, isModified] = await Promise.all([
+    findClaimingPackage(scope.context, scope.session, scope.kind, plainObject(request.prior)),
+    keepsModifiedContent(scope, request, data, "plan_removal"),
+  ]);
+  if (claimant !== undefined)
+    return { diagnostics: [], keeps: "packaged", removalNotes: [`belongs to the package ${claimant}`] };
+  return isModified ? { diagnostics: [], keeps: "modified" } : undefined;
 }
 
 /** Returns the lines that removing the object changes in the files that its step edits. */

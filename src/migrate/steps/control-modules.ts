@@ -97,7 +97,12 @@ export const controlModules: ReadonlyMap<string, (task: TaskContext) => readonly
       if (kind === "directory") return [{ kind, settings: { path, mode: "0700" }, result }];
       return [
         { kind: "directory", suffix: "parent", isAuxiliary: true, settings: { path: temporaryDirectory } },
-        { kind: "file", settings: { path, content: "", mode: "0600" }, ignoreDrift: ["content"], result },
+        {
+          kind: "file",
+          settings: { path, content: "", mode: "0600", on_remove: "delete" },
+          ignoreDrift: ["content"],
+          result,
+        },
       ];
     },
   ],

@@ -1,0 +1,35 @@
+/** @module Protects content that a step only seeds, and that another program has changed since (rules D2 and G4). */
+
+import { observeObject } from "../../resources/framework/step-lifecycle.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
+import { getFields } from "../../values/nested-values.ts";
+import type { Value } from "../../values/value.ts";
+import type { StepScope } from "../ownership/step-scope.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { lastApplied, type PrivateData } from "../stored/private-data.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
+
+/** Returns the setting that supplies the content of an object, if `drift.ignore` lists it. */
+export function findIgnoredContent(object: Value): string | undefined {
+  const fields = getFields(object)!;
+  const { ignore } = parseDriftPolicy(fields);
+  return ["content", "content_base64"].find((name) => ignore.has(name) && fields.get(name)?.data != null);
+}
+
+/**
+ * Checks whether a removal must keep an object, because its ignored content is no longer the one that Conn3x wrote.
+ * `-replace` requests the seed again, so it keeps nothing.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export async function keepsModifiedContent(
+  { context, session, kind }: StepScope,
+  { prior, isRecreated }: Pick<ApplyRequest, "prior" | "isRecreated">,
+  data: PrivateData,
+  purpose: "plan_removal" | "remove",
+): Promise<boolean> {
+  const [name, applied] = [findIgnoredContent(prior), plainObject(lastApplied(prior, data))];
+  if (name === undefined || isRecreated || applied.on_remove === "delete") return false;
+  const found = await context.facts.read(session, kind, applied, purpose);
+  return found.state === "present" && observeObject(kind, applied, found.facts)[name] !== applied[name];
+}
