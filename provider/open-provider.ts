@@ -8,6 +8,7 @@ import { withDeferredFacts } from "./adapters/deferred-facts.ts";
 import { withoutEditedFileSizes } from "./adapters/edited-content.ts";
 import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
 import { detectApplyPhase, detectDestroy, detectValidation } from "./adapters/engine-command.ts";
+import { withGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
 import { withRunWarnings } from "./adapters/run-warnings.ts";
@@ -27,6 +28,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   withDeferredFacts,
   // The review precedes the warnings, so that a run that it refuses is not announced.
   withPlanReview,
+  withGroupCheck,
   withSideEffectWarnings,
   withAdoptionWarnings,
   withRunWarnings,

@@ -95,7 +95,6 @@ export {
   collectResourceExpressions,
 } from "./lower/expressions.ts";
 export { tryCredentialFunction } from "./lower/credentials/step-credentials.ts";
-export { getLocalValues, visitWithLocals } from "./check/provider-dependency.ts";
 export { rewriteBody, rewriteExpression, visitExpression } from "./lower/rewrite-expression.ts";
 export { keptHostsRoot } from "./lower/host-order.ts";
 export { runOnceInstancesRoot, instancesOnHostRoot } from "./lower/step-instances.ts";

@@ -160,11 +160,11 @@ export function emitSecretsProvider(
   const copied = new Set(
     calls.flatMap(({ body }) => body.items.filter(isInOpenTofuFile).map(({ file }) => file)),
   );
-  const hosts = configuration.providerSettings.find(({ name }) => name === "circuit_hosts");
-  if (hosts !== undefined)
-    visitExpression(hosts.expression, (node) => {
-      if (isInOpenTofuFile(node)) copied.add(node.file);
-    });
+  for (const { name, expression } of configuration.providerSettings)
+    if (name === "circuit_hosts" || name === "circuit_groups")
+      visitExpression(expression, (node) => {
+        if (isInOpenTofuFile(node)) copied.add(node.file);
+      });
   const declarations = [
     ...(isDeclared || !isUsed ? [] : [`provider "conn3x" {\nalias = "${secretsAlias}"\n}\n`]),
     ...(sourceDirectory === undefined

@@ -39,6 +39,9 @@ export function buildProviderSettings(
     (forgetting.length > 0 ||
       hasRevocableAccess(declared, kinds) ||
       circuits.some(({ circuit }) => !circuit.isCalled && circuit.sequence.length === 0));
+  const groups = circuits.flatMap(({ circuit: { name, groupUsage } }) =>
+    groupUsage ? [buildAt(groupUsage).object({ [name]: groupUsage })] : [],
+  );
   return [
     ...buildMergedMap(
       "circuit_logins",
@@ -52,7 +55,7 @@ export function buildProviderSettings(
       ? buildMergedMap("circuit_hosts", coversAll ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts)
       : []),
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
-    ...(isModule ? [] : buildActionList(declared)),
+    ...(isModule ? [] : [...buildMergedMap("circuit_groups", groups), ...buildActionList(declared)]),
     ...(isModule || circuits.some(({ circuit }) => circuit.isCalled)
       ? []
       : buildSecretSettings(declared, kinds)),

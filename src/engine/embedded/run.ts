@@ -9,7 +9,7 @@ import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { collectFileDiffs, restoreFileDiffs } from "../plan/saved-file-diffs.ts";
-import { warnAboutEmptiedCircuits } from "../plan/stored/emptied-circuits.ts";
+import { checkEmptiedCircuits } from "../plan/stored/emptied-circuits.ts";
 import { findRunOnceHosts } from "../plan/stored/run-once-hosts.ts";
 import { runOnceWarnings } from "../plan/stored/run-once-warnings.ts";
 import type { Plan } from "../plan.ts";
@@ -158,6 +158,8 @@ async function planUnderLock(
   const decided = await planState({ ...options, provider }, loaded, store, drainedByProcedures, problems);
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
   if (decided === undefined || problems.failed) return createRunWithFailedHosts(loaded, problems, lock);
+  const emptied = checkEmptiedCircuits(decided.plan, loaded);
+  if (hasErrors(emptied)) return createFailedRun([...problems.all, ...emptied], lock);
   const unfinished = options.configuration.procedure
     ? await checkUnfinishedApplies(decided.others, backend)
     : [];
@@ -166,7 +168,7 @@ async function planUnderLock(
   const diagnostics = [
     ...decided.plan.diagnostics,
     ...unfinished,
-    ...warnAboutEmptiedCircuits(decided.plan, loaded),
+    ...emptied,
     ...runOnceWarnings(decided.plan, loaded, { ...options, runOnceHosts }),
     ...checkMaintenance(decided.plan, loaded, drainedByProcedures),
   ];

@@ -12,7 +12,7 @@ import { getEarlyScopes } from "../../engine/evaluate/names/early-scopes.ts";
 import { buildHostSchedules } from "../../engine/plan/host-schedules.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import { sortForDestroy } from "../../engine/plan/stored/destroy-order.ts";
-import { warnAboutEmptiedCircuits } from "../../engine/plan/stored/emptied-circuits.ts";
+import { checkEmptiedCircuits } from "../../engine/plan/stored/emptied-circuits.ts";
 import { runOnceWarnings } from "../../engine/plan/stored/run-once-warnings.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
 import { getResourceAddress } from "../../engine/step-address.ts";
@@ -176,10 +176,11 @@ export class PlanCombiner {
       ...{ outputs: [], diagnostics: [], stateChanged: false },
     };
     problems.reportAll([
-      ...warnAboutEmptiedCircuits(plan, loaded),
+      ...checkEmptiedCircuits(plan, loaded),
       ...runOnceWarnings(plan, loaded, { ...selection, runOnceHosts }),
       ...checkMaintenance(plan, loaded, drainedByProcedures),
     ]);
+    if (problems.failed) return { combined: undefined, diagnostics: problems.all };
     const completed = this.#addSavingStages(stages);
     const lastStageOf = new Map(
       completed.flatMap(({ shards }, stage) => [...shards].map((id) => [id, stage] as const)),

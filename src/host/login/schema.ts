@@ -364,6 +364,11 @@ export const providerBlock: BlockSchema = {
       description:
         'The names of the circuits that set `on_host_removed = "forget"`. Conn3x generates this list when it compiles circuits.',
     }),
+    circuit_groups: ofType(mapOf(mapOf(listOf(stringType))), {
+      optional: true,
+      description:
+        "The groups that each circuit tests, and those that its inventory has. Conn3x generates this map when it compiles circuits, so that a renamed group fails a plan that would remove objects.",
+    }),
     circuit_secrets: dynamic({
       optional: true,
       sensitive: true,

@@ -53,7 +53,10 @@ async function compileToJson(directory: string): Promise<Record<string, unknown>
   return Object.fromEntries(
     [...emitJson(configuration)].map(([name, json]) => [
       name,
-      JSON.parse(json.replace(idleStripMarker, "}"), (key, value) => (key === "//" ? undefined : value)),
+      // The files for the second provider configuration always use the HCL syntax.
+      name.endsWith(".json")
+        ? JSON.parse(json.replace(idleStripMarker, "}"), (key, value) => (key === "//" ? undefined : value))
+        : json,
     ]),
   );
 }

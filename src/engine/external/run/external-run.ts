@@ -14,7 +14,7 @@ import { isDroppedAttributeWarning } from "../../evaluate/variables/dropped-attr
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
 import { checkSkippedReplacements, replacesSkippedInstance } from "../../plan/requested-handlers.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
-import { warnAboutEmptiedCircuits } from "../../plan/stored/emptied-circuits.ts";
+import { checkEmptiedCircuits } from "../../plan/stored/emptied-circuits.ts";
 import { evaluateImportTargets } from "../../plan/stored/imports.ts";
 import { checkMissingHosts } from "../../plan/stored/plan-deletions.ts";
 import { isHostListed } from "../../plan/stored/removal-reason.ts";
@@ -214,12 +214,14 @@ async function checkAndNarrowPlan(
   );
   if (errors.length > 0) return { refusals: mergeErrorsAcrossHosts(errors) };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
+  const emptied = checkEmptiedCircuits(plan, loaded);
+  if (hasErrors(emptied)) return { refusals: emptied };
   return {
     plan: {
       ...plan,
       diagnostics: [
         ...plan.diagnostics,
-        ...warnAboutEmptiedCircuits(plan, loaded),
+        ...emptied,
         ...warnAboutLateRemovals(plan, loaded),
         ...runOnceWarnings(plan, loaded, { ...options, isExternal: true }),
       ],

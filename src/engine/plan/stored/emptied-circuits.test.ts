@@ -23,20 +23,19 @@ async function changeHosts(
 }
 
 test.each([
-  [filter('"wbe"'), "web", 'No host is in the group "wbe". Did you mean "web"? This plan deletes'],
-  ["local.misspelled", "web", 'No host is in the group "wbe". Did you mean "web"? This plan deletes'],
-  [filter('"web"'), "wbe", 'No host is in the group "web". Did you mean "wbe"? This plan deletes'],
-  [filter('"proxy"'), "web", 'No host is in the group "proxy". This plan deletes'],
-  ["{ for name, host in local.all : name => host if false }", "web", "This plan deletes"],
-])("warns about hosts = %s if the inventory has the group %s", async (hosts, webGroup, detail) => {
-  expect(await changeHosts(hosts, { webGroup })).toEqual([
-    expect.stringContaining(`Circuit "c" no longer has any hosts: ${detail}`),
-  ]);
+  [filter('"wbe"'), "web", /^Group "wbe" is not in the inventory: .* Did you mean "web"\?/],
+  ["local.misspelled", "web", /^Group "wbe" is not in the inventory: .* Did you mean "web"\?/],
+  [filter('"web"'), "wbe", /^Group "web" is not in the inventory: .* Did you mean "wbe"\?/],
+  [`merge(${filter('"proxy"')}, ${filter('"database"')})`, "web", /^Group "proxy" is not in the inventory/],
+  ["{ for name, host in local.all : name => host if false }", "web", /^Circuit "c" no longer has any hosts/],
+])("reports hosts = %s if the inventory has the group %s", async (hosts, webGroup, problem) => {
+  expect(await changeHosts(hosts, { webGroup })).toEqual([expect.stringMatching(problem)]);
 });
 
 test.each([
   ["the hosts are literally empty", "{}", {}],
   ["another host is selected", filter('"database"'), {}],
+  ["a missing group is only excluded", filter('"database") && !contains(host.groups, "old"'), {}],
   ["nothing is deleted", filter('"wbe"'), { settings: 'on_host_removed = "forget"' }],
   ["everything is destroyed", filter('"wbe"'), { mode: "destroy" }],
 ] as const)("does not warn if %s", async (_, hosts, options) => {
