@@ -4,6 +4,7 @@
  */
 import {
   type Change,
+  createRepeatedRunCheck,
   describeDataLoss,
   describeObject,
   enforcedSettings,
@@ -33,6 +34,7 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
  */
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+  const checkRepeatedRun = createRepeatedRunCheck();
   const checkKeptObject = createKeptObjectCheck();
   const namesFromReads = new Map<string, RealNames>();
   const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
@@ -74,6 +76,7 @@ export function withPlanReview(provider: Provider): Provider {
       ...hazards.filter(({ severity, code }) =>
         isApplying && code === "authority-stays-trusted" ? false : !isDeposed || severity === "error",
       ),
+      ...(isApplying ? [] : checkRepeatedRun(change)),
       ...checkWeakening(change),
       ...checkKeptObject(request, response.decision),
     ];

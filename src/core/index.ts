@@ -63,6 +63,8 @@ export { stateVersion } from "../resources/index.ts";
 export { type Change, mergeRealNames } from "./review/change.ts";
 export { describeObject } from "./review/describe-object.ts";
 export { omitClaimedWarnings } from "./review/omit-claimed-warnings.ts";
+export { identifyAction, identifyMachine, identifyObject, identifyRun } from "./objects/work-identity.ts";
+export { createRepeatedRunCheck } from "./review/repeated-runs.ts";
 export { PartialView } from "./review/partial-view.ts";
 export { type PlanReview, reviewPlan } from "./review/review-plan.ts";
 export type { Verdict } from "./review/verdict.ts";

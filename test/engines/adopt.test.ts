@@ -91,6 +91,19 @@ describe.each(engines)("-adopt under $name", { timeout: 900_000 }, ({ name, prog
     expect(await apply()).toBe("build-done drain-done enable-done reload-done restart-done");
   });
 
+  test.each([
+    ["in the same run", "", "-auto-approve"],
+    ["by an earlier run", file("config"), "-auto-approve -adopt"],
+  ])("records a command that replaces an adopted step, with evidence adopted %s", async (_, first, args) => {
+    const directory = block("step", "data", "directory", `path = ${path("data")}`);
+    const { write, apply } = setUp(circuit("a", first + directory), "a/config a/data/page");
+    await apply(args);
+    write("main.circuit.hcl", circuit("a", file("config") + command("init")));
+    expect(await apply()).toBe("");
+    write("main.circuit.hcl", circuit("a", file("config") + command("init") + command("later")));
+    expect(await apply()).toBe("later-a");
+  });
+
   test("stores and prints no secret, and restarts after a later rotation", async () => {
     const render = (secret: string) =>
       circuit(

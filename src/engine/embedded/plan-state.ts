@@ -10,6 +10,7 @@ import { ownsInstance, type ShardBoundary } from "../evaluate/resources/shard-bo
 import { type InstanceFilter, validateSample } from "../inspect/validate.ts";
 import { buildPlan } from "../plan/build-plan.ts";
 import { type BypassedKeys, findBypassedKeys } from "../plan/bypass/find-bypassed-keys.ts";
+import { findStoredHostMoves } from "../plan/moves/host-moves.ts";
 import { findImplicitMoves } from "../plan/moves/implicit-moves.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import type { PlanningOptions } from "../plan/planning-state.ts";
@@ -134,12 +135,8 @@ async function prepareState(
 ): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated" | "bypassedKeys">> {
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
-  const isInShard = (resource: string, key: InstanceKey): boolean => {
-    const subject = getInstanceSubject(loaded.resources.get(resource)?.resource, resource, key);
-    return options.shard === undefined || ownsInstance(options.shard, subject);
-  };
   for (const [address, { from, to }] of moved.moves)
-    if (!isInShard(resourceAddress(to), to.key))
+    if (!isInShard(options, loaded, resourceAddress(to), to.key))
       problems.report(crossShardMoveError(instanceAddress(from.resource, from.key), address));
   const isSelected = createInstanceFilter(options, loaded, moved.state);
   const targets = mode === "normal" ? evaluateImportTargets(loaded, problems) : [];
@@ -156,14 +153,25 @@ async function prepareState(
     !bypassedKeys.get(resource)?.has(key) && isSelected(resource, key, expansion);
   const validated = mode === "normal" ? validateSample(loaded, provider, isValidated, problems) : new Map();
   if (problems.failed) return { ...moved, validated, bypassedKeys, imports: new Map() };
-  const chosen = targets.filter(({ resource, key }) => isSelected(resource, key) && isInShard(resource, key));
+  const chosen = targets.filter(
+    ({ resource, key }) => isSelected(resource, key) && isInShard(options, loaded, resource, key),
+  );
   const imported = await importIntoState(moved.state, chosen, loaded, provider, problems);
   return { ...moved, ...imported, validated, bypassedKeys };
 }
 
+const isInShard = (
+  { shard }: PlanStateOptions,
+  { resources }: LoadedConfiguration,
+  resource: string,
+  key: InstanceKey,
+): boolean =>
+  shard === undefined ||
+  ownsInstance(shard, getInstanceSubject(resources.get(resource)?.resource, resource, key));
+
 /**
- * Moves instances in the state to reflect `moved` blocks, an added or removed `count`, and steps that have another
- * address (rule C21). With options such as `-target`, only the selected instances are moved.
+ * Moves instances in the state to reflect `moved` blocks, an added or removed `count`, and hosts and steps that have
+ * another name (rules C21, C26). With options such as `-target`, only the selected instances are moved.
  */
 function applyMoves(
   options: PlanStateOptions,
@@ -171,9 +179,14 @@ function applyMoves(
   { state, begun }: PriorState,
   problems: DiagnosticCollector,
 ): StateAfterMoves {
-  const everywhere = applyCountMoves(
+  const declared = applyCountMoves(
     applyMovedBlocks(state, collectMovedBlocks(options.configuration), problems),
     loaded,
+  );
+  const renamed = options.mode === "normal" ? findStoredHostMoves(loaded, declared.state) : [];
+  const everywhere = addMoves(
+    declared,
+    renamed.filter(({ to }) => isInShard(options, loaded, resourceAddress(to), to.key)),
   );
   const selection = createSelection(options, loaded, everywhere.state, options.mode);
   const explicit = selection.isPartial

@@ -6,7 +6,7 @@
 import { mayDecryptFiles } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { findClosestName, suggestText } from "../../diagnostics/suggestions.ts";
-import type { InstanceKey } from "../../values/address.ts";
+import { type InstanceKey, splitResourceAddress } from "../../values/address.ts";
 import { isNull } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
@@ -27,6 +27,7 @@ import { evaluateRefreshChecks } from "./checks/refresh-checks.ts";
 import { listForeignPendingRemovals } from "./foreign-instances.ts";
 import { createHostLimiter } from "./host-limiter.ts";
 import { buildHostSchedules } from "./host-schedules.ts";
+import { checkRenamedRuns, type RemovedInstance } from "./moves/check-renamed-runs.ts";
 import { findDuplicateHosts } from "./objects/duplicate-hosts.ts";
 import { recordUnselected } from "./objects/untargeted-step-objects.ts";
 import { createValueInterner } from "./objects/value-interner.ts";
@@ -49,11 +50,7 @@ import {
 } from "./stored/refresh.ts";
 import { refreshOnlyPlan } from "./stored/refresh-only.ts";
 import { checkStillConfigured } from "./stored/validate-moved-and-removed.ts";
-import {
-  checkMissedNotifications,
-  type ExcludedInstanceRemoval,
-  NeverAppliedInstances,
-} from "./unapplied-instances.ts";
+import { checkMissedNotifications, NeverAppliedInstances } from "./unapplied-instances.ts";
 
 /**
  * Refreshes the state and plans all selected instances.
@@ -105,12 +102,11 @@ export async function buildPlan(
   );
   if (problems.failed) return undefined;
   const done = await assemblePlan({ ...planning, neighbours }, deletes, outputs, hostSchedules, problems);
-  problems.reportAll(
-    checkMissedNotifications(done.plan.changes, [
-      ...pendingRemovals(planning),
-      ...listForeignPendingRemovals(planning),
-    ]),
-  );
+  const excluded = pendingRemovals(planning);
+  problems.reportAll([
+    ...checkMissedNotifications(done.plan.changes, [...excluded, ...listForeignPendingRemovals(planning)]),
+    ...checkRenamedRuns(done.plan.changes, excluded, loaded),
+  ]);
   if (problems.failed) return undefined;
   const diagnostics = [
     ...done.plan.diagnostics,
@@ -124,17 +120,18 @@ export async function buildPlan(
   return { ...done, plan: withChecks(plan, results, options) };
 }
 
-function pendingRemovals({
-  selection,
-  refreshed,
-  planned,
-}: PlannerWorkingState): readonly ExcludedInstanceRemoval[] {
+function pendingRemovals({ selection, refreshed, planned }: PlannerWorkingState): readonly RemovedInstance[] {
   if (!selection.isPartial) return [];
   return [...refreshed].flatMap(([address, instances]) => {
     const configured = new Set(planned.get(address)?.map(({ key }) => key));
     return [...instances.values()]
       .filter(({ key, subject }) => !configured.has(key) && !selection.includes(address, subject))
-      .map(({ subject, object }) => ({ ...subject, before: object }));
+      .map(({ subject, key, object }) => ({
+        ...subject,
+        ...splitResourceAddress(address),
+        key,
+        before: object,
+      }));
   });
 }
 

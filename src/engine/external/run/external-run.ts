@@ -12,6 +12,7 @@ import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { isDroppedAttributeWarning } from "../../evaluate/variables/dropped-attributes.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
+import { checkRenamedRuns } from "../../plan/moves/check-renamed-runs.ts";
 import { checkSkippedReplacements, replacesSkippedInstance } from "../../plan/requested-handlers.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
 import { checkEmptiedCircuits } from "../../plan/stored/emptied-circuits.ts";
@@ -22,6 +23,7 @@ import { runOnceWarnings } from "../../plan/stored/run-once-warnings.ts";
 import { narrowPlan, type Plan } from "../../plan.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
+import { declareHostMoves } from "../plan/declare-host-moves.ts";
 import { warnAboutLateRemovals } from "../plan/late-removals.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
@@ -95,13 +97,17 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
 /** The warnings of the preparation that belong in the plan. */
 const planWarnings = new Set<Diagnostic["code"]>(["state-journal-unchecked", "unordered-circuits"]);
 
-/** @param warnings earlier warnings, such as those about instances that were dropped from `-replace` after a first plan */
+/**
+ * @param warnings earlier warnings, such as those about instances that were dropped from `-replace` after a first plan
+ * @param moved the addresses from {@link declareHostMoves}. An engine refuses a plan whose targets omit one of them.
+ */
 async function planInSession(
   session: EngineSession,
   requested: ExternalRunOptions,
   getKnown: () => StaticallyKnownConfiguration,
   selection: ResolvedTargetSelection,
   warnings: readonly Diagnostic[] = [],
+  moved: readonly string[] = [],
 ): Promise<RunAwaitingApply> {
   const { engine } = session;
   const { log } = session.attached;
@@ -115,7 +121,7 @@ async function planInSession(
   const streamed = await runEnginePlan(
     engine,
     file,
-    { mode, refresh, replace, targets },
+    { mode, refresh, replace, targets: targets && [...targets, ...moved] },
     options,
     (event) => {
       // Diagnostics are reported later with the plan, where duplicates from several hosts are merged.
@@ -131,14 +137,24 @@ async function planInSession(
   const known = getKnown();
   const facts: PlanMetadata = { mode, refresh, isPartial: targets !== undefined, coverage, diagnostics };
   const fullPlan = await withConfiguredDrift(convertEnginePlan(json, facts, log, known.loaded), known.loaded);
+  const renamed =
+    mode === "normal" && moved.length === 0 && declareHostMoves(session, fullPlan, selection, known.loaded);
+  if (renamed) {
+    const updated = await resolveSelection(session, getKnown, requested);
+    return planInSession(renamed.session, requested, getKnown, updated, warnings, renamed.addresses);
+  }
   // The engine replaces even a skipped instance, and only its plan shows which instances stay skipped.
   const skipped = fullPlan.changes.filter(replacesSkippedInstance);
   const effective = replace.filter((address) => !skipped.some((change) => change.address === address));
   if (effective.length < replace.length)
-    return planInSession(session, requested, getKnown, { ...selection, replace: effective }, [
-      ...warnings,
-      ...checkSkippedReplacements(skipped),
-    ]);
+    return planInSession(
+      session,
+      requested,
+      getKnown,
+      { ...selection, replace: effective },
+      [...warnings, ...checkSkippedReplacements(skipped)],
+      moved,
+    );
   const { plan, taken, refusals } = await checkAndNarrowPlan(fullPlan, selection, options, known, log);
   if (plan === undefined) return createRunWithoutPlan([...diagnostics, ...refusals], session);
   const { loaded, scope } = known;
@@ -212,7 +228,9 @@ async function checkAndNarrowPlan(
     loaded,
     excluded,
   );
-  if (errors.length > 0) return { refusals: mergeErrorsAcrossHosts(errors) };
+  const removals = excluded?.filter(({ decision }) => decision.action === "delete") ?? [];
+  const failures = [...mergeErrorsAcrossHosts(errors), ...checkRenamedRuns(whole.changes, removals, loaded)];
+  if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   const emptied = checkEmptiedCircuits(plan, loaded);
   if (hasErrors(emptied)) return { refusals: emptied };

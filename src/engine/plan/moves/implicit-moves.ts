@@ -3,7 +3,7 @@
  * host is read, so the plan treats the result exactly like the moves of a `moved` block.
  */
 
-import type { Provider } from "../../../core/index.ts";
+import { identifyAction, identifyObject, type Provider } from "../../../core/index.ts";
 import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkippedByCondition } from "../../../revision/skipped-instances.ts";
 import { type InstanceKey, splitResourceAddress } from "../../../values/address.ts";
@@ -26,7 +26,6 @@ import { expandBeforePlanning } from "../../select/configured-instances.ts";
 import type { MutableState } from "../../state/state.ts";
 import type { MovedInstance } from "../stored/moved-blocks.ts";
 import { collectRemovedBlocks, matchesRemovedBlock } from "../stored/removed-blocks.ts";
-import { identifyAction, identifyObject } from "./work-identity.ts";
 
 interface MoveSearch {
   readonly loaded: LoadedConfiguration;

@@ -3,6 +3,7 @@
  * into a module that has its own handler (rule C21). Neither handler has to run for such a step.
  */
 
+import { identifyAction } from "../../../core/index.ts";
 import { getMaintenancePhase } from "../../../revision/handlers/maintenance-action.ts";
 import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
@@ -13,7 +14,6 @@ import { findReferencedInstances, indexByResource } from "../change-reasons.ts";
 import { getRevision, getSeenRevisions, getStoredRevision, hasUnrevisedChange } from "../idle-revisions.ts";
 import type { PlannedInstance } from "../planned-instance.ts";
 import type { MovedInstancesByAddress } from "../stored/moved-blocks.ts";
-import { identifyAction } from "./work-identity.ts";
 
 type SuccessorLookup = (instance: PlannedInstance) => string | undefined;
 

@@ -15,13 +15,23 @@ export interface SuggestedMove {
   readonly isRename?: true;
 }
 
+/** Binds {@link suggestMovedBlock} to the instances that stay in the configuration. */
+export function createMoveSuggester(
+  staying: readonly { readonly address: string }[],
+): (from: string, to: string) => SuggestedMove | undefined {
+  const names = new Set(
+    staying.flatMap(({ address }) => splitName(address).map((_, i, all) => all.slice(0, i + 1).join(" / "))),
+  );
+  return (from, to) => suggestMovedBlock(from, to, (name) => !names.has(name));
+}
+
 /**
  * Returns the block that covers the most instances, such as that of a renamed module instead of one of its steps.
  *
  * @param isGone checks whether nothing remains in the configuration at or below a name such as `web / site["blog"]`
  * @returns undefined if the resource types differ
  */
-export function suggestMovedBlock(
+function suggestMovedBlock(
   from: string,
   to: string,
   isGone: (name: string) => boolean,

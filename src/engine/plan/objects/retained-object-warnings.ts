@@ -3,7 +3,13 @@
  * like a rename, one warning covers all affected instances and prints the `moved` block (rule C21).
  */
 
-import { type Change, type PlanReview, providerSchema } from "../../../core/index.ts";
+import {
+  type Change,
+  identifyAction,
+  type PlanReview,
+  providerSchema,
+  runsOnce,
+} from "../../../core/index.ts";
 import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { isIdle, isUpToDate } from "../../../revision/forecast.ts";
@@ -18,8 +24,7 @@ import { displayName } from "../../../values/step-name.ts";
 import { subjectFromAddress } from "../../step-address.ts";
 import { getRevision } from "../idle-revisions.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
-import { type SuggestedMove, splitName, suggestMovedBlock } from "../moves/suggest-moved-block.ts";
-import { identifyAction } from "../moves/work-identity.ts";
+import { createMoveSuggester, type SuggestedMove } from "../moves/suggest-moved-block.ts";
 
 /**
  * An object, such as a file, that is not deleted because a second instance also manages it. It includes the addresses
@@ -28,7 +33,7 @@ import { identifyAction } from "../moves/work-identity.ts";
 interface RetainedObject {
   readonly address: string;
   readonly retainedBy: string;
-  /** It is absent for a command or handler, which has no object. */
+  /** It is absent for a wait or handler, which has no object. */
   readonly keeps?: KeepOnHostReason;
   /**
    * The planned action for the resource that stops managing the object. This is `update` if the step is being disabled
@@ -91,12 +96,12 @@ const retainedDirectoryWarning = ({ address, retainedBy }: RetainedObject): Diag
     locationFromAddress(address),
   );
 
-/** Finds the commands, reboots and handlers that run because they replace an identical one with another address. */
+/** Finds the waits and handlers that run because they replace an identical one with another address. */
 function findRenamedActions(changes: readonly ReviewedChange[]): readonly RetainedObject[] {
   const identify = ({ type: name, subject, decision, before, after }: ReviewedChange) => {
     const object = decision.action === "delete" ? before : after;
     const schema = providerSchema.resources.get(name);
-    if (!schema || isObservable(schema) || isSkipped(object)) return undefined;
+    if (!schema || isObservable(schema) || runsOnce(name) || isSkipped(object)) return undefined;
     const action = identifyAction({ name, schema }, object);
     // With `run_on`, unrelated hosts perform the same action on one machine.
     return action && (getFields(object)!.get("delegated")?.data ? action + subject.host : action);
@@ -125,15 +130,11 @@ function renameWarnings(
   changes: readonly ReviewedChange[],
 ): readonly Diagnostic[] {
   if (pairs.length === 0) return [];
-  const staying = changes.filter((one) => !isDeleted(one));
-  const names = new Set(
-    staying.flatMap(({ subject }) =>
-      splitName(subject.address).map((_, i, all) => all.slice(0, i + 1).join(" / ")),
-    ),
+  const suggestMove = createMoveSuggester(
+    changes.filter((one) => !isDeleted(one)).map(({ subject }) => subject),
   );
   const findRuns = createRunFinder(changes);
-  const suggest = (pair: RetainedObject) =>
-    suggestMovedBlock(pair.address, pair.retainedBy, (name) => !names.has(name));
+  const suggest = (pair: RetainedObject) => suggestMove(pair.address, pair.retainedBy);
   return [...groupBy(pairs, (pair) => JSON.stringify(suggest(pair) ?? pair)).values()].map((group) => {
     const move = suggest(group[0]!);
     const hint =
@@ -158,7 +159,7 @@ function renameWarnings(
 }
 
 /** Returns the warning that an action runs again under a new address. `hint` is the result of {@link formatHint}. */
-export const renamedActionWarning = (from: string, to: string, hint: string): Diagnostic =>
+const renamedActionWarning = (from: string, to: string, hint: string): Diagnostic =>
   warningDiagnostic(
     "missing-moved-block",
     "Renamed step or handler will run again",

@@ -91,7 +91,7 @@ function findOwnObstacle(step: OnboardingInput): OnboardingObstacle | undefined 
   const { address, decision, before, after } = step;
   if (step.role === "step" && getRole(step) === "read") return undefined;
   if (step.isInterrupted) return { kind: "applied", address };
-  if (!isNull(before) && !isNull(after) && !isUnknown(getRevision(after) ?? after))
+  if (isLeftOnHost(step) || (!isNull(before) && !isNull(after) && !isUnknown(getRevision(after) ?? after)))
     return isOnboardedRevision(getRevision(before)?.data) ? undefined : { kind: "applied", address };
   if (!isNew(step)) return { kind: "changes", address };
   if (isSkipped(step) || isStepUpToDate(step)) return undefined;
@@ -321,7 +321,10 @@ class OnboardingPlanner {
   #checkLocation(command: OnboardingInput): OnboardingObstacle | undefined {
     const steps = this.#listNeighbours(command).filter(({ role }) => role === "step");
     const firstRuns = new Set(this.#listFirstRuns(command));
-    for (const step of steps) {
+    // A released object that Conn3x did not create is no trace of an earlier apply.
+    const isReleased = (step: OnboardingInput) =>
+      isLeftOnHost(step) && step.decision.keeps === "there_before";
+    for (const step of steps.filter((one) => !isReleased(one))) {
       const obstacle = firstRuns.has(step) ? undefined : findOwnObstacle(step);
       if (obstacle !== undefined && obstacle.kind !== "uncertain") return obstacle;
       // A failed command is not stored, so a step such as `assert` may be the only trace of its apply.
@@ -329,7 +332,11 @@ class OnboardingPlanner {
       if (typeof revision === "string" && !isOnboardedRevision(revision))
         return { kind: "applied", address: step.address };
     }
-    if (!steps.some((step) => isNew(step) && isStepUpToDate(step) && getRole(step) === "evidence"))
+    // A command that takes the place of an adopted step continues that adoption, so its evidence still counts.
+    const continues = steps.some(isReleased);
+    const isAdopted = (step: OnboardingInput) =>
+      isNew(step) ? isStepUpToDate(step) : continues && step.decision.action === "none" && !isSkipped(step);
+    if (!steps.some((step) => isAdopted(step) && getRole(step) === "evidence"))
       return { kind: "no_evidence" };
     const foreign = [...firstRuns]
       .flatMap(({ resource }) => this.#loaded.resources.get(resource)?.uses ?? [])
@@ -351,5 +358,9 @@ class OnboardingPlanner {
   );
 }
 
-const isDeletedStep = ({ role, decision }: OnboardingInput): boolean =>
-  role !== "handler" && decision.action === "delete";
+const isLeftOnHost = ({ decision }: OnboardingInput): boolean =>
+  decision.action === "delete" && decision.keeps !== undefined;
+
+/** Checks whether a step is deleted and changes its host, now or in an earlier apply. */
+const isDeletedStep = (step: OnboardingInput): boolean =>
+  step.role !== "handler" && step.decision.action === "delete" && findOwnObstacle(step) !== undefined;

@@ -11,7 +11,8 @@ import type { LoadedConfiguration, LoadedResource } from "../../evaluate/load-co
 import { MutableState, type StateFile } from "../../state/state.ts";
 import type { UnfinishedChanges } from "../../state/unfinished-changes.ts";
 import { parseHostKey } from "../../step-address.ts";
-import { applyMovedBlocks, collectMovedBlocks } from "./moved-blocks.ts";
+import { findStoredHostMoves } from "../moves/host-moves.ts";
+import { addMoves, applyMovedBlocks, collectMovedBlocks } from "./moved-blocks.ts";
 
 /** The hosts on which the state has a `run_once` step, by resource address. */
 export type RunOnceHosts = Readonly<Record<string, readonly string[]>>;
@@ -23,7 +24,7 @@ export const listRunOnceSteps = ({ resources }: LoadedConfiguration): readonly L
       origin?.runOnce === true && origin.role === "step" && origin.kind !== "facts",
   );
 
-/** Finds the hosts of the `run_once` steps in a state, after its `moved` blocks and including unfinished creations. */
+/** Finds the hosts of the `run_once` steps in a state, after its moves and including unfinished creations. */
 export function findRunOnceHosts(
   loaded: LoadedConfiguration,
   stored: MutableState | StateFile,
@@ -31,11 +32,12 @@ export function findRunOnceHosts(
 ): RunOnceHosts {
   const steps = listRunOnceSteps(loaded);
   if (steps.length === 0) return {};
-  const { state } = applyMovedBlocks(
+  const moved = applyMovedBlocks(
     stored instanceof MutableState ? stored : new MutableState(stored),
     collectMovedBlocks(loaded.configuration),
     new DiagnosticCollector(),
   );
+  const { state } = addMoves(moved, findStoredHostMoves(loaded, moved.state));
   return Object.fromEntries(
     steps.map(({ resource: { address } }) => {
       const keys = [state, begun].flatMap((one) => [

@@ -15,7 +15,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { once } from "../../../values/memoize.ts";
 import { getFields, isWhollyKnown } from "../../../values/nested-values.ts";
 import { attributeEntries } from "../../../values/schema/schema.ts";
-import { isNull, objectValue, stringValue, type Value } from "../../../values/value.ts";
+import { isNull, stringValue } from "../../../values/value.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 import { isHostSelected } from "../../evaluate/hosts/host-pattern.ts";
 import { evaluateCircuitHosts, getInventory } from "../../evaluate/hosts/inventory.ts";
@@ -32,9 +32,6 @@ import { getInstanceSubject } from "../../evaluate/resources/instance-identity.t
 import { listLeftOut, type Plan, type PlannedChange } from "../../plan.ts";
 import { mayLeaveGaps, type RunFilterOptions } from "../../select/selection-options.ts";
 import { getResourceAddress } from "../../step-address.ts";
-import { suggestMovedBlock } from "../moves/suggest-moved-block.ts";
-import { identifyAction } from "../moves/work-identity.ts";
-import { formatHint, renamedActionWarning } from "../objects/retained-object-warnings.ts";
 import { isHostListed } from "./removal-reason.ts";
 import { findOrderingBlock, listRunOnceSteps, type RunOnceHosts } from "./run-once-hosts.ts";
 
@@ -89,8 +86,7 @@ export function runOnceWarnings(
       `The step will not run on any host, even though its condition is true on ${other}. To run it on that host, replace run_once with when = host.name == "${other}".`,
     );
   });
-  const renamed = runOnceSteps.flatMap((step) => warnAboutRename(plan, step));
-  return [...skipped, ...renamed, ...warnAboutMoves(plan, runOnceSteps, loaded, names)];
+  return [...skipped, ...warnAboutMoves(plan, runOnceSteps, loaded, names)];
 }
 
 /**
@@ -121,29 +117,6 @@ function isUpToDate(
       return isWhollyKnown(value) ? valuesEqual(value, old!.get(name)!) : !usesChange;
     });
   });
-}
-
-/** Warns if a step replaces an identical one on another host. The plan's review finds only renames on one host. */
-function warnAboutRename({ changes }: Plan, { resource, type }: LoadedResource): readonly Diagnostic[] {
-  const created = changes.find(
-    (one) => one.decision.action === "create" && getResourceAddress(one) === resource.address,
-  );
-  if (created === undefined || isSkipped(created.after)) return [];
-  const ssh = getFields(created.after)!.get("ssh")!;
-  const identify = (step: Value) =>
-    identifyAction(type, objectValue(new Map(getFields(step)).set("ssh", ssh)));
-  const action = identify(created.after);
-  const [old, ...others] = changes.filter(
-    (one) =>
-      one.decision.action === "delete" &&
-      one.type === created.type &&
-      one.circuit === created.circuit &&
-      identify(one.before) === action,
-  );
-  if (!action || !old || others.length > 0 || old.host === created.host || old.member === created.member)
-    return [];
-  const move = suggestMovedBlock(old.address, instanceAddress(resource.address, old.key), () => true)!;
-  return [renamedActionWarning(old.address, created.address, formatHint(move, [`"${created.member}"`]))];
 }
 
 /** Returns one warning for the steps of a circuit that leave the same host. */

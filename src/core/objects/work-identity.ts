@@ -1,0 +1,91 @@
+/** @module Identifies the object of a step or the action of a handler, independently of their names (rule C21). */
+
+import { getEndpoint, getHostIdentity, getSshBlock } from "../../host/login/index.ts";
+import { kinds } from "../../resources/index.ts";
+import { generatedSettings } from "../../revision/generated-settings.ts";
+import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
+import { isSkipped } from "../../revision/skipped-instances.ts";
+import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { toPlain } from "../../values/plain-data.ts";
+import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
+import type { Value } from "../../values/value.ts";
+import { getOnboardingRole } from "../adoption/onboarding-role.ts";
+import { runsAnsible } from "../guards/kind-safeguards.ts";
+
+type NamedSchema = { readonly name: string; readonly schema: ResourceSchema };
+
+/** The settings that the compiler derives from the position of a handler, or that do not describe its action. */
+const derivedSettings: ReadonlySet<string> = new Set([
+  "triggers",
+  "suppressed",
+  "when",
+  ...generatedSettings,
+  "credentials",
+  "restore_on_failure",
+]);
+
+/**
+ * Returns a string that is equal for steps of one type that declare the same object on the same machine.
+ *
+ * @param step a stored, configured or planned step
+ * @returns undefined if an identifying setting is unknown
+ */
+export function identifyObject(type: NamedSchema, step: Value): string | undefined {
+  const names = type.schema.attributes.id?.reveals;
+  // A configuration may lack the value of a computed setting, which a stored object has.
+  const identifying = attributeEntries(type.schema).filter(
+    ([name, { identity, computed }]) => names?.includes(name) || (identity && !computed),
+  );
+  return names === undefined && identifying.length === 0
+    ? undefined
+    : formatSettings(type, step, identifying);
+}
+
+/**
+ * Returns a string that is equal for handlers, commands or reboots that perform the same action on the same machine.
+ *
+ * @returns undefined if a setting is unknown, and for the actions of a `maintenance` block, which form a chain
+ */
+export function identifyAction(type: NamedSchema, handler: Value): string | undefined {
+  if (getMaintenancePhase(handler) !== undefined || !("triggers" in type.schema.attributes)) return undefined;
+  return formatSettings(type, handler, listActionSettings(type.schema));
+}
+
+/**
+ * Returns a string that is equal for steps that act once and do the same, on whichever machine (rule C26).
+ *
+ * @returns undefined if the step has not run or will not run, or if `creates` or `unless` shows whether it is needed
+ */
+export function identifyRun(name: string, step: Value): string | undefined {
+  const actsOnce = runsAnsible(name) || getOnboardingRole(name, step) === "once";
+  if (!actsOnce || isSkipped(step) || getFields(step)?.get("ran")?.data === false) return undefined;
+  const { schema } = kinds.get(name)!;
+  const settings = listActionSettings(schema).filter(([, { hostEffect }]) => hostEffect !== false);
+  return formatSettings({ name, schema }, step, settings, "");
+}
+
+/** Returns a string that is equal for objects with the same address, route and `host_id`, if these are known. */
+export function identifyMachine(object: Value | undefined): string | undefined {
+  const ssh = object && getSshBlock(object);
+  const [route, id] = [getHostIdentity(ssh), ssh && getFields(ssh)?.get("host_id")];
+  return route && id && isWhollyKnown(id) ? JSON.stringify([route, id.data]) : undefined;
+}
+
+const listActionSettings = (schema: ResourceSchema): ReturnType<typeof attributeEntries> =>
+  attributeEntries(schema).filter(
+    ([name, { required, optional, writeOnly }]) =>
+      (required || optional) && !writeOnly && !derivedSettings.has(name),
+  );
+
+function formatSettings(
+  type: NamedSchema,
+  object: Value,
+  settings: ReturnType<typeof attributeEntries>,
+  endpoint: string | undefined = getEndpoint(getSshBlock(object)),
+): string | undefined {
+  const fields = getFields(object);
+  if (endpoint === undefined || !settings.every(([name]) => isWhollyKnown(fields!.get(name)!)))
+    return undefined;
+  const values = settings.map(([name, attribute]) => toPlain(fields!.get(name)!) ?? attribute.default);
+  return JSON.stringify([type.name, endpoint, values]);
+}
