@@ -206,13 +206,13 @@ for (const { title, options } of runners) {
     // The remaining rules do not depend on the engine.
     if (options.length > 0) return;
 
-    test("warns if a renamed run_once command runs again on another host", async () => {
+    test("refuses a renamed run_once command that would run again on another host", async () => {
       const circuit = (hosts: string, name: string) =>
         `circuit "web" {\nhosts = { ${hosts} }\nssh { transport = "local" }\nstep "${name}" {\nrun_once = true\ncommand { run = "true" }\n}\n}`;
       const workspace = open(engines[0]!, { "main.circuit.hcl": circuit('b = "b"', "old") });
       await run(workspace, 0, "apply");
       workspace.write("main.circuit.hcl", circuit('a = "a", b = "b"', "new"));
-      expect(await run(workspace, 0, "plan")).toMatch(/from = step\.old\s[^}]*to += step\.new\s/);
+      expect(await run(workspace, 1, "plan")).toMatch(/from = step\.old\s[^}]*to += step\.new\s/);
     });
 
     test("applies each host's arguments to a module, starting with one host", async () => {

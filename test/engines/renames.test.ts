@@ -107,6 +107,12 @@ describe.each([{ name: "embedded", program: "embedded" }, ...engines])(
   },
 );
 
+test("treats another host_id at the same address as another machine", { timeout: 120_000 }, async () => {
+  const { apply } = setUp("embedded");
+  await apply(circuit(command("init"), 'a = { address = "m1", host_id = "1" }'));
+  expect((await apply(circuit(command("init"), 'b = { address = "m1", host_id = "2" }'))).ran).toBe("ran");
+});
+
 test("keeps a run_once command with its renamed host", { timeout: 120_000 }, async () => {
   const { apply } = setUp("embedded");
   const step = command("migrate", "run_once = true");

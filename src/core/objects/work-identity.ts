@@ -64,11 +64,13 @@ export function identifyRun(name: string, step: Value): string | undefined {
   return formatSettings({ name, schema }, step, settings, "");
 }
 
-/** Returns a string that is equal for objects with the same address, route and `host_id`, if these are known. */
+/** Returns a string that is equal for objects with the same address, route, `host_id` and `host_key`, if these are known. */
 export function identifyMachine(object: Value | undefined): string | undefined {
   const ssh = object && getSshBlock(object);
-  const [route, id] = [getHostIdentity(ssh), ssh && getFields(ssh)?.get("host_id")];
-  return route && id && isWhollyKnown(id) ? JSON.stringify([route, id.data]) : undefined;
+  const route = getHostIdentity(ssh);
+  if (route === undefined) return undefined;
+  const ids = ["host_id", "host_key"].flatMap((name) => getFields(ssh!)?.get(name) ?? []);
+  return ids.every(isWhollyKnown) ? JSON.stringify([route, ...ids.map(toPlain)]) : undefined;
 }
 
 const listActionSettings = (schema: ResourceSchema): ReturnType<typeof attributeEntries> =>

@@ -102,12 +102,12 @@ test("names only the handlers that the old step notified", () => {
   expect(found).toContain("to avoid running web / restart:");
 });
 
-test("warns about a renamed command, but not about another one", () => {
+test("warns about a renamed handler, but not about another one", () => {
   const replace = (run: string) =>
     warn(
       [],
-      change('conn3x_command.web__a["h"]', "delete", { run: "make" }),
-      change('conn3x_command.web__b["h"]', "create", { run }),
+      change('conn3x_command_action.web__a["h"]', "delete", { run: "make" }),
+      change('conn3x_command_action.web__b["h"]', "create", { run }),
     );
   expect(replace("make")).toEqual([expect.stringContaining("to avoid running web / b:")]);
   expect(replace("make install")).toEqual([]);
