@@ -76,6 +76,17 @@ describe.each([{ name: "embedded", program: "embedded" }, ...engines])(
       expect((await apply(third + findRemoved((await apply(third, 1)).output))).ran).toBe("ran ran");
     });
 
+    test("moves a renamed host in a saved plan and in a rollout", async () => {
+      const { apply, directory, start, readLog } = setUp(program);
+      const run = async (...args: readonly string[]) =>
+        (await reusedProgram.run([...args, `-engine=${program}`], { cwd: directory })).status;
+      await apply(circuit(command("init")));
+      start(circuit(command("init"), 'b = "m1"'));
+      expect([await run("plan", "-out=saved"), await run("apply", "saved"), readLog()]).toEqual([0, 0, ""]);
+      const rollout = circuit(`rollout { batch = 1 }\n${command("init")}`, 'c = "m1", d = "m2", e = "m3"');
+      expect((await apply(rollout)).ran).toBe("ran ran");
+    });
+
     test("refuses a renamed circuit or module call", async () => {
       const { apply } = setUp(program);
       const steps = command("first") + command("second");

@@ -7,6 +7,7 @@ import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { toPlain } from "../../values/plain-data.ts";
+import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
 import type { Value } from "../../values/value.ts";
 import { getOnboardingRole } from "../adoption/onboarding-role.ts";
@@ -58,8 +59,11 @@ export function identifyAction(type: NamedSchema, handler: Value): string | unde
  */
 export function identifyRun(name: string, step: Value): string | undefined {
   const actsOnce = runsAnsible(name) || getOnboardingRole(name, step) === "once";
-  if (!actsOnce || isSkipped(step) || getFields(step)?.get("ran")?.data === false) return undefined;
+  if (!actsOnce || isSkipped(step)) return undefined;
   const { schema } = kinds.get(name)!;
+  // A result is false while a run condition postpones the first run.
+  if (Object.keys(getRecordedResults(schema)).some((result) => getFields(step)?.get(result)?.data === false))
+    return undefined;
   const settings = listActionSettings(schema).filter(([, { hostEffect }]) => hostEffect !== false);
   return formatSettings({ name, schema }, step, settings, "");
 }

@@ -135,8 +135,9 @@ async function prepareState(
 ): Promise<StateAfterMoves & StateWithImports & Pick<PlanningOptions, "validated" | "bypassedKeys">> {
   const { mode, provider } = options;
   const moved = applyMoves(options, loaded, store, problems);
+  const isInShard = createShardFilter(options, loaded);
   for (const [address, { from, to }] of moved.moves)
-    if (!isInShard(options, loaded, resourceAddress(to), to.key))
+    if (!isInShard(resourceAddress(to), to.key))
       problems.report(crossShardMoveError(instanceAddress(from.resource, from.key), address));
   const isSelected = createInstanceFilter(options, loaded, moved.state);
   const targets = mode === "normal" ? evaluateImportTargets(loaded, problems) : [];
@@ -153,21 +154,16 @@ async function prepareState(
     !bypassedKeys.get(resource)?.has(key) && isSelected(resource, key, expansion);
   const validated = mode === "normal" ? validateSample(loaded, provider, isValidated, problems) : new Map();
   if (problems.failed) return { ...moved, validated, bypassedKeys, imports: new Map() };
-  const chosen = targets.filter(
-    ({ resource, key }) => isSelected(resource, key) && isInShard(options, loaded, resource, key),
-  );
+  const chosen = targets.filter(({ resource, key }) => isSelected(resource, key) && isInShard(resource, key));
   const imported = await importIntoState(moved.state, chosen, loaded, provider, problems);
   return { ...moved, ...imported, validated, bypassedKeys };
 }
 
-const isInShard = (
-  { shard }: PlanStateOptions,
-  { resources }: LoadedConfiguration,
-  resource: string,
-  key: InstanceKey,
-): boolean =>
-  shard === undefined ||
-  ownsInstance(shard, getInstanceSubject(resources.get(resource)?.resource, resource, key));
+const createShardFilter =
+  ({ shard }: PlanStateOptions, { resources }: LoadedConfiguration): InstanceFilter =>
+  (resource, key) =>
+    shard === undefined ||
+    ownsInstance(shard, getInstanceSubject(resources.get(resource)?.resource, resource, key));
 
 /**
  * Moves instances in the state to reflect `moved` blocks, an added or removed `count`, and hosts and steps that have
@@ -179,14 +175,9 @@ function applyMoves(
   { state, begun }: PriorState,
   problems: DiagnosticCollector,
 ): StateAfterMoves {
-  const declared = applyCountMoves(
+  const everywhere = applyCountMoves(
     applyMovedBlocks(state, collectMovedBlocks(options.configuration), problems),
     loaded,
-  );
-  const renamed = options.mode === "normal" ? findStoredHostMoves(loaded, declared.state) : [];
-  const everywhere = addMoves(
-    declared,
-    renamed.filter(({ to }) => isInShard(options, loaded, resourceAddress(to), to.key)),
   );
   const selection = createSelection(options, loaded, everywhere.state, options.mode);
   const explicit = selection.isPartial
@@ -198,7 +189,12 @@ function applyMoves(
   const mayMove: InstanceFilter = (resource, key, expansion) =>
     !begun.has(resource, key) && isSelected(resource, key, expansion);
   const { provider } = options;
-  return addMoves(explicit, findImplicitMoves({ loaded, provider, state: explicit.state, mayMove }));
+  const isInShard = createShardFilter(options, loaded);
+  const hostMoves = findStoredHostMoves(loaded, explicit.state).filter(
+    ({ from: { resource }, to: { key } }) => isSelected(resource, key) && isInShard(resource, key),
+  );
+  const renamed = addMoves(explicit, hostMoves);
+  return addMoves(renamed, findImplicitMoves({ loaded, provider, state: renamed.state, mayMove }));
 }
 
 /** Returns a predicate that checks whether the old or the new address of a moved instance is selected. */

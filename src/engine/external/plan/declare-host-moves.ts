@@ -37,7 +37,7 @@ export function declareHostMoves(
   );
   const moves = findHostMoves(loaded, resources, ({ before }) => unmarkDeep(before).value)
     .map(({ from, to }) => [from.key, to.key].map((key) => instanceAddress(from.resource, key)))
-    .filter((ends) => targets === undefined || ends.some(targets.includes));
+    .filter(([, to]) => targets === undefined || targets.includes(to!));
   if (moves.length === 0) return undefined;
   const path = join(loaded.configuration.directory, "conn3x_renamed_hosts.tf");
   const remove = (): void => rmSync(path, { force: true });

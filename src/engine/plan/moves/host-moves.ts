@@ -75,12 +75,12 @@ function groupHostsByMachine(
   circuit: string,
 ): ReadonlyMap<string | undefined, readonly string[]> {
   const scopes = getEarlyScopes(loaded.evalContext);
-  const hosts = getFields(evaluateCircuitHosts(loaded, circuit, scopes)!) ?? new Map<string, Value>();
+  const hosts = getFields(evaluateCircuitHosts(loaded, circuit, scopes) ?? objectValue(new Map()));
   const steps = [...loaded.resources.values()].filter(
     ({ resource: { origin } }) => origin?.circuit === circuit && origin.runOn === undefined,
   );
-  return groupBy([...hosts.keys()], (name) => {
-    const host = hosts.get(name)!;
+  return groupBy(hosts?.keys() ?? [], (name) => {
+    const host = hosts!.get(name)!;
     for (const { resource, decoder, module } of steps) {
       const value = resource.origin!.ownKeys ? objectValue(new Map([["host", host]])) : host;
       const scope = scopes.scope({ each: { key: stringValue(name), value } }, [], module);
