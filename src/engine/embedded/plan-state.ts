@@ -1,7 +1,7 @@
 /** @module Loads a configuration and plans it against a state that the caller has opened. */
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { type InstanceKey, instanceAddress, resourceAddress } from "../../values/address.ts";
+import { instanceAddress, resourceAddress } from "../../values/address.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";

@@ -1,0 +1,45 @@
+import { expect, test } from "vitest";
+import { noChangeDecision } from "../../revision/decide-instance-action.ts";
+import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
+import { schemaType } from "../../values/schema/schema.ts";
+import { providerSchema } from "../index.ts";
+import { createRepeatedRunCheck } from "./repeated-runs.ts";
+
+/** Returns the severities of the diagnostics for the deletion of one instance and the creation of another. */
+function replace(kind: string, old: PlainObject, added: PlainObject = old): readonly string[] {
+  const [type, check] = [`conn3x_${kind}`, createRepeatedRunCheck()];
+  const plan = (action: "delete" | "create", settings: PlainObject) => {
+    const object = fromPlain(
+      { ssh: { address: "192.0.2.1" }, ...settings },
+      schemaType(providerSchema.resources.get(type)!),
+    );
+    const decision = { ...noChangeDecision, action };
+    return check({
+      type,
+      decision,
+      before: object,
+      after: object,
+      marks: [],
+      subject: { address: action },
+      resource: action,
+    });
+  };
+  return [...plan("delete", old), ...plan("create", added)].map(({ severity }) => severity);
+}
+
+test.each([
+  ["command", { run: "migrate" }, ["error"]],
+  ["reboot", {}, ["error"]],
+  ["ansible", { playbook: "site.yml" }, ["error"]],
+  ["command", { run: "migrate", loop_lock: "web/migrate" }, ["warning"]],
+  ["command", { run: "migrate", creates: "/done" }, []],
+  ["command", { run: "migrate", only_if: "false", ran: false }, []],
+  ["http_request", { url: "http://localhost/flag" }, []],
+])("reports an equal %s with %j as %j", (kind, settings, expected) => {
+  expect(replace(kind, settings)).toEqual(expected);
+});
+
+test("accepts another command or another machine", () => {
+  expect(replace("command", { run: "a" }, { run: "b" })).toEqual([]);
+  expect(replace("command", { run: "a" }, { run: "a", ssh: { address: "192.0.2.2" } })).toEqual([]);
+});
