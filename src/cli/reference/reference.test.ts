@@ -51,7 +51,6 @@ const writtenPages = [
   "language/ssh.md",
   "language/step.md",
   "ansible-inventory.md",
-  "encrypted-files.md",
   "lockout-protection.md",
   "step-interactions.md",
   "opentofu-settings.md",

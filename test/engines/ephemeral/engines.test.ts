@@ -220,7 +220,8 @@ describe.skipIf(lacksPrograms)("ephemeral resources", () => {
   test("the example in the guide deploys a secret", async () => {
     await vault.call("POST", "secret/data/shop/db", { data: { password: "planted-guide" } });
     const workspace = open(engines[0]!, { "out/.keep": "" });
-    const commands = await followPage("guides/secret-stores.md", {
+    const commands = await followPage("guides/secrets.md", {
+      section: "Read secrets from HashiCorp Vault or OpenBao",
       directory: workspace.directory,
       ours: (text) =>
         text

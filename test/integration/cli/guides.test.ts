@@ -17,6 +17,7 @@ const root = join(import.meta.dirname, "../../..");
 const sopsFixture = join(root, "test/fixtures/sops");
 const secrets = {
   TF_VAR_api_key: "example-api-key",
+  TF_VAR_db_password: "example-db-password",
   TF_VAR_vault_password: "fixture",
   SOPS_AGE_KEY_FILE: join(sopsFixture, "test-key.txt"),
 };
@@ -67,11 +68,24 @@ const guides: readonly Guide[] = [
       write(join(directory, "inventory/hosts.ini"), inventory!.replace("192.0.2.5", host.address));
     },
   },
+  { name: "secret-file", part: { page: "secrets", section: "Write a secret to a file" }, statuses: [0] },
   {
-    name: "secrets",
-    statuses: [0, 0, 0, 0],
+    name: "secret-edit",
+    part: { page: "secrets", section: "Put a secret into part of a file" },
+    statuses: [0],
+    prepare: (_, hostRoot) => write(join(hostRoot, "etc/grafana/grafana.ini"), "[database]\n"),
+  },
+  {
+    name: "sops",
+    part: { page: "secrets", section: "Read secrets from a sops file" },
+    statuses: [0, 0],
+    prepare: (directory) => cpSync(join(sopsFixture, "secrets.yaml"), join(directory, "secrets.yaml")),
+  },
+  {
+    name: "ansible-vault",
+    part: { page: "secrets", section: "Read secrets from Ansible Vault" },
+    statuses: [0],
     prepare(directory) {
-      cpSync(join(sopsFixture, "secrets.yaml"), join(directory, "secrets.yaml"));
       const variables = join(root, "test/fixtures/inventories/vault/group_vars");
       cpSync(variables, join(directory, "inventory/group_vars"), { recursive: true });
       write(join(directory, "inventory/hosts"), `web1 ansible_host=${host.address}\n`);
@@ -166,7 +180,7 @@ const examples = [
   "secrets",
   "select-hosts-and-steps",
   "../reference/ansible-inventory",
-  "../reference/encrypted-files",
+  "../reference/language/secrets",
 ].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
 
 test.each(examples)(

@@ -52,7 +52,7 @@ export const safety: ExplanationTopic = {
       example: hcl(
         'step "private" {\n  permissions {\n    path = "/etc/shop.ini"\n    mode = "o-rwx"\n  }\n}',
       ),
-      guide: "guides/secrets-in-files.md",
+      guide: "guides/secrets.md",
     },
     {
       codes: ["unsafe-path", "unsafe-file-overwrite"],
