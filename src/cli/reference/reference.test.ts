@@ -24,7 +24,6 @@ const pages = referencePages();
 const writtenPages = [
   "analyzers.md",
   "ansible.md",
-  "ansible-roles.md",
   "backends.md",
   "change-records.md",
   "engines.md",

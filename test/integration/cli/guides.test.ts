@@ -182,6 +182,12 @@ const examples = [
   "../reference/ansible-inventory",
   "../reference/language/secrets",
 ].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
+// The later examples of this guide are excerpts of the output of `conn3x migrate`.
+examples.push({
+  name: "migrate-from-ansible",
+  index: 0,
+  example: readBlocks("migrate-from-ansible", "hcl")[0]!,
+});
 
 test.each(examples)(
   "example $index of the page $name is valid and formatted",
