@@ -11,9 +11,13 @@ import { toConfigRequest } from "../resources/framework/hook-requests.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
 import { LazyMap } from "../values/lazy-map.ts";
-import { getFields } from "../values/nested-values.ts";
+import { children, getFields } from "../values/nested-values.ts";
 import type { ResourceSchema } from "../values/schema/schema.ts";
-import { collectStrings, registerSecrets } from "../values/secrets/secret-registry.ts";
+import {
+  collectStrings,
+  registerDocumentValues,
+  registerSecrets,
+} from "../values/secrets/secret-registry.ts";
 import { isNull, nullValue } from "../values/value.ts";
 import { runFinalChecks } from "./apply/final-checks.ts";
 import { prefetchContent } from "./apply/prefetch-content.ts";
@@ -203,7 +207,8 @@ export function createProvider({
       secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
     configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
-      registerSecrets(collectStrings(getFields(config)?.get("circuit_secrets") ?? nullValue(config.type)));
+      for (const one of children(getFields(config)?.get("circuit_secrets") ?? nullValue(config.type)))
+        (typeof one.data === "string" ? registerSecrets : registerDocumentValues)(collectStrings(one));
       context.configured.now = { ...readProviderSettings(config, process.env), onMissingSecret };
       context.walk = new EngineWalk(getApplyPhase);
       context.localTrees.clear();

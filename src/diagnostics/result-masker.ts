@@ -6,6 +6,7 @@ import { memoize } from "../values/memoize.ts";
 import {
   findRegisteredSecrets,
   globalSecretLength,
+  isUnusedWord,
   listRegisteredSecrets,
 } from "../values/secrets/secret-registry.ts";
 import { createRedactor, createSearch } from "./redactor.ts";
@@ -57,7 +58,9 @@ export function maskResult(text: string, settings: readonly string[] = []): stri
   const redactor = createRedactor();
   findRegisteredSecrets(settings).forEach(redactor.add);
   const isSecret = (part: string): boolean =>
-    !commonLine.test(part.trim()) && ![...results].some((result) => result.includes(part));
+    !commonLine.test(part.trim()) &&
+    !isUnusedWord(part.toLowerCase()) &&
+    ![...results].some((result) => result.includes(part));
   const spans = [...redactor.find(text), ...findSettings(text)].filter((span) =>
     isSecret(text.slice(...span)),
   );

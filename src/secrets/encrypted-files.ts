@@ -13,7 +13,7 @@ import { expandHome } from "../platform/files/expand-home.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../platform/files/read-regular.ts";
 import type { Plain } from "../values/plain-data.ts";
-import { registerSecrets } from "../values/secrets/secret-registry.ts";
+import { registerDocumentValues } from "../values/secrets/secret-registry.ts";
 import { Unknown } from "../values/value.ts";
 import { decryptAge, describeMissingIdentity } from "./age/decrypt-age.ts";
 import { findAgeIdentities } from "./age/identities.ts";
@@ -136,6 +136,6 @@ function computeOnce<T>(
     results.set(key, result);
   }
   if ("error" in result) throw new DecryptionError(`${path}: ${result.error.message}`);
-  registerSecrets(result.secrets);
+  registerDocumentValues(result.secrets);
   return result.value as T;
 }

@@ -33,7 +33,12 @@ export function buildSecretSettings(declared: DeclaredObjects, kinds: KindRegist
     ],
     circuit_write_only: [...new Set(forms)].map(build.string),
   }).flatMap(([name, items]) =>
-    items.length === 0 ? [] : build.attribute(name, build.dualForm(build.nullValue(), build.tuple(items))),
+    items.length === 0
+      ? []
+      : build.attribute(name, {
+          ...build.dualForm(build.nullValue(), build.tuple(items)),
+          prefersMeaning: true,
+        }),
   );
 }
 

@@ -16,6 +16,8 @@ import {
   collectStrings,
   findRegisteredSecrets,
   globalSecretLength,
+  isUnusedWord,
+  registerSecrets,
   registerSensitiveSettings,
 } from "../../values/secrets/secret-registry.ts";
 import type { Value } from "../../values/value.ts";
@@ -113,6 +115,9 @@ export function createSecretMasker(
         ...(lacksSensitivePaths ? findRegisteredSecrets(collectStrings(object)) : []),
       ];
       registerStrings(texts);
+      // Without an evaluator, only the settings show that a word is part of a secret.
+      const own = values.flatMap(collectStrings);
+      registerSecrets((lacksSensitivePaths ? findRegisteredSecrets(own) : own).filter(isUnusedWord));
       return texts;
     },
     hide(diagnostics, own = []) {

@@ -371,7 +371,6 @@ export const providerBlock: BlockSchema = {
     }),
     circuit_secrets: dynamic({
       optional: true,
-      sensitive: true,
       description:
         "The sensitive variables and decrypted files of the root module. Conn3x generates this list when it compiles circuits, so that they are masked in the output of every step.",
     }),

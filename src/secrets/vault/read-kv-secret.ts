@@ -4,7 +4,7 @@ import { impliedValue } from "../../values/json/implied-value.ts";
 import { tryParseJson } from "../../values/json/json-text.ts";
 import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { collectStrings, registerSecrets } from "../../values/secrets/secret-registry.ts";
+import { collectStrings, registerDocumentValues } from "../../values/secrets/secret-registry.ts";
 import { stringType } from "../../values/type.ts";
 import { mapValue, numberValue, stringValue, type Value } from "../../values/value.ts";
 import type { VaultConnection } from "./vault-connection.ts";
@@ -52,7 +52,7 @@ export async function readKvSecret(
   const data = json === undefined ? undefined : getPath(impliedValue(json), at("data", "data"));
   if (data === undefined)
     throw requestError(connection, "the secret is nested too deeply or contains a number that is too large");
-  registerSecrets(collectStrings(data));
+  registerDocumentValues(collectStrings(data));
   const custom = Object.entries(getMember(metadata, "custom_metadata") ?? {});
   return {
     data,

@@ -30,6 +30,7 @@ const maxUnindexed = 50;
 const registered = new Set<string>();
 let inOrder: string[] = [];
 const publicAddresses = new Set<string>();
+const unusedWords = new Set<string>();
 let index = new StringSearchTrie(length.min);
 
 /** Returns the strings and numbers of a value that are marked as sensitive or ephemeral, at any depth. */
@@ -39,12 +40,26 @@ export const markedStrings = (value: Value): readonly string[] =>
 /** Registers each string as a secret to be masked. */
 export function registerSecrets(secrets: readonly string[]): void {
   for (const secret of secrets) {
+    unusedWords.delete(secret);
     if (secret.length < length.min || secret.length > length.max || registered.has(secret)) continue;
     registered.add(secret);
     inOrder.push(secret);
     index.add(secret);
   }
 }
+
+/** Matches an ordinary word, a host name, a mail address, a path, a URL without a login, or an IPv4 address. */
+const ordinaryWord = /^(?:(?:https?:\/\/|[a-z.]+@)?[a-z._/-]+|\d+(?:\.\d+){3})$/;
+
+/** Registers the values of a decrypted document, which often has values such as `production` next to its secrets. */
+export function registerDocumentValues(values: readonly string[]): void {
+  const added = values.filter((value) => !registered.has(value));
+  registerSecrets(added);
+  for (const value of added) if (ordinaryWord.test(value)) unusedWords.add(value);
+}
+
+/** Checks whether a string is an ordinary word of a document, which nothing has used as a sensitive value so far. */
+export const isUnusedWord = (text: string): boolean => unusedWords.has(text);
 
 /** Returns all registered secrets. Later secrets are appended to the same array. */
 export const listRegisteredSecrets = (): readonly string[] => inOrder;
@@ -55,7 +70,7 @@ export const listRegisteredSecrets = (): readonly string[] => inOrder;
  */
 export const registerSensitiveSettings = (settings: readonly string[]): void =>
   registerSecrets(
-    settings.filter((setting) => !registered.has(setting) && findRegisteredSecrets([setting]).length === 0),
+    settings.filter((setting) => registered.has(setting) || findRegisteredSecrets([setting]).length === 0),
   );
 
 /** Returns the registered secrets that occur in any of the strings. */
@@ -97,6 +112,7 @@ export function clearSecretRegistry(): void {
   registered.clear();
   inOrder = [];
   publicAddresses.clear();
+  unusedWords.clear();
   index = new StringSearchTrie(length.min);
 }
 

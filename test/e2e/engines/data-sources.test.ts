@@ -30,6 +30,7 @@ const story = (): string => `
 data "conn3x_file" "found" {
   for_each = toset(["text", "binary", "missing"])
   path     = "/srv/data/\${each.key}"
+  sensitive = false
   ${ssh()}
 }
 data "conn3x_command" "later" {

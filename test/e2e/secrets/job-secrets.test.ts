@@ -71,7 +71,7 @@ timeout 20 sh -c 'until [ -s /tmp/received ]; do sleep 0.1; done'; cat /tmp/rece
       await run("apply -auto-approve");
       edit("nonsensitive(var.pw)", "var.pw");
       expect(await findCanary(() => run("apply -auto-approve"))).not.toEqual([]);
-      expect(await run("plan -detailed-exitcode")).toContain("conn3x apply -replace=");
+      expect(await run("plan -detailed-exitcode")).toContain("apply with -replace");
       expect(await findCanary(() => run("apply -auto-approve -replace=test/a"))).toEqual([]);
       expect(await run("plan -detailed-exitcode")).not.toContain("secret-exposed");
 

@@ -109,10 +109,14 @@ describeLab("secret forms of edits", () => {
   );
 
   test("refuses a file that every user can read, unless create_mode allows it", async () => {
+    // The provider remembers the modes that other tests have planned for their path.
+    const path = "/srv/open";
     const ini = { path, key: "pw", secret_value: "hunter22", create: true };
     expect(await planProblems("ini", { ...ini, create_mode: "0644" })).toEqual([]);
     await host().must(`install -m 644 /dev/null ${path}`);
-    expect(await planProblems("line", line)).toMatchObject([{ code: "secret-exposed", severity: "error" }]);
+    expect(await planProblems("line", { ...line, path })).toMatchObject([
+      { code: "secret-exposed", severity: "error" },
+    ]);
     expect(await planProblems("ini", { path, key: "a", value: "b" })).toEqual([]);
   });
 

@@ -90,6 +90,32 @@ describe.runIf(hasEncryptionTools)("the functions that decrypt files", () => {
       expect(await conn3x(withKey, "apply", "-auto-approve")).toEqual(failure("sensitive value"));
       expect(findLeaks()).not.toContain("output");
     });
+
+    test(`${title} masks an ordinary word of the file in a result only if a step uses it as a secret`, async () => {
+      const { conn3x, write, put, login, step, readHostFile } = await openCircuit(engine);
+      put(
+        "secrets.yaml",
+        tools.sops("a.yaml", "user: postgres\nweak: sunshine\ntoken: token-HUSH", "--age", recipient),
+      );
+      const apply = (printed: string) => {
+        write(`locals { secrets = provider::conn3x::sops("secrets.yaml") }
+circuit "web" {
+  ${login()}
+  ${step("weak", 'secret_content = "a=${local.secrets.weak}"')}
+  ${step("user", "content = nonsensitive(local.secrets.user)")}
+  step "print" {
+    query { run = "printf ${printed} | rev" }
+  }
+  ${step("copy", "content = step.print.stdout")}
+}`);
+        return conn3x(withKey, "apply", "-auto-approve");
+      };
+      const reverse = (text: string) => [...text].reverse().join("");
+      expect(await apply(reverse("/var/lib/postgresql"))).toEqual(success);
+      expect(readHostFile("copy")).toBe("/var/lib/postgresql");
+      for (const secret of ["sunshine", "token-HUSH"])
+        expect(await apply(reverse(secret))).toEqual(failure("It contains a secret"));
+    });
   }
 
   test("the embedded engine validates without a key, and explains why a plan fails", async () => {

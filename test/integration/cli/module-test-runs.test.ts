@@ -311,16 +311,19 @@ test("hides a secret of the module that a read or a setup finds on the host", as
 run "first" {
   variables { token = "hunter2-token" }
   read "token" {
-    read_file { path = step.token.path }
+    read_file {
+      path      = step.token.path
+      sensitive = true
+    }
   }
-  assert { condition = read.token.content == "" || read.token == null }
+  assert { condition = read.token.sensitive_content == "" || read.token == null }
 }
 run "second" {
   setup "print" {
     command { run = "cat \${var.root}/token-a; exit 1" }
   }
 }`);
-  expect(output).toContain("read.token.content is (sensitive value)");
+  expect(output).toContain("read.token.sensitive_content is (sensitive value)");
   expect(output).toContain("Operation failed on the host");
   expect(output).not.toContain("hunter2");
   expect(output).not.toContain(btoa("hunter2-token"));

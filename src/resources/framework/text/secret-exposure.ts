@@ -34,7 +34,7 @@ const exposureError = (name: string, place: string, advice: string): Diagnostic 
     name,
     "secret-exposed",
     "Secret readable by other users",
-    `${name === "later_edits" ? "A later edit" : `The setting "${name}"`} has a secret, and every user of the host can read ${place}. ${advice}${name.startsWith("secret_") ? "" : " If the value is not secret, wrap it in nonsensitive()."}`,
+    `${name === "later_edits" ? "A later edit" : `The setting "${name}"`} has a secret, and every user of the host can read ${place}. ${name.startsWith("secret_") ? "" : "If the value is not secret, wrap it in nonsensitive(). "}${advice}`,
   );
 
 /**
@@ -93,6 +93,6 @@ export const secretInFile =
     const advice =
       scope === "whole"
         ? 'Set "mode", for example to "0600", and set "owner" or "group" if a service must read the file.'
-        : `Put a step with permissions { path = ${JSON.stringify(path)}, mode = "o-rwx" } before this one.${createsReadable ? ` If this step creates the file, ${alternative} instead.` : ""}`;
+        : `${createsReadable ? `If this step creates the file, ${alternative}. Otherwise, restrict` : "Restrict"} the file with an earlier step:\n\n  step "private" {\n    permissions {\n      path = ${JSON.stringify(path)}\n      mode = "o-rwx"\n    }\n  }`;
     return { path, follow: follow === true, createsReadable, error: exposureError(name, path, advice) };
   };

@@ -36,7 +36,7 @@ const rotation =
   "A new value runs the command again, unless `ignore_secret_changes`, `creates` or `unless` prevents that.";
 
 const incomplete = maskedResult(
-  'If it contains a secret, set "sensitive = true" and "store_sensitive_stdout = true", which runs the command again, and use "sensitive_stdout". If it exceeds 256 KiB, write it to a file and use a read_file step.',
+  'Move values that are not secret from "secret_environment" to "environment". If it contains a real secret, set "sensitive = true" and "store_sensitive_stdout = true", which runs the command again, and use "sensitive_stdout". If it exceeds 256 KiB, write it to a file and use a read_file step.',
 );
 
 export type CommandStepSettings = typeof commandStepSettings;

@@ -199,7 +199,7 @@ function validateJob({
 }: ValidateRequest<CronSettings>): Problems {
   const sharing = typeof crontab === "string" ? "crontab" : typeof marker === "string" ? "marker" : undefined;
   if (sharing !== undefined && knownEntries(environment).length > 0) {
-    const detail = `The setting "environment" cannot be used with "${sharing}", because variables in a crontab also apply to its other jobs. Write NAME=value before the command, or ${sharing === "crontab" ? 'use "user" instead of "crontab"' : 'remove "marker"'}.`;
+    const detail = `The setting "environment" cannot be used with "${sharing}", because variables in a crontab also apply to its other jobs. ${sharing === "crontab" ? 'Use "user" instead of "crontab"' : 'Remove "marker"'}. If the value is not secret, you can also write NAME=value before the command.`;
     return [
       errorAt(
         "environment",

@@ -71,7 +71,7 @@ const fileName = ({ name, drop_in }: Pick<Planned<UnitSettings>, "name" | "drop_
   typeof drop_in === "string" ? `${name}.d/${drop_in}.conf` : name;
 
 const secretAdvice =
-  'systemd shows a unit to everyone. Write NAME=value to a file such as /etc/app.env with "secret_content", and add EnvironmentFile=/etc/app.env to the [Service] section.';
+  'systemd shows a unit to everyone. Write NAME=value to a file such as /etc/app.env with "secret_content", and add EnvironmentFile=/etc/app.env to the unit.';
 
 export const systemdUnitKind = defineStep({
   name: "systemd_unit",
