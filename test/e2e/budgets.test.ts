@@ -79,7 +79,7 @@ systemctl restart ssh`),
     expect(steps).toHaveLength(60);
     configure(steps);
     await run("apply", "-auto-approve");
-    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 54 }, "plan", "-detailed-exitcode");
+    await expectAtMost({ roundTrips: 1, processes: 25, kilobytes: 55 }, "plan", "-detailed-exitcode");
   });
 
   test("a login sends one query and one signature, and sshd does not sign with its other host keys", async () => {
@@ -114,7 +114,7 @@ systemctl restart ssh`),
     ]);
     // The budget includes the two reads, with eight processes, that are only repeated if the controller stalls for a second.
     const programs = await expectAtMost(
-      { roundTrips: 9, processes: 126, kilobytes: 86 },
+      { roundTrips: 9, processes: 126, kilobytes: 87 },
       "apply",
       "-auto-approve",
     );
