@@ -22,12 +22,25 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
       file("private", { settings: 'content = "seed"\nmode = "0600"' }),
       file("updated", { settings: `content = "seed"\nmode = "${mode}"` }),
       file("late", { more: late }),
+      ...["copy", "same"].map((name) =>
+        file(name, {
+          settings: `source = "${inRoot("seed")}"\nmode = "${mode}"`,
+          more: 'drift { mode = "warn" }',
+        }),
+      ),
+      ...["secret", "intact"].map((name) =>
+        file(name, {
+          settings: `secret_content = "seed"\nmode = "${mode}"`,
+          more: 'drift { mode = "warn" }',
+        }),
+      ),
       file("forced", { more: `${ignore()}\non_remove = "delete"` }),
       file("managed", { more: "" }),
       block,
     ];
     const text = (some: readonly string[]) => circuit("app", ["web1"], some.join(""));
-    const kept = ["filled", "moved", "binary", "private", "updated", "late"];
+    const kept = ["filled", "moved", "binary", "private", "updated", "late", "copy", "secret"];
+    writeFileSync(inRoot("seed"), "seed");
     await apply(text(steps("0644", "")));
     for (const name of [...kept, "forced"]) writeFileSync(inRoot(name), "data");
     writeFileSync(inRoot("block"), read("block")!.replace("seed", "data"));
@@ -39,6 +52,7 @@ describe.each(selectRunners("embedded", "driven", "plain"))("$title", { timeout:
     expect(output.replace(/\s+/g, " ")).toContain("its ignored content was modified on the host");
     expect(kept.map(read)).toEqual(kept.map(() => "data"));
     expect(read("block")).toContain("data");
+    expect(["same", "intact"].map(read)).toEqual([undefined, undefined]);
     expect(["untouched", "forced", "managed", "new"].map(read)).toEqual([
       undefined,
       undefined,

@@ -1,6 +1,7 @@
 /** @module Protects content that a step only seeds, and that another program has changed since (rules D2 and G4). */
 
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
+import { secretContentFlag } from "../../resources/framework/text/file-content.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
@@ -9,10 +10,14 @@ import type { ApplyRequest } from "../provider.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
-/** Returns the setting that supplies the content of an object, if `drift.ignore` lists it. */
+/** Returns the attribute that shows the content of an object, if the step tolerates its drift. For a `source` or a secret, only the mode can do that. */
 export function findIgnoredContent(object: Value): string | undefined {
   const fields = getFields(object)!;
-  const { ignore } = parseDriftPolicy(fields);
+  const { ignore, mode } = parseDriftPolicy(fields);
+  if (mode === "warn" && fields.has("content_base64")) {
+    if (fields.get("source")?.data != null) return "sha256";
+    if (fields.get(secretContentFlag)?.data != null) return secretContentFlag;
+  }
   return ["content", "content_base64"].find((name) => ignore.has(name) && fields.get(name)?.data != null);
 }
 
@@ -29,7 +34,10 @@ export async function keepsModifiedContent(
   purpose: "plan_removal" | "remove",
 ): Promise<boolean> {
   const [name, applied] = [findIgnoredContent(prior), plainObject(lastApplied(prior, data))];
-  if (name === undefined || isRecreated || applied.on_remove === "delete") return false;
+  if (name === undefined || isRecreated || applied.on_remove === "delete" || kind.removal?.revokes)
+    return false;
+  // Only the refresh has compared the host's content with the hash of a secret.
+  if (name === secretContentFlag) return plainObject(prior)[name] === false;
   const found = await context.facts.read(session, kind, applied, purpose);
   return found.state === "present" && observeObject(kind, applied, found.facts)[name] !== applied[name];
 }
