@@ -288,6 +288,8 @@ export interface ApplyRequest {
   readonly lastRun?: Value | undefined;
   /** Checks whether a handler of the instance's service runs later in this apply. Only the embedded engine sends it (rule C25). */
   readonly precedesHandler?: (() => boolean) | undefined;
+  /** Whether `prior` is an object without a sensitive setting outside its login. Only the embedded engine sends it (rule C24). */
+  readonly isPriorPublic?: boolean;
   /** Returns a `run_once` step whose change a handler's old files may not suit. Only the embedded engine sends it (rule C24). */
   readonly findSharedChange?: (() => string | undefined) | undefined;
   /**

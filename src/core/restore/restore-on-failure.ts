@@ -41,7 +41,7 @@ const describeObstacle = (change: string): string => `The old files may not suit
 
 /** Explains in a handler's error why the default has not restored its files. */
 export const describeDeclined = (change: string): string =>
-  `${describeObstacle(change)}, so the new files stay. To restore them in such cases, set restore_on_failure = true in the handler.`;
+  `${describeObstacle(change)}, so the new files stay.\n${nextStep} To restore the files of future changes in such cases, set restore_on_failure = true in the handler.`;
 
 const checkSentences = {
   passed: "The handler's check passes.",
@@ -79,7 +79,7 @@ export async function restoreAfterFailure(
     }
     for (const { progress } of group) progress.outcome = "kept";
     await keep(context, group, true);
-    return `${advice}${describeDeclined(obstacle)}\n${nextStep}`;
+    return `${advice}${describeDeclined(obstacle)}`;
   } catch (error) {
     return advice + describeError(error);
   }
@@ -175,8 +175,7 @@ async function recover(
     ...list("failed", ", because it could not be written"),
     ...group.flatMap(({ progress }) => progress.unrestorable),
   ]);
-  // An old version may hold a secret that has left the configuration, and can no longer be masked.
-  const isPrivate = hasOldSecrets || /^(?:restored|returned) /m.test(output);
+  const isPrivate = hasOldSecrets || output.split("\n").includes("private");
   const serviceKey = findAction(handler)?.service?.serviceKey;
   const started = list("started");
   const mayBeLoaded =

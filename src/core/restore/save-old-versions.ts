@@ -11,6 +11,7 @@ import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
+import { usesSecretForm } from "../../resources/framework/text/secret-form.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
@@ -81,7 +82,8 @@ export async function saveOldVersions(
   if (!isSaved) return;
   if (paths.length < written.length) recordUnrestorable({ ...step, kind }, instance);
   const id = String(resolveId(kind, plainObject(instance)));
-  const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths };
+  const isPublic = request.isPriorPublic === true && !usesSecretForm(plainObject(request.prior));
+  const own = { step: getMarkerName(kind.type, id), from: getPriorRevision(kind, request), paths, isPublic };
   const saveAs = (saving: Partial<SavingStep> & Pick<SavingStep, "mode">) =>
     save(step, listStores(instance), { ...own, ...saving });
   if (action === "remove")

@@ -2,7 +2,7 @@
 
 import { randomBytes } from "node:crypto";
 import { setTimeout as delay } from "node:timers/promises";
-import { type ApplyRequest, type ApplyResponse, runsOnce } from "../../core/index.ts";
+import { type ApplyRequest, type ApplyResponse, isUndeclaredSecret, runsOnce } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
@@ -327,6 +327,7 @@ export function buildApplyRequest(
     config,
     plannedPrivate,
     sensitivePaths: marks.map(({ path }) => path),
+    isPriorPublic: updates && !existing!.marks.some(({ path }) => isUndeclaredSecret(type.schema, path)),
     decision: { ...confirmOnboarding(context, instance), edits },
     onBegin(seen, object) {
       if (object === "planned") journalCreate(context, instance, { ...plan, plannedPrivate: seen });

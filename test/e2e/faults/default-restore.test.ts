@@ -52,6 +52,15 @@ systemctl reset-failed lab-web; systemctl restart lab-web`);
       return output.replace(/[\s│]+/g, " ");
     }
 
+    test.runIf(runner === "embedded")(
+      "shows the diff of a restored file that never had a secret",
+      async () => {
+        await apply(0, config("first"));
+        await apply(1, config("broken"));
+        expect(await apply(0, config("fixed"))).toContain("- first + fixed");
+      },
+    );
+
     test("recovers an adopted service from its first edit, unless the handler opts out", async () => {
       const adopted = step("package", "package", 'name = "systemd"');
       const output = await apply(1, adopted + config("broken"));

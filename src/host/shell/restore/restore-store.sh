@@ -6,6 +6,7 @@
 #   ENTRY.before        The fingerprint of the old version.
 #   ENTRY.after         The fingerprint of the new version. It is missing while a step is changing the file.
 #   ENTRY.directories   The identity, owner, mode and path of each ancestor.
+#   ENTRY.secret        Exists if the old version may hold a secret.
 #   ENTRY.path          The path. It is written last, so an entry without it is incomplete.
 # A restore leaves only ENTRY.restored, which holds the path, and ENTRY.before.
 # Each step has a marker named STATE.STEP.FROM.TO, which lists its entries. restore-markers.ts describes the name.
@@ -13,7 +14,7 @@
 # These files describe the whole directory:
 #   started  The actions that may have run since the service was last known to be healthy: "restart" or "reload".
 #   kept     Exists if the old versions may no longer suit the host.
-#   restored The paths that a restore has written. Reads treat these files as private, because they may hold a former secret.
+#   restored The paths to which a restore has written an old version that may hold a secret. Reads treat them as private.
 #   created  The directories that a restore has created again, each with its identity.
 #
 # Two configurations can have handlers with the same name. $c3x_owned lists the steps and revisions of the current one.
@@ -102,6 +103,7 @@ c3x_has_entry() {
 # c3x_save_files STEP FROM MODE [ENTRY PATH]...
 # Saves the files that a step is about to change, unless an older version is saved already. MODE is "write", "remove", or
 # "edit" or "remove-edit" if the step keeps the rest of a file, which may then include someone else's change.
+# $c3x_is_public is "y" if the step has put no secret into the old versions.
 c3x_save_files() {
   c3x_own=$c3x_store/saved.$1.$2.none c3x_save_mode=${3#remove-}
   if c3x_find_marker "$1"; then c3x_own=$c3x_store/saved.${c3x_marker#"$c3x_store"/*.}; else c3x_marker=; fi
@@ -124,6 +126,7 @@ c3x_save_files() {
       [ "$c3x_now" = missing ] || c3x_print_ancestors "$2" >"$c3x_entry.directories" || return
       echo "$c3x_now" >"$c3x_entry.before" && c3x_save_entry "$c3x_entry" "$2" && printf '%s\n' "$2" >"$c3x_entry.path" || return
     fi
+    [ "${c3x_is_public-}" = y ] || [ ! -s "$c3x_entry.path" ] || : >"$c3x_entry.secret" || return
     shift 2
   done
   find "$c3x_store" ! -type l -exec sync {} + 2>/dev/null || :
@@ -196,7 +199,7 @@ c3x_has_copy() { [ -e "$1.saved" ] && { [ -e "$1" ] || [ -L "$1" ] || [ ! -e "$1
 # c3x_restore_files
 # Restores the saved files. For each one that differs from its old version, it prints "restored", "returned" (a removal had
 # deleted it), "deleted", "foreign" (someone else has changed it), "moved" (its directory has been replaced) or "failed", a
-# space and the path. It prints "started" with each started action.
+# space and the path. It prints "private" if an old version may hold a secret, and "started" with each started action.
 c3x_restore_files() {
   for c3x_entry in $(c3x_list_own_entries); do
     c3x_entry=$c3x_store/$c3x_entry c3x_outcome=restored
@@ -210,7 +213,9 @@ c3x_restore_files() {
     # The markers come first, so that a kill cannot hide a restored change.
     elif c3x_has_copy "$c3x_entry" && c3x_mark_restored "${c3x_entry##*/}" && c3x_restore_ancestors "$c3x_entry" &&
       c3x_restore_entry "$c3x_entry" "$c3x_path"; then
-      ! grep -qx missing "$c3x_entry.before" || c3x_outcome=deleted
+      read -r c3x_old_mode c3x_x <"$c3x_entry.before"
+      if [ "$c3x_old_mode" = missing ]; then c3x_outcome=deleted
+      elif [ $((0x$c3x_old_mode & 4)) -eq 0 ] || grep -qsxF -- "$c3x_path" "$c3x_store/restored"; then echo private; fi
       printf '%s %s\n' "$c3x_outcome" "$c3x_path"
     # The refusal is final, so that a user cannot try another directory.
     elif [ $? -eq 3 ]; then printf 'moved %s\n' "$c3x_path"; rm -f "$c3x_entry.path" "$c3x_entry" "$c3x_entry".*; continue
@@ -332,9 +337,9 @@ c3x_print_edited() {
 }
 
 # c3x_mark_restored ENTRY
-# Records $c3x_path as restored, and changes the state of each step that has changed it. Sets $c3x_outcome to "returned" for a removal.
+# Records $c3x_path if it may hold a secret, and changes the state of each step that has changed it. Sets $c3x_outcome to "returned" for a removal.
 c3x_mark_restored() {
-  grep -qx missing "$c3x_store/$1.before" || printf '%s\n' "$c3x_path" >>"$c3x_store/restored" || return
+  [ ! -e "$c3x_store/$1.secret" ] || grep -qx missing "$c3x_store/$1.before" || printf '%s\n' "$c3x_path" >>"$c3x_store/restored" || return
   for c3x_marker in "$c3x_store"/*.*.*.*; do
     grep -qsx "$1" "$c3x_marker" || continue
     case $c3x_marker in *.gone) c3x_find_removal "$c3x_marker" || c3x_outcome=returned ;; esac

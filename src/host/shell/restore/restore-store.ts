@@ -40,14 +40,19 @@ export interface SavingStep {
   /** One line from which the removal of an edit can be repeated. A delivering step has none, and keeps that of the edit. */
   readonly record?: string;
   readonly paths: readonly string[];
+  /** Whether the step is known to have put no secret into the old versions. */
+  readonly isPublic?: boolean;
 }
 
 const withEntries = (paths: readonly string[]) => paths.flatMap((path) => [computeShortHash(path), path]);
 
-export const saveFiles = (stores: Stores, { step, from, mode, paths, record = "" }: SavingStep): Script =>
+export const saveFiles = (
+  stores: Stores,
+  { step, from, mode, paths, record = "", isPublic }: SavingStep,
+): Script =>
   inStores(
     stores,
-    script`${mode === "remove-edit" ? script`echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal && ` : []}c3x_save_files ${step} ${from} ${mode} ${withEntries(paths)}`,
+    script`${mode === "remove-edit" ? script`echo ${record} ${raw(record ? ">" : ">>")}"$c3x_store"/${step}.removal && ` : []}c3x_is_public=${isPublic ? "y" : "n"} && c3x_save_files ${step} ${from} ${mode} ${withEntries(paths)}`,
     true,
   );
 
