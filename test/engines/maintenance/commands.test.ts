@@ -109,9 +109,12 @@ describe.each(selectRunners("embedded"))("$title", { timeout: 600_000 }, (runner
   test("warns if a plan replaces every host, and not if one stays", async () => {
     const { apply } = createProject(runner);
     const warning = "No host will stay in service";
-    await apply(fleet(["web1", "web2"], 1));
-    expect((await apply(fleet(["web2", "web3"], 1))).output).not.toContain(warning);
-    expect((await apply(fleet(["web1"], 1))).output).toContain(warning);
+    // Hosts with the same address would count as renamed.
+    const machines = (...hosts: string[]) =>
+      fleet(hosts, 1).replaceAll("{ address =", "{ host_id = name, address =");
+    await apply(machines("web1", "web2"));
+    expect((await apply(machines("web2", "web3"))).output).not.toContain(warning);
+    expect((await apply(machines("web1"))).output).toContain(warning);
   });
 
   test("runs, renames and forgets a block by its name", async () => {

@@ -111,7 +111,7 @@ describe("state", () => {
     expect(shown).toMatch(
       /^# web \/ page on web1\n# conn3x_file\.web__page\["web1"\]:\nresource "conn3x_file" "web__page" \{\n/,
     );
-    expect(shown).toContain('mode     = "0640"');
+    expect(shown).toContain('mode        = "0640"');
     expect(await runSuccessfully("state", "show", urn)).toBe(shown);
     expect(await runExpectingError("state", "show", "urn:conn3x:default::conn3x_file::x")).toContain(
       "ADDRESS must be an address or a URN such as urn:conn3x:default::.::conn3x_file::web__config@web1",

@@ -1,5 +1,6 @@
 /** @module Renders a schema in the format of `tfplugindocs`, which readers know from other providers. */
 import { sshBlock } from "../../../host/login/index.ts";
+import { sensitiveValuesName } from "../../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Type } from "../../../values/type.ts";
 import { code } from "../markdown.ts";
@@ -26,7 +27,7 @@ function renderBlock(
     ...Object.entries(attributes).map(([name, attribute]) => ({
       name,
       group: getGroup(name, attribute),
-      text: describeAttribute(attribute),
+      text: describeAttribute(name, attribute),
     })),
     ...Object.entries(blocks).map(([name, { repeated, description }]) => ({
       name,
@@ -68,14 +69,14 @@ function getGroup(name: string, attribute: AttributeSchema): (typeof groups)[num
 /** The compiler also sets `when`, but that argument is just as useful in a handwritten resource. */
 const isSetByCompiler = (name: string, attribute: AttributeSchema): boolean =>
   (compilerSettings.includes(name) && name !== "when") ||
-  /^(circuit_.+|maintenance|maintenance_actions)$/.test(name) ||
+  /^(circuit_.+|maintenance|maintenance_actions|sensitive_values)$/.test(name) ||
   attribute === sshBlock.attributes.login;
 
-function describeAttribute(attribute: AttributeSchema): string {
+function describeAttribute(name: string, attribute: AttributeSchema): string {
   const traits = [
     formatType(attribute.type),
     ...(attribute.sensitive || attribute.concealed ? ["Sensitive"] : []),
-    ...(attribute.writeOnly === undefined ? [] : ["Write-only"]),
+    ...(attribute.writeOnly === undefined && name !== sensitiveValuesName ? [] : ["Write-only"]),
   ];
   const replacement =
     attribute.identity && isConfigurable(attribute) ? " Changing it forces replacement." : "";

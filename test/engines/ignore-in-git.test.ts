@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { beforeEach, expect, test, vi } from "vitest";
-import { conn3xWithEnvironment } from "../../e2e/conn3x.ts";
-import { findEngines } from "../../engines/engine.ts";
+import { conn3xWithEnvironment } from "../e2e/conn3x.ts";
+import { findEngines } from "./engine.ts";
 
 vi.setConfig({ testTimeout: 60_000 });
 
@@ -24,10 +24,7 @@ const sh = (script: string): string =>
     env: { PATH: process.env.PATH, ...environment },
   }).trim();
 const configure = (settings = "") =>
-  writeFileSync(
-    join(directory, "main.tf"),
-    `terraform {\n${settings}\n}\noutput "now" { value = timestamp() }\n`,
-  );
+  writeFileSync(join(directory, "main.tf"), `terraform {\n${settings}\n}\noutput "now" { value = uuid() }\n`);
 async function run(args: readonly string[], more = {}): Promise<string> {
   const { status, output } = await conn3xWithEnvironment(directory, args, { ...environment, ...more });
   expect(status, output).toBe(0);
