@@ -11,6 +11,7 @@ import type { RequiredStart } from "../../resources/framework/service-restart.ts
 import type { Value } from "../../values/value.ts";
 import { type ConvergeResult, decideOperations, readAfterApply, verifiedResult } from "../apply/converge.ts";
 import type { StartedStep } from "../apply/started-step.ts";
+import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 
@@ -32,13 +33,18 @@ export function findServiceStart(
  */
 export async function deferStart(step: StartedStep, error: unknown): Promise<ConvergeResult> {
   const { context, session, kind, request, desired, progress } = step;
-  if (!(error instanceof InstanceFailure && kind.execution?.started && request.precedesHandler?.()))
+  if (!(error instanceof InstanceFailure && kind.execution?.started)) throw error;
+  const precedesHandler = request.precedesHandler?.();
+  // An external engine cannot defer a start, but a restore must know that the old files did not run (rule C24).
+  if (!precedesHandler && (context.engine === "embedded" || isConnectionFailure(error.diagnostic)))
     throw error;
   try {
     const after = await readAfterApply(step, desired);
     const start = after.state === "present" ? findServiceStart(step, after.facts) : undefined;
+    if (start && !precedesHandler) context.restarts.recordStart(getHostIdentity(session), start, Number.NaN);
+    if (start === undefined || !precedesHandler) throw error;
     const { operations } = await decideOperations(step, after);
-    if (start === undefined || operations.some((one) => one.do === "refuse")) throw error;
+    if (operations.some((one) => one.do === "refuse")) throw error;
     const result = verifiedResult(step, { ...desired, [start.setting]: null }, [], after);
     context.restarts.getDeferred(getHostIdentity(session)).add(start.serviceKey);
     const detail = `${error.diagnostic.detail}\nLater steps may repair the service, so its last handler starts it instead.`;
