@@ -156,8 +156,10 @@ function defineExternalChangeTests(fixture: ContractTestFixture): void {
     const initial = await created();
     expect(await stage().shell(vanish!(root()))).toBe(0);
     expect(isNull((await driver().read(initial)).state)).toBe(true);
-    await created();
+    const recreated = await created();
     expect(await isProven()).toBe(provable);
+    // Otherwise, this instance would keep the access that the next test revokes.
+    if (fixture.isRevoked(recreated)) await driver().apply(recreated, undefined);
   });
 
   test.skipIf(row.staysWhenRemoved)(
