@@ -32,6 +32,7 @@ export const fixedSet = findTestFiles([
   "test/e2e/claims/access-handover",
   "test/e2e/logins/current-login",
   "test/e2e/logins/guards",
+  "test/e2e/removal/account-access",
   "test/e2e/stories/plain-edits",
 
   // Lost handlers
@@ -51,6 +52,7 @@ export const fixedSet = findTestFiles([
   "test/contract/write-only",
   "test/e2e/secrets/failure-output",
   "test/e2e/secrets/planted-secrets",
+  "test/e2e/secrets/readable-files",
 
   // Attacks
   "test/integration/kinds/directory-recurse",
