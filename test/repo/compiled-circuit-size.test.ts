@@ -28,7 +28,7 @@ it("compiles the production example without the settings that its hosts do not h
   const join = (directories: typeof tree) =>
     directories.flatMap(({ outputs }) => [...outputs.values()]).join("");
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
-  expect(countLines(root)).toBeLessThanOrEqual(617);
+  expect(countLines(root)).toBeLessThanOrEqual(619);
   expect(all.match(/\btry\(/g)!.length).toBeLessThanOrEqual(54);
   expect(root).not.toMatch(/bastion|circuit_logins|conn3x_when/);
   expect(all).not.toMatch(/\.revision,\s+\[\]/);

@@ -9,7 +9,7 @@ import type { Key } from "../../model/key.ts";
 import { subtractKeys, uniqueKeys } from "../../model/key.ts";
 import { getDriftMode } from "../../revision/drift-policy.ts";
 import { isNull, type Value } from "../../values/value.ts";
-import { findIgnoredContent } from "../objects/ignored-content.ts";
+import { findIgnoredContent } from "../guards/kind-safeguards.ts";
 import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
 import { recordInstance } from "../ownership/step-scope.ts";

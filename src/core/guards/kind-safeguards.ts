@@ -5,6 +5,7 @@
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import type { BuiltInKindName } from "../../resources/index.ts";
+import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { Value } from "../../values/value-representation.ts";
@@ -165,3 +166,18 @@ export const findRemoteServerSetting = ({ login_host: host }: PlainObject): stri
 /** Checks whether the last refresh of a storage object found a UUID that differs from the recorded UUID. */
 export const hasIdentityError = (stored: Value): boolean =>
   typeof getFields(stored)?.get("identity_error")?.data === "string";
+
+/**
+ * Returns the attribute that shows the content of an object, if the step tolerates its drift. For a file with a `source` or a
+ * secret, only the drift mode can do that.
+ */
+export function findIgnoredContent(object: Value): string | undefined {
+  const fields = getFields(object)!;
+  const { ignore, mode } = parseDriftPolicy(fields);
+  const isSet = (name: string): boolean => fields.get(name)?.data != null;
+  if (mode === "warn" && fields.has("content_base64")) {
+    if (isSet("source")) return "sha256";
+    if (isSet("secret_intact")) return "secret_intact";
+  }
+  return ["content", "content_base64"].find((name) => ignore.has(name) && isSet(name));
+}

@@ -2,24 +2,11 @@
 
 import { observeObject } from "../../resources/framework/step-lifecycle.ts";
 import { secretContentFlag } from "../../resources/framework/text/file-content.ts";
-import { parseDriftPolicy } from "../../revision/drift-policy.ts";
-import { getFields } from "../../values/nested-values.ts";
-import type { Value } from "../../values/value.ts";
+import { findIgnoredContent } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
-
-/** Returns the attribute that shows the content of an object, if the step tolerates its drift. For a `source` or a secret, only the mode can do that. */
-export function findIgnoredContent(object: Value): string | undefined {
-  const fields = getFields(object)!;
-  const { ignore, mode } = parseDriftPolicy(fields);
-  if (mode === "warn" && fields.has("content_base64")) {
-    if (fields.get("source")?.data != null) return "sha256";
-    if (fields.get(secretContentFlag)?.data != null) return secretContentFlag;
-  }
-  return ["content", "content_base64"].find((name) => ignore.has(name) && fields.get(name)?.data != null);
-}
 
 /**
  * Checks whether a removal must keep an object, because its ignored content is no longer the one that Conn3x wrote.

@@ -10,7 +10,7 @@ import type { PlannedInstance } from "../plan/planned-instance.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { type ApplyContext, locateDiagnostics, reportAll } from "./apply-context.ts";
 import { mayChangeHost } from "./handler-invalidation.ts";
-import { hasChangedHost } from "./shared-handlers.ts";
+import { hasChangedHost } from "./has-changed-host.ts";
 
 const indexChanges = memoize(({ deletes, others }: PlanningResult) => ({
   byHost: groupBy([...deletes, ...others].filter(mayChangeHost), ({ subject }) => subject.host),

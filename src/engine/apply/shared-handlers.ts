@@ -13,7 +13,7 @@ import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../v
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter, now } from "../event.ts";
-import { getRevision, getSeenRevisions, getStoredRevision } from "../plan/idle-revisions.ts";
+import { getSeenRevisions, getStoredRevision } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { listSharedHandlerOrigins } from "../plan/shared-handler-origins.ts";
@@ -28,6 +28,7 @@ import {
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
 import type { SharedHandlerTask, TaskGraphInput } from "./apply-task.ts";
 import { wasOnboarded } from "./confirm-onboarding.ts";
+import { hasChangedHost } from "./has-changed-host.ts";
 
 /** Returns the tasks of a shared handler's instance, one for each host batch in which it may have to run. */
 export function listSharedHandlerTasks(
@@ -108,17 +109,6 @@ function isNotified(context: ApplyContext, { instance, batch, steps }: SharedHan
   return completed.some(
     (step) => !wasOnboarded(context, step) && (wasPending || hasChangedHost(context, step)),
   );
-}
-
-/** Checks whether a step has changed its host in this run so far. */
-export function hasChangedHost({ values, idleRevisions }: ApplyContext, step: PlannedInstance): boolean {
-  const before = getStoredRevision(step);
-  if (step.decision.action === "delete") return !idleRevisions.has(before);
-  const object = values.instance(step.resource, step.key);
-  if (object === undefined) return false;
-  const after = getRevision(object)?.data;
-  const wasSkipped = getPath(object, at("applied"))?.data === false;
-  return !wasSkipped && typeof after === "string" && after !== before && !idleRevisions.has(after);
 }
 
 /** Runs a handler's action and verification by creating an instance that is never saved. */

@@ -19,7 +19,7 @@ import { withoutBarriers } from "../../../src/compiler/testing/without-barriers.
 import { hasErrors } from "../../../src/diagnostics/diagnostic.ts";
 import { SourceFile } from "../../../src/diagnostics/source.ts";
 import { formatText } from "../../../src/lang/hcl/format/format.ts";
-import type { Body, Expression } from "../../../src/lang/hcl/syntax-tree.ts";
+import type { Expression, HclBody } from "../../../src/lang/hcl/syntax-tree.ts";
 import { kinds } from "../../../src/resources/index.ts";
 
 const fixtures = join(import.meta.dirname, "../../fixtures/circuits");
@@ -103,7 +103,7 @@ function inlineLoopLocals(configuration: Configuration): Configuration {
 }
 
 /** Removes the checks of results that the compiler adds when it reads a compiled file. They have the range of their resource. */
-const withoutAddedChecks = (body: Body, { range }: Resource): Body => ({
+const withoutAddedChecks = (body: HclBody, { range }: Resource): HclBody => ({
   ...body,
   items: body.items.filter(({ start, end }) => start !== range.start || end !== range.end),
 });
