@@ -256,7 +256,7 @@ for (const { title, options } of runners) {
       await run(workspace, 0, "apply");
       await run(workspace, 0, "plan", "-detailed-exitcode");
       workspace.write("main.circuit.hcl", main.replace("exit_code", "stdout"));
-      expect(await run(workspace, 1, "apply")).toContain('The "stdout" of this step is used');
+      expect(await run(workspace, 1, "apply")).toContain('The "stdout" is used');
       expect(read(workspace, "a.end")).toBe("0");
     });
 

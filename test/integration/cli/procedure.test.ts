@@ -52,7 +52,7 @@ const writes = (name: string, content: string, args = ""): string =>
 
 const failsOnA = { more: "test ${host.name} != a" };
 
-test("masks the secrets of the circuits in messages, but not in results", async () => {
+test("masks the secrets of the circuits in messages, and passes on no masked result", async () => {
   const secrets = "hunter2-variable hunter2-file hunter2-marked";
   write(secrets, "deployed");
   write("hunter2-file\n", "pw");
@@ -64,16 +64,26 @@ test("masks the secrets of the circuits in messages, but not in results", async 
   ].map((setting, i) => `step "s${i}" {\nfile {\npath = "${cwd}/s${i}"\n${setting}\n}\n}\n`);
   const variables = ["pw", "unset"].map((name) => `variable "${name}" {\nsensitive = true\n}\n`);
   write(`${variables.join("")}circuit "c" {\n${hosts}${steps.join("")}}\n`, "c.circuit.hcl");
-  write(
-    procedure(
-      logs("step", "read", { more: `cat ${cwd}/deployed` }),
-      logs("step", "copy", { more: `cat >${cwd}/copy`, settings: "stdin = base64encode(step.read.stdout)" }),
-      logs("step", "fail", { more: `cat ${cwd}/deployed; exit 1` }),
-    ),
+  const runSteps = async (...members: string[]) => {
+    write(procedure(...members));
+    const { text } = await run({ env: { TF_VAR_pw: "hunter2-variable" } });
+    expect(text).not.toContain("hunter2");
+    return text;
+  };
+  const copy = (result: string, settings = "") =>
+    runSteps(
+      logs("step", "read", { more: `cat ${cwd}/deployed`, settings }),
+      logs("step", "copy", {
+        more: `cat >${cwd}/copy`,
+        settings: `stdin = base64encode(step.read.${result})`,
+      }),
+    );
+  expect(await runSteps(logs("step", "fail", { more: `cat ${cwd}/deployed; exit 1` }))).toContain(
+    "(sensitive value) (sensitive value) (sensitive value)",
   );
-  const { text } = await run({ env: { TF_VAR_pw: "hunter2-variable" } });
-  expect(text).toContain("(sensitive value) (sensitive value) (sensitive value)");
-  expect(text).not.toContain("hunter2");
+  expect(await copy("stdout")).toContain('"sensitive = true"');
+  expect(existsSync(join(cwd, "copy"))).toBe(false);
+  await copy("sensitive_stdout", "sensitive = true\nstore_sensitive_stdout = true");
   expect(atob(read("copy"))).toBe(secrets);
 });
 
