@@ -178,7 +178,10 @@ function declareCopy(
     when: build.call("alltrue", build.tuple(conditions)),
     isExposed: false,
     restoreOnFailure: findAttribute(body, "restore_on_failure") && range,
-    restoresByDefault: origin!.restoreUser !== undefined && !findAttribute(body, "restore_on_failure"),
+    restoresByDefault:
+      origin!.restoreUser !== undefined &&
+      !findAttribute(body, "restore_on_failure") &&
+      (kind.name === "service" ? "files" : "network"),
     checks,
     login: build.attributeOf(instance, "ssh"),
   };

@@ -202,8 +202,8 @@ export interface HandlerDeclaration extends StepOrHandlerDeclaration {
   readonly isExposed: boolean;
   /** The location of `restore_on_failure`, if it is true. */
   readonly restoreOnFailure: SourceRange | undefined;
-  /** Whether it is a `service` handler that sets neither `restore_on_failure` nor `run_on`. */
-  readonly restoresByDefault: boolean;
+  /** The files that it restores without `restore_on_failure`: all for a service, and those of the network for a command. */
+  readonly restoresByDefault: "files" | "network" | false;
   /** The complete login, if the handler is a copy of a module's handler. */
   readonly login?: Expression;
 }

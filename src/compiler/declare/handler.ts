@@ -5,7 +5,9 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { trustSettings } from "../../host/login/index.ts";
+import { printExpression } from "../../lang/hcl/print/print.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
+import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { checkBoolean } from "../check/literal-values.ts";
 import { declareAllowances } from "./allow-findings.ts";
 import { readBody } from "./body-reader.ts";
@@ -59,6 +61,11 @@ export function declareHandler(
     ...handlerArguments,
     ...handlerBlocks,
   ]);
+  const timeout = findAttribute(action.settings?.body, "rollback_timeout")?.expression;
+  const optsOut =
+    attributes.has("restore_on_failure") || (timeout !== undefined && printExpression(timeout) === "0");
+  const canRestore =
+    !optsOut && action.kind !== undefined && "rollback_timeout" in action.kind.schema.attributes;
   return {
     name: name.value,
     nameRange: name,
@@ -71,11 +78,7 @@ export function declareHandler(
     when,
     isExposed: readFlag("expose", attributes, report) !== undefined,
     restoreOnFailure: readFlag("restore_on_failure", attributes, report),
-    restoresByDefault:
-      action.kind?.name === "service" &&
-      "restore_name" in action.kind.schema.attributes &&
-      !attributes.has("restore_on_failure") &&
-      !attributes.has("run_on"),
+    restoresByDefault: canRestore && (action.kind!.name === "service" ? "files" : "network"),
     checks: declareHandlerChecks(blocks, report),
   };
 }

@@ -5,6 +5,11 @@
 import { isDeepStrictEqual } from "node:util";
 import { printExpression } from "../../lang/hcl/print/print.ts";
 import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
+import {
+  isNetworkPath,
+  networkOnlySuffix,
+  remoteHandlerName,
+} from "../../resources/framework/network-services.ts";
 import { resolveModuleArgument } from "../calls/module-call-scope.ts";
 import { callVariable } from "../calls/module-interface-names.ts";
 import type {
@@ -16,6 +21,7 @@ import type {
   StepDeclaration,
   StepOrModuleCall,
 } from "../declare/declaration.ts";
+import { listStepsAndCalls } from "../declare/declaration.ts";
 import type { ResourceOrigin } from "../model.ts";
 import { buildCallPath, buildModulePath } from "./removal-settings.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
@@ -35,11 +41,28 @@ const describeUser = (...declarations: readonly (SshDeclaration | undefined)[]):
     ),
   );
 
+/** Checks whether a step may change a file of the network or the firewall, as far as the start of its path shows. */
+function mayChangeNetwork(step: StepOrModuleCall): boolean {
+  if ("call" in step) return true;
+  const path = findAttribute(step.settings?.body, "path")?.expression;
+  if (path?.kind !== "template") return path !== undefined;
+  const [first] = path.parts;
+  return first?.kind !== "literal" || isNetworkPath(first.value, path.parts.length > 1);
+}
+
 /** Returns the user of a handler that restores files. A procedure ignores the setting in the modules that it calls. */
-export const findRestoreUser = (handler: HandlerDeclaration, circuit: CircuitDeclaration): RestoreUser =>
-  (handler.restoreOnFailure || handler.restoresByDefault) && !circuit.isInProcedure
-    ? describeUser(circuit.ssh, handler.ssh)
-    : undefined;
+export function findRestoreUser(handler: HandlerDeclaration, circuit: CircuitDeclaration): RestoreUser {
+  const { name, restoreOnFailure, restoresByDefault, isExposed, runOn } = handler;
+  const notifies = (step: StepOrModuleCall) =>
+    step.notify.some((one) => one.handler === name) && mayChangeNetwork(step);
+  const restores =
+    restoresByDefault === "network"
+      ? isExposed || listStepsAndCalls(circuit).some(notifies)
+      : restoreOnFailure || restoresByDefault;
+  return restores && !runOn && !circuit.isInProcedure ? describeUser(circuit.ssh, handler.ssh) : undefined;
+}
+
+const getNameSuffix = (isNetworkOnly: boolean): string => (isNetworkOnly ? networkOnlySuffix : "");
 
 /** Builds a name such as `web/reload` or `web/nginx/reload`. A module that is called outside a circuit has no path. */
 function buildRestoreName(
@@ -62,13 +85,16 @@ export function buildRestoreSettings(
   const build = buildAt(handler.nameRange);
   return [
     ...(handler.restoreOnFailure ? [build.attribute("restore_on_failure", build.keyword(true))] : []),
-    build.attribute("restore_name", buildRestoreName(handler.name, circuit, build)),
+    build.attribute(
+      "restore_name",
+      buildRestoreName(handler.name + getNameSuffix(handler.restoresByDefault === "network"), circuit, build),
+    ),
   ];
 }
 
 /** Returns the notifications of handlers that restore files, each with the handler's user and its module, if any. */
-const listRestoringHandlers = ({ notify }: StepOrModuleCall, circuit: CircuitDeclaration) =>
-  notify.flatMap((notification) => {
+const listRestoringHandlers = (step: StepOrModuleCall, circuit: CircuitDeclaration) =>
+  step.notify.flatMap((notification) => {
     const { exposed, handler: name } = notification;
     const call = circuit.calls.find((one) => one.name === exposed?.module);
     const own = circuit.handlers.find((one) => one.name === name);
@@ -77,7 +103,19 @@ const listRestoringHandlers = ({ notify }: StepOrModuleCall, circuit: CircuitDec
     );
     const user = call ? called?.origin?.restoreUser : own && findRestoreUser(own, circuit);
     const isExplicit = called ? findAttribute(called.body, "restore_on_failure") : own?.restoreOnFailure;
-    return user ? [{ notification, call, isExplicit, user: { ...describeUser(circuit.ssh), ...user } }] : [];
+    const isNetworkOnly = !isExplicit && (called?.type ?? own?.kind?.type) === "conn3x_command_action";
+    if (isNetworkOnly && !mayChangeNetwork(step)) return [];
+    return user
+      ? [
+          {
+            notification,
+            call,
+            isExplicit,
+            suffix: getNameSuffix(isNetworkOnly),
+            user: { ...describeUser(circuit.ssh), ...user },
+          },
+        ]
+      : [];
   });
 
 /** Builds the `restored_by` setting of a step that may notify a handler that restores files. */
@@ -105,11 +143,15 @@ export function buildRestoringNames(
   const handlers = listRestoringHandlers(step, circuit);
   const names = handlers
     .filter(({ user }) => isDeepStrictEqual(user, ownUser))
-    .map(({ notification, call }) =>
+    .map(({ notification, call, suffix }) =>
       call && notification.isForwarded
-        ? buildExposedNames(notification, call, context)
-        : buildRestoreName(notification.handler, circuit, build),
+        ? buildExposedNames(notification, call, suffix, context)
+        : buildRestoreName(notification.handler + suffix, circuit, build),
     );
+  const isRemote = ({ name, runOn, restoresByDefault }: HandlerDeclaration) =>
+    runOn && restoresByDefault && step.notify.some(({ handler }) => handler === name);
+  if (ownUser && circuit.handlers.some(isRemote) && mayChangeNetwork(step))
+    names.push(build.string(remoteHandlerName));
   // An empty list makes the plan report that an explicit request cannot be met.
   if (names.length === 0 && !handlers.some(({ isExplicit }) => isExplicit)) return inherited;
   if (inherited)
@@ -123,10 +165,14 @@ export function buildRestoringNames(
 function buildExposedNames(
   { exposed, range }: HandlerNotification,
   call: ModuleCallDeclaration,
+  suffix: string,
   context: StepCompileContext,
 ): Expression {
   const build = buildAt(range);
-  const value = build.template(...buildModulePath(call, context.circuit, build.path("key")), exposed!.name);
+  const value = build.template(
+    ...buildModulePath(call, context.circuit, build.path("key")),
+    exposed!.name + suffix,
+  );
   if (call.forEach === undefined) return value;
   // Errors in `for_each` are reported when the call itself is compiled.
   const collection = resolveModuleArgument(call.forEach, "for_each", call, {

@@ -7,6 +7,8 @@ import { findChangeToProtect } from "../guards/change-to-protect.ts";
 import type { GuardedStep } from "../guards/find-guarded-change.ts";
 import { forgetGuardedPaths } from "../guards/guarded-paths.ts";
 import { protectChange } from "../guards/protect-change.ts";
+import { loadWithRollback } from "../network/load-with-rollback.ts";
+import { findNetworkLoad } from "../network/network-load.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { prepareChannel, withSpareChannel } from "../operations/spare-channels.ts";
@@ -30,6 +32,8 @@ export async function changeObject(
   const { context, session, progress } = step;
   let spare: SpareChannel | undefined;
   const modify = async (plain: HostWriter) => {
+    const load = findNetworkLoad(session, object, operations);
+    if (load) return loadWithRollback(step, plain, load, operations);
     if (mustSaveFiles(step, step.request.planned)) spare = prepareChannel(plain, operations);
     const writer = withSpareChannel(plain, spare);
     await saveOldVersions(step, object, operations);

@@ -19,11 +19,13 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
 import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-settings.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
+import { checkRepeatable, unrepeatableError } from "../network/network-load.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import { listStores, notifiesRemoteHandler, recordHandler, savesFiles } from "../restore/index.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -31,6 +33,7 @@ import { warnAboutUnconfirmedChange } from "./abandoned-change.ts";
 import { findGuardedChange, type GuardedStep } from "./find-guarded-change.ts";
 import { accessWarning, invalidContentError, listFindings } from "./guard-diagnostics.ts";
 import { hasOwnPrediction } from "./kind-safeguards.ts";
+import { canLoseHost } from "./pending-change.ts";
 import { rehearseChange } from "./rehearse-change.ts";
 
 /** The contribution of the guards to the plan of one instance. */
@@ -56,7 +59,8 @@ export async function checkGuardedPlan(
   { decision, planned }: PlannedValuesAndAction,
   reported: readonly Diagnostic[],
 ): Promise<readonly GuardPlanResult[]> {
-  if (kind.role === "action" || decision.action === "none" || hasErrors(reported)) return [];
+  if (decision.action === "none" || hasErrors(reported)) return [];
+  if (kind.role === "action") return [checkNetworkHandler(context, kind, request, planned)];
   const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
   const hidesOutput =
@@ -79,7 +83,7 @@ export async function checkGuardedPlan(
         found,
         ownership: getStoredOwnership(data),
       });
-    checks.push(check(request.login ?? getSshBlock(prior), { object: stored, operate }));
+    checks.push(check(request.login ?? getSshBlock(prior), { instance: prior, object: stored, operate }));
   }
   // A replacement is planned a second time as a create, so its new object is checked then.
   if (decision.action !== "delete" && decision.action !== "replace" && !wasSkipped(getFields(planned))) {
@@ -98,17 +102,41 @@ export async function checkGuardedPlan(
         prior: before,
       });
     };
-    if (!(object.id instanceof Unknown)) checks.push(check(getSshBlock(planned), { object, operate }));
+    if (!(object.id instanceof Unknown))
+      checks.push(check(getSshBlock(planned), { instance: planned, object, operate }));
   }
   const isReported = reported.some(({ code }) => code === "login-access-removed");
   return (await Promise.all(checks)).map((result) => ({
     ...result,
-    diagnostics: result.diagnostics.filter(({ code }) => !isReported || code === "guarded-file-rejected"),
+    diagnostics: result.diagnostics.filter(
+      ({ code }) => !isReported || code === "guarded-file-rejected" || code === "handler-not-repeatable",
+    ),
   }));
+}
+
+/** Checks that the host can repeat a handler that a planned network or firewall file notifies (rule C27). */
+function checkNetworkHandler(
+  context: ProviderContext,
+  kind: Kind,
+  request: PlanRequest,
+  planned: Value,
+): GuardPlanResult {
+  const handler = recordHandler(context, kind, { ...request, planned });
+  if (
+    !handler?.loadsNetwork ||
+    !canLoseHost(handler.session) ||
+    isNull(planned) ||
+    plainObject(planned).rollback_timeout === 0
+  )
+    return nothingToReport;
+  const error = checkRepeatable(kind, request);
+  const text = ["is rolled back unless a new login confirms it"];
+  return error ? { diagnostics: [error] } : { diagnostics: [], besides: { text, removes: [] } };
 }
 
 /** A planned change or removal of one object. */
 interface Proposal {
+  readonly instance: Value;
   readonly object: PlainObject;
   /** Returns the operations that the apply would run now, or undefined if they depend on unknown values. */
   readonly operate: (found: ReadResult<unknown>) => readonly Operation[] | undefined;
@@ -141,7 +169,7 @@ async function checkProposal(
 
 async function checkOnHost(
   step: GuardedStep,
-  { object, operate, hidesOutput, mayFollow }: ProposalInRun,
+  { instance, object, operate, hidesOutput, mayFollow }: ProposalInRun,
 ): Promise<GuardPlanResult> {
   const { context, session, kind } = step;
   if ((await findGuardedChange(step, object)) === undefined) return nothingToReport;
@@ -157,6 +185,13 @@ async function checkOnHost(
   if (operations?.length === 0) return { diagnostics: await warnAboutUnconfirmedChange(session) };
   const change = await findGuardedChange(step, object, operations);
   if (change === undefined) return nothingToReport;
+  const isNetwork = change.guards.every(({ protects }) => protects === "network");
+  if (isNetwork && canLoseHost(session) && notifiesRemoteHandler(instance))
+    return { diagnostics: [unrepeatableError("this step notifies a handler with run_on")] };
+  const stores = isNetwork && savesFiles(kind, instance) ? listStores(instance) : [];
+  for (const store of stores) context.restores.getHandler(session, store).loadsNetwork = true;
+  // The handler's rollback covers every doubt about such a file.
+  const isConfirmed = stores.length > 0;
   // The operations of a later edit depend on the delivered content, so the edited result cannot be rehearsed.
   const isEditedLater = parseLaterEdits(object.later_edits).some(({ path }) =>
     change.paths.some((guarded) => isWithin(path, guarded)),
@@ -166,16 +201,22 @@ async function checkOnHost(
       ? undefined
       : await rehearseChange(step, change, operations);
   if (inspected === undefined) {
+    if (isConfirmed) return nothingToReport;
     const text = `This step can change ${change.subject}, and the plan cannot determine the result.`;
     return { diagnostics: [accessWarning({ type: "unverified", text }, change)] };
   }
-  const findings = listFindings(change, inspected);
+  const findings = listFindings(change, inspected).filter(({ type }) => !isConfirmed || type === "invalid");
   const invalid = findings.filter(({ type }) => type === "invalid");
-  const outcome = "Unless an earlier step resolves this, the change is rolled back and the step fails.";
+  const outcome = !isNetwork
+    ? "Unless an earlier step resolves this, the change is rolled back and the step fails."
+    : isConfirmed
+      ? "Unless another step resolves this, the handler fails and the file is restored."
+      : "No handler loads the file under a rollback, so it can make the host unreachable at the next start.";
   const errors = invalid
     .map((one) => invalidContentError(one, hidesOutput))
     .map((error) => markPersistent({ ...error, detail: `${error.detail}\n${outcome}` }));
-  if (errors.length > 0) return { diagnostics: downgradePersistentErrors(errors, hasOthers) };
+  if (errors.length > 0)
+    return { diagnostics: downgradePersistentErrors(errors, hasOthers || (isNetwork && !isConfirmed)) };
   // One lockout usually causes others, such as the loss of sudo for a user who no longer exists.
   const lockout = findings.find(({ type }) => type === "lockout");
   return {

@@ -62,7 +62,7 @@ export const stopsUnitOnRemoval = (kind: StepKind, object: Value): boolean =>
 
 /** Restoring one of these files could give back access that a step has revoked. The lockout guards protect them instead. */
 const unrestorablePath =
-  /\/(?:\.ssh\/|authorized_keys|sudoers|doas\.)|^\/etc\/(?:ssh\/|pam\.d\/|security\/(?!limits)|(?:passwd|g?shadow|group)$|(?:sysconfig\/)?(?:nftables|ip6?tables)|ufw\/|firewalld\/)/;
+  /\/(?:\.ssh\/|authorized_keys|sudoers|doas\.)|^\/etc\/(?:ssh\/|pam\.d\/|security\/(?!limits)|(?:passwd|g?shadow|group)$)/;
 
 /** Checks whether a handler may restore a file. A path with a newline does not fit the host's line-based records. */
 export const isRestorablePath = (path: string): boolean =>

@@ -1,14 +1,19 @@
 /** @module Confirms or rolls back a change that the host would otherwise roll back when its timer expires. */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { script } from "../../host/shell/script.ts";
 import {
   confirmChange,
+  finishChange,
+  isPending,
   type PendingChange,
   rollBackChange,
   rollbackDirectory,
   userRollbackPrefix,
 } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type ReadOnlySession, type Session } from "../../host/ssh/index.ts";
+import { getHousekeepingWriter } from "../change/change-host.ts";
+import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-user-change.ts";
 
@@ -16,17 +21,48 @@ import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-use
  * Returns the identifier, directory and rollback delay of a new change.
  *
  * @param otherPortCount the number of further ports on which a login may be tried
- * @param isPrivileged whether the session runs scripts as root. Other users cannot write to `/run`.
+ * @param isRoot whether the session runs scripts as root. Other users cannot write to `/run`.
  */
 export function createPendingChange(
   { login }: ReadOnlySession,
   otherPortCount: number,
-  isPrivileged = true,
+  isRoot = true,
 ): PendingChange {
   const id = randomBytes(8).toString("hex");
   // The timer allows one connect timeout for each connection attempt, plus one more for starting the shell.
   const seconds = Math.ceil(login.connectTimeout * (otherPortCount + 2));
-  return { id, seconds, directory: isPrivileged ? rollbackDirectory : userRollbackPrefix + id };
+  return { id, seconds, directory: isRoot ? rollbackDirectory : userRollbackPrefix + id };
+}
+
+/** Checks whether a session runs scripts as root. A local session has no authenticated user, so it needs `become`. */
+export const isPrivileged = ({ login, access }: ReadOnlySession): boolean =>
+  getEffectiveUser({ ...login, user: access.current()?.user }) === "root";
+
+/** Checks whether a session can change the network that it depends on. */
+export const canLoseHost = (session: ReadOnlySession): boolean =>
+  session.access.current() !== undefined && !session.login.isImage && isPrivileged(session);
+
+/**
+ * Restarts the countdown of a change regularly, until the returned function is called or the session is closed.
+ *
+ * @param schedule may delay or omit a request
+ */
+export function renewCountdown(
+  session: ReadOnlySession,
+  change: PendingChange,
+  schedule = (renew: () => Promise<unknown>): Promise<unknown> | undefined => renew(),
+): () => undefined {
+  const body = script`${isPending(change)} && { ${finishChange(change)}; }`;
+  const renew = () => getHousekeepingWriter(session).mutate(body, { purpose: "hold up the rollback timer" });
+  const stop = () => void clearInterval(timer);
+  const timer = setInterval(
+    () =>
+      schedule(renew)?.catch(
+        (error: unknown) => error instanceof HostError && error.code === "closed" && stop(),
+      ),
+    change.seconds * 250,
+  ).unref();
+  return stop;
 }
 
 /** Returns the port that the session currently connects to. */
@@ -65,7 +101,7 @@ async function logInAndConfirm(
   // Try the current port first. With port forwarding, it may differ from the port that sshd listens on.
   for (const port of [undefined, ...otherPorts]) {
     try {
-      const { status } = await access.logInAgain(confirmChange(change), port);
+      const { status } = await access.logInAgain(confirmChange(change), port ? { port } : undefined);
       return status === 0
         ? undefined
         : new Error("the login succeeded only after the host's rollback timer had expired");

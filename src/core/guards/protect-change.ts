@@ -30,7 +30,6 @@ import { isWithin } from "../../values/host-path.ts";
 import { isEditConflict } from "../apply/repeat-on-conflict.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
-import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { GuardedChange, GuardedStep } from "./find-guarded-change.ts";
@@ -41,6 +40,7 @@ import {
   confirmOverNewLogin,
   createPendingChange,
   getCurrentPort,
+  isPrivileged,
   lockoutFailure,
   rollBack,
 } from "./pending-change.ts";
@@ -53,7 +53,10 @@ const lockoutAdvice =
   'To replace the access that Conn3x uses, first grant the new access, switch the ssh settings to it, and then remove the old access. To remove a step but keep its object, set on_remove = "keep" and apply that first.';
 
 /** Runs a task while no other step of the run has an unconfirmed change on the host. */
-export const withRollbackLock = <T>({ context, session }: GuardedStep, task: () => Promise<T>): Promise<T> =>
+export const withRollbackLock = <T>(
+  { context, session }: Pick<GuardedStep, "context" | "session">,
+  task: () => Promise<T>,
+): Promise<T> =>
   context.locks.withLock(`${getHostIdentity(session)} ${rollbackDirectory}`, () =>
     session.access.holdConnection(task),
   );
@@ -82,10 +85,11 @@ async function modifyAndTest<T>(
   // These scripts leave the step's object alone, so they do not count as its progress.
   const run = (purpose: string, body: Script) =>
     performOperations(writer, [quickScript(purpose, body)], { ...progress });
-  // A local session has no authenticated user, so it counts as root only with `become`.
-  const isPrivileged =
-    getEffectiveUser({ ...session.login, user: session.access.current()?.user }) === "root";
-  const pending = createPendingChange(session, guards.length === 0 ? 0 : maxOtherPorts, isPrivileged);
+  const pending = createPendingChange(
+    session,
+    guards.length === 0 ? 0 : maxOtherPorts,
+    isPrivileged(session),
+  );
   const doneBefore = progress.done;
   const undo = async () => {
     const { isRestored, text } = await rollBack(writer, pending);

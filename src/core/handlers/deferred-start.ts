@@ -33,7 +33,11 @@ export function findServiceStart(
  */
 export async function deferStart(step: StartedStep, error: unknown): Promise<ConvergeResult> {
   const { context, session, kind, request, desired, progress } = step;
-  if (!(error instanceof InstanceFailure && kind.execution?.started)) throw error;
+  if (
+    !(error instanceof InstanceFailure && kind.execution?.started) ||
+    error.diagnostic.code === "login-lockout"
+  )
+    throw error;
   const precedesHandler = request.precedesHandler?.();
   // An external engine cannot defer a start, but a restore must know that the old files did not run (rule C24).
   if (!precedesHandler && (context.engine === "embedded" || isConnectionFailure(error.diagnostic)))

@@ -16,6 +16,8 @@ import type { ChangeProgress, HostChange } from "../change/host-change.ts";
 import { assertNotFrozen } from "../hosts/frozen-host.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
+import { loadWithRollback } from "../network/load-with-rollback.ts";
+import { checkRepeatable, findNetworkLoad, type NetworkLoad } from "../network/network-load.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { prepareHandlerChannels, withSpareChannel } from "../operations/spare-channels.ts";
@@ -58,6 +60,8 @@ interface ActionOperations {
   readonly mustStart: boolean;
   /** Set if only the `check` and `verify` blocks run. */
   readonly skipReason: string | undefined;
+  /** Set if the action runs under the rollback timer. */
+  readonly load: NetworkLoad | undefined;
 }
 
 const skipped = (skipReason: string): SkippedAction => ({ idle: "not_needed", skipReason });
@@ -93,8 +97,17 @@ export async function runAction(
   if (!("run" in operations)) return operations;
   const changeCount = context.writes.changeCount(host);
   let channels = restore.takeChannels();
+  const { load } = operations;
+  const unrepeatable = load && checkRepeatable(kind, request);
   const checkActVerify = async (writer: HostWriter) => {
     const checks = kind.listChecks?.(settings, "check") ?? [];
+    if (unrepeatable) throw new InstanceFailure(unrepeatable);
+    if (load) {
+      // An open channel would keep the session on its old connection.
+      channels?.close();
+      await check(handler, writer, checks);
+      return loadAndVerify(handler, writer, { ...operations, load }, changeCount);
+    }
     if (checks.length > 0) channels ??= prepareHandlerChannels(writer, checks, operations.run);
     await check(handler, withSpareChannel(writer, channels?.check), checks);
     const skipReason = await act(
@@ -136,11 +149,17 @@ async function decideAction(
     isRestart: mustStart || service?.isRestart,
   };
   const verification = listVerification(handler);
+  const whole = isJustStarted ? [] : kind.run(runRequest);
+  // A step that has just started the service has confirmed that with a new login.
+  const load = runRequest.started
+    ? undefined
+    : findNetworkLoad(session, settings, whole, restore.changedServices);
   const mayOverlap =
-    request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers();
-  const { run, watch } = isJustStarted
-    ? { run: [], watch: [] }
-    : (mayOverlap && kind.runInParts?.(runRequest)) || { run: kind.run(runRequest), watch: [] };
+    request.onWatching !== undefined && verification.length === 0 && !restore.affectsOthers() && !load;
+  const { run, watch } = (mayOverlap && !isJustStarted && kind.runInParts?.(runRequest)) || {
+    run: whole,
+    watch: [],
+  };
 
   const [isReverted] = await Promise.all([
     !isFinal && !mustStart && restore.isReverted(),
@@ -151,7 +170,7 @@ async function decideAction(
   if (isReverted && (await findFault(handler, [...probe, ...verification])) === undefined)
     return skipped("the service already runs with the restored files");
   const skipReason = isJustStarted ? "the service was just started" : undefined;
-  return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason };
+  return { run, watch, probe, isRestart: runRequest.isRestart ?? true, mustStart, skipReason, load };
 }
 
 async function check(
@@ -171,20 +190,43 @@ async function check(
  * @param changeCount the host's change counter before the checks. The service loads at least the changes up to it.
  */
 async function act(
-  { context: { restarts }, request, progress, host, service, restore }: ActionRun,
+  handler: ActionRun,
   writer: HostWriter,
-  { run, watch, isRestart, mustStart, skipReason }: ActionOperations,
+  operations: ActionOperations,
   changeCount: number,
 ): Promise<string | undefined> {
+  const [{ request, progress, restore }, { run, watch, isRestart, skipReason }] = [handler, operations];
   const recorded = await restore.recordStart(run, isRestart);
   const responses = await performOperations(writer, restore.limitTime(recorded), progress);
-  if (service !== undefined) {
-    if (mustStart) restarts.getDeferred(host).delete(service.serviceKey);
-    restarts.recordRestart(host, service, changeCount);
-  }
+  recordRestart(handler, operations, changeCount);
   if (watch.length > 0) request.onWatching?.();
   await performOperations(writer, watch, progress);
   return skipReason ?? parseSkipReason(responses.at(-1));
+}
+
+/** Performs {@link act} and {@link verify} for an action that can cut the connection. */
+async function loadAndVerify(
+  handler: ActionRun,
+  writer: HostWriter,
+  operations: ActionOperations & { readonly load: NetworkLoad },
+  changeCount: number,
+): Promise<string | undefined> {
+  const responses = await loadWithRollback(handler, writer, operations.load, operations.run, {
+    ...handler.restore.delegateToHost(operations.isRestart),
+    verify: () => verify(handler, writer, operations),
+  });
+  recordRestart(handler, operations, changeCount);
+  return parseSkipReason(responses.at(-1));
+}
+
+function recordRestart(
+  { context: { restarts }, host, service }: ActionRun,
+  { mustStart }: ActionOperations,
+  changeCount: number,
+): void {
+  if (service === undefined) return;
+  if (mustStart) restarts.getDeferred(host).delete(service.serviceKey);
+  restarts.recordRestart(host, service, changeCount);
 }
 
 async function verify(handler: ActionRun, writer: HostWriter, { probe }: ActionOperations): Promise<void> {

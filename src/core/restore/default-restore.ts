@@ -7,7 +7,7 @@ import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import { listStores, savesFiles } from "./restorable-step.ts";
+import { isNetworkObject, listStores, savesFiles } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { hasSavedFiles, listGroup } from "./restoring-handlers.ts";
 
@@ -39,5 +39,6 @@ export const mustSaveFiles = ({ context, session, kind }: StepScope, object: Val
     context.restores.lastingChanges.has(getHostIdentity(session)) &&
     listStores(object).every((store) =>
       hasNothingToRestore(context, context.restores.getHandler(session, store)),
-    )
+    ) &&
+    !isNetworkObject(object)
   );

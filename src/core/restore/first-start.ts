@@ -3,6 +3,7 @@ import { getHostIdentity } from "../../host/login/index.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import { listChangedServices } from "./network-files.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { findAction, listGroup, listInitialMarkers } from "./restoring-handlers.ts";
 
@@ -11,6 +12,8 @@ import { findAction, listGroup, listInitialMarkers } from "./restoring-handlers.
  * not known to work. They may be the stock configuration of a package, which must not be loaded now or at the next boot.
  */
 export async function isFirstStart(context: ProviderContext, handler: RestoringHandler): Promise<boolean> {
+  // The login has worked with the old files of the network, whichever service was running.
+  if (listChangedServices(context, handler).length > 0) return false;
   const group = listGroup(context, handler);
   if (group.some((one) => hasRunBefore(context, one) || wasRestored(context, one))) return false;
   const { started, deferred } = context.restarts.hosts.get(getHostIdentity(handler.session)) ?? {};

@@ -1,8 +1,8 @@
 /** @module Wraps one run of a handler, so that a failure restores the files of its steps (rule C24). */
 import { appendDetail } from "../../diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
-import { markStarted } from "../../host/shell/restore/restore-store.ts";
-import { script } from "../../host/shell/script.ts";
+import { keepFiles, markHealthy, markStarted, restoreFiles } from "../../host/shell/restore/restore-store.ts";
+import { lines, raw, script } from "../../host/shell/script.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import type { ServiceRestart } from "../../resources/framework/service-restart.ts";
@@ -11,6 +11,7 @@ import { computeShortHash } from "../../values/sha256.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { isCommandHandler } from "../guards/kind-safeguards.ts";
+import type { HandlerParts } from "../network/load-with-rollback.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { type HandlerChannels, prepareHandlerChannels } from "../operations/spare-channels.ts";
 import { getChangeKey } from "../plan/earlier-changes.ts";
@@ -18,11 +19,19 @@ import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
 import { findLastingChange, hasNothingToRestore } from "./default-restore.ts";
 import { isReverted } from "./finish-handler.ts";
 import { isFirstStart } from "./first-start.ts";
+import { listChangedServices } from "./network-files.ts";
 import { withTimeLimit } from "./recover-service.ts";
 import { listStores } from "./restorable-step.ts";
 import { describeDeclined, keepFirstFiles, restoreAfterFailure } from "./restore-on-failure.ts";
 import type { RestoringHandler } from "./restore-records.ts";
-import { findAction, listGroup, listServiceHandlers, sendStoreRequest } from "./restoring-handlers.ts";
+import {
+  describeStores,
+  findAction,
+  findServiceHash,
+  listGroup,
+  listServiceHandlers,
+  sendStoreRequest,
+} from "./restoring-handlers.ts";
 import { deleteReturnedFiles } from "./returned-files.ts";
 
 /**
@@ -40,7 +49,13 @@ export function prepareNextHandler(
   const [store] = action === "apply" && remaining === 1 ? listStores(request.planned) : [];
   const handler = store === undefined ? undefined : context.restores.getHandler(session, store);
   const found = handler && findAction(handler);
-  if (!handler?.progress.saving || handler.prepared || !found || found.object !== handler.declared?.planned)
+  if (
+    !handler?.progress.saving ||
+    handler.prepared ||
+    !found ||
+    found.object !== handler.declared?.planned ||
+    handler.stopHolding
+  )
     return;
   const { kind, settings } = found;
   const run = kind.run({ ...toObjectRequest(kind, settings), started: undefined, restoresFiles: true });
@@ -121,6 +136,22 @@ ${mark}
 ${first.script}`;
       return [{ ...first, script: joined }, ...rest];
     },
+    /** The network services whose files the action loads. */
+    changedServices: handler ? listChangedServices(context, handler) : [],
+    /** Returns the scripts with which the host restores the files itself, in place of {@link recordStart} and of a restore. */
+    delegateToHost(isRestart: boolean): Omit<HandlerParts, "verify"> {
+      if (!handler) return { prepare: raw(":"), restoreFiles: raw(":"), onRollback() {} };
+      const group = listAffected();
+      const stores = describeStores(context, group);
+      return {
+        prepare: lines([markStarted(stores, isRestart), keepFiles(stores, false)]),
+        restoreFiles: lines([restoreFiles(stores, findServiceHash(context, handler)), markHealthy(stores)]),
+        onRollback() {
+          for (const one of group) one.progress.outcome = "restored";
+          context.machines.forget(session);
+        },
+      };
+    },
     /** Wraps `run`, so that its failure restores the files and adds the outcome to the error. */
     onFailure:
       <T>(run: (writer: HostWriter) => Promise<T>) =>
@@ -130,7 +161,12 @@ ${first.script}`;
           const lasting = !handler && record?.progress.hasUnsavedFiles && findLastingChange(context, record);
           if (lasting) throw new InstanceFailure(appendDetail(failure, describeDeclined(lasting)));
           // An interrupt has not found a fault, so the handler counts as unfinished.
-          if (handler === undefined || failure.code === "run-interrupted") throw error;
+          if (
+            handler === undefined ||
+            handler.progress.outcome === "restored" ||
+            failure.code === "run-interrupted"
+          )
+            throw error;
           const recover = isFirst ? keepFirstFiles : restoreAfterFailure;
           throw new InstanceFailure(appendDetail(failure, await recover(context, handler, failure)));
         }),

@@ -12,6 +12,8 @@ export {
   listOverwrittenStores,
   listRemovalMarkers,
   listRestoringHandlers,
+  listStores,
+  notifiesRemoteHandler,
   savesFiles,
   savesRemoval,
 } from "./restorable-step.ts";

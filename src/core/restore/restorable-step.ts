@@ -2,18 +2,42 @@
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { printEdited } from "../../host/shell/restore/restore-store.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
+import {
+  isNetworkPath,
+  networkOnlySuffix,
+  remoteHandlerName,
+} from "../../resources/framework/network-services.ts";
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { getFields, isElements } from "../../values/nested-values.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import type { Value } from "../../values/value.ts";
+import { normalizePath } from "../guards/guarded-paths.ts";
 import { declaresAbsence, isRestorableObject, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 
-/** Returns the `restored_by` of an object, or undefined if it notifies no handler that restores files. */
-export function listRestoringHandlers(object: Value): readonly string[] | undefined {
+/** Checks whether the path of an object belongs to the network or the firewall, or may do so because it is unknown. */
+export function isNetworkObject(object: Value): boolean {
+  const path = getFields(object)?.get("path")?.data ?? null;
+  return typeof path === "string" ? isNetworkPath(normalizePath(path)) : path !== null;
+}
+
+const readRestoredBy = (object: Value): readonly string[] | undefined => {
   const names = getFields(object)?.get("restored_by")?.data ?? null;
   return isElements(names) ? names.flatMap(({ data }) => (typeof data === "string" ? data : [])) : undefined;
+};
+
+/** Returns the names in `restored_by` that apply to an object, or undefined if it notifies no handler that restores its files. */
+export function listRestoringHandlers(object: Value): readonly string[] | undefined {
+  const all = readRestoredBy(object);
+  const names = all?.filter(
+    (name) => name !== remoteHandlerName && (!name.endsWith(networkOnlySuffix) || isNetworkObject(object)),
+  );
+  return names?.length === 0 && all!.length > 0 ? undefined : names;
 }
+
+/** Checks whether a step notifies a handler on another host that has not opted out of the rollback (rule C27). */
+export const notifiesRemoteHandler = (object: Value): boolean =>
+  readRestoredBy(object)?.includes(remoteHandlerName) === true;
 
 /** The number of characters at the start of a directory's name that depend only on the handler's circuit. */
 const circuitLength = 6;

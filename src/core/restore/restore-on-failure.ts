@@ -10,6 +10,7 @@ import { decideRestore } from "./decide-restore.ts";
 import { findLastingChange, restoresByDefault } from "./default-restore.ts";
 import { discardInheritedFiles, discardOldVersions } from "./finish-handler.ts";
 import { hasRunBefore, isFirstStart } from "./first-start.ts";
+import { listChangedServices } from "./network-files.ts";
 import { recoverService, runChecks } from "./recover-service.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import {
@@ -72,7 +73,9 @@ export async function restoreAfterFailure(
   const group = listGroup(context, handler);
   try {
     const obstacle =
-      restoresByDefault(group) && (findLastingChange(context, handler) ?? (await findEarlierChange(group)));
+      restoresByDefault(group) &&
+      listChangedServices(context, handler).length === 0 &&
+      (findLastingChange(context, handler) ?? (await findEarlierChange(group)));
     if (!obstacle) {
       const output = await restore(context, group);
       return advice + (await recover(context, group, output, { hasTimedOut }));
@@ -102,12 +105,14 @@ export async function restoreUnfinished(
   if (!group.some((one) => one.progress.saving)) return discardInheritedFiles(context, handler);
   const cause = `${session.login.host}: the apply ${context.stopping.aborted ? "was interrupted" : "failed"} before this handler could finish`;
   // A verification that was interrupted has not shown that the new files work.
-  const isDoubtful = isIncomplete || progress.outcome === "started";
+  // The next boot would load network files that no login has tested.
+  const isNetwork = listChangedServices(context, handler).length > 0;
+  const isDoubtful = isIncomplete || isNetwork || progress.outcome === "started";
   try {
     if (await isFirstStart(context, handler)) return keepFirstFiles(context, handler).then(() => []);
     const [isDefault, isNew] = [restoresByDefault(group), !group.some((one) => hasRunBefore(context, one))];
     const lasting = isDefault || isNew ? findLastingChange(context, handler) : change.findLastingChange();
-    const obstacle = lasting ?? (await findEarlierChange(group));
+    const obstacle = isNetwork ? undefined : (lasting ?? (await findEarlierChange(group)));
     // This is a first installation, whose old files are those of the package.
     if (isNew && obstacle) return await keep(context, group, true).then(() => []);
     const evidence = { isDoubtful, hasLastingChange: obstacle !== undefined };

@@ -12,6 +12,8 @@ export interface RestoreProgress {
   hasInheritedFiles?: boolean;
   /** Whether a step has not saved its files, because a lasting change had ruled out their restore. */
   hasUnsavedFiles?: boolean;
+  /** The hashes of the network services whose files this run has saved. */
+  networkServices?: readonly string[];
   hasRepeatedRemovals?: boolean;
   hasRemovedEdits?: boolean;
   /**

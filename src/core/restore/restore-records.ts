@@ -22,6 +22,10 @@ export interface RestoringHandler {
   findSharedChange?: ApplyRequest["findSharedChange"];
   /** Resolves when the notifying steps have ended that an external engine runs next to another handler of the service. */
   runningSteps?: Promise<unknown>;
+  /** Set if the plan changes a network or firewall file that notifies the handler. */
+  loadsNetwork?: true;
+  /** Stops holding up the timer that restores those files. */
+  stopHolding?: () => undefined;
   /** The channels that the last step has opened for the handler, and the host's change counter at that time. */
   prepared?: { readonly channels: HandlerChannels; readonly changeCount: number } | undefined;
 }

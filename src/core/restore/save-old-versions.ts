@@ -6,13 +6,15 @@ import {
   saveFiles,
   saveReturnedEdits,
 } from "../../host/shell/restore/restore-store.ts";
-import { lines } from "../../host/shell/script.ts";
+import { lines, script } from "../../host/shell/script.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
+import { findServicesByPath } from "../../resources/framework/network-services.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { usesSecretForm } from "../../resources/framework/text/secret-form.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
+import { getFields } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -31,11 +33,11 @@ import type { FactReader } from "../read/fact-reader.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { mustSaveFiles } from "./default-restore.ts";
+import { holdNetworkFiles } from "./network-files.ts";
 import {
   findRestoredMarker,
   getMarkerName,
   getReleaseMarkerName,
-  getStoreName,
   listOverwrittenStores,
   listRemovalMarkers,
   listStores,
@@ -128,7 +130,7 @@ async function saveOverwrittenEdits(
 }
 
 async function save(
-  { context, session, action, progress }: HostChange,
+  { context, session, request, action, progress }: HostChange,
   names: readonly string[],
   saving: SavingStep,
 ): Promise<void> {
@@ -148,7 +150,18 @@ async function save(
     handler.progress.savedSteps.add(saving.step);
   }
   const stores = handlers.map(({ store }) => store);
-  await sendStoreRequest(session, "save the old version for its handler", saveFiles({ stores }, saving));
+  // The declared path may be a link to the saved one.
+  const declared = getFields(action === "apply" ? request.planned : request.prior)?.get("path")?.data;
+  const services = findServicesByPath([...saving.paths, String(declared)]);
+  const holds =
+    services.length === 0
+      ? []
+      : handlers.map((one) => script`(${holdNetworkFiles(context, one, services)}\n) || exit`);
+  await sendStoreRequest(
+    session,
+    "save the old version for its handler",
+    lines([saveFiles({ stores }, saving), ...holds]),
+  );
 }
 
 /**
@@ -169,12 +182,12 @@ export async function saveForLaterEdits(step: HostChange, facts: FactReader): Pr
   for (const edit of [...ended, ...wanted]) {
     const { kind, object } = toEditStep(edit) ?? {};
     if (kind === undefined || object === undefined || !Array.isArray(object.restored_by)) continue;
-    if (!mustSaveFiles({ ...step, kind }, fromPlain(object, schemaType(kind.schema)))) continue;
+    const instance = fromPlain(object, schemaType(kind.schema));
+    if (!mustSaveFiles({ ...step, kind }, instance)) continue;
     const isEnded = ended.includes(edit);
     if (!isEnded && (await areInPlace({ ...context, facts }, session, [edit], "act"))) continue;
     const paths = [context.names.resolve(getHostIdentity(session), edit.path)].filter(isRestorablePath);
-    const stores = object.restored_by.map((name) => getStoreName(String(name)));
-    await save(isEnded ? { ...step, action: "remove" } : step, stores, {
+    await save(isEnded ? { ...step, action: "remove" } : step, listStores(instance), {
       step: getMarkerName(kind.type, object.id),
       from: "none",
       mode: isEnded ? "remove-edit" : "edit",

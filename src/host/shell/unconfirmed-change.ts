@@ -35,6 +35,9 @@ export interface UnconfirmedChange extends PendingChange {
 
 const tokenPath = ({ directory, id }: PendingChange): string => `${directory}/pending-${id}`;
 
+/** Returns a shell condition that succeeds until a change is confirmed or its rollback begins. */
+export const isPending = (change: PendingChange): Script => script`[ -d ${tokenPath(change)} ]`;
+
 /**
  * Defines the shell function `c3x_undo TOKEN`, which rolls back the change unless it was already confirmed or rolled
  * back. The rollback keeps running if the SSH connection drops.
@@ -56,12 +59,13 @@ const getMaxChangeSeconds = ({ isOpen }: UnconfirmedChange): number => (isOpen ?
 
 /**
  * Returns the rollback timer script. The countdown starts when the change finishes or its shell (`$1`) exits, because a
- * change that is still running could overwrite the rollback.
+ * change that is still running could overwrite the rollback. Each {@link finishChange} restarts it.
  */
 const timer = (change: UnconfirmedChange): Script => script`${undoFunction}
 left=${change.seconds} patience=${getMaxChangeSeconds(change)}
-while [ -d ${tokenPath(change)} ] && [ $left -gt 0 ]; do
-  if [ $patience -gt 0 ] && [ ! -e ${change.directory}/made ] && kill -0 "$1"; then patience=$((patience - 1)); else left=$((left - 1)); fi
+while ${isPending(change)} && [ $left -gt 0 ] && [ ! -e ${change.directory}/expired ]; do
+  if [ -e ${change.directory}/made ]; then rm -f ${change.directory}/made; left=${change.seconds} patience=0; fi
+  if [ $patience -gt 0 ] && kill -0 "$1"; then patience=$((patience - 1)); else left=$((left - 1)); fi
   sleep 1
 done
 c3x_undo ${tokenPath(change)}`;
@@ -87,7 +91,7 @@ true >${directory}/made`;
  * Returns a script that starts the rollback timer and makes the change. A failed change is rolled back immediately.
  *
  * With systemd, root's timer runs as a separate unit, because logind may kill a session's remaining processes
- * (`KillUserProcesses` in logind.conf(5)).
+ * (`KillUserProcesses` in logind.conf(5)). The rollback gets the session's environment, and may leave a DHCP client running.
  */
 export function beginUnconfirmedChange(unconfirmed: UnconfirmedChange): Script {
   const { id, directory, change, undo, isOpen } = unconfirmed;
@@ -99,11 +103,12 @@ fi
 trap '' HUP PIPE
 mkdir -m 0700 ${directory} || exit
 c3x_start_timer() {
-  [ -w /run/systemd/system ] && systemd-run --quiet --unit ${`conn3x-trial-${id}`} /bin/sh ${directory}/timer $$ 2>/dev/null && return
+  [ -w /run/systemd/system ] && systemd-run --quiet -p KillMode=process --unit ${`conn3x-trial-${id}`} /bin/sh ${directory}/timer $$ 2>/dev/null && return
   $(command -v setsid) sh ${directory}/timer $$ </dev/null >/dev/null 2>&1 &
 }
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
-printf '%s\n' ${undo.text} >${directory}/undo &&
+export -p >${directory}/environment &&
+  printf '%s\n' ${script`command . ${directory}/environment 2>/dev/null\n${undo}`.text} >${directory}/undo &&
   printf '%s\nexit 0\n' ${timer(unconfirmed).text} >${directory}/timer &&
   mkdir ${tokenPath(unconfirmed)} && c3x_start_timer || { rm -rf ${directory}; exit 1; }
 (
@@ -118,6 +123,10 @@ exit $c3x_changed`;
 /** Returns a script that confirms a change. The script fails if the change has already been rolled back. */
 export const confirmChange = (change: PendingChange): Script =>
   script`rmdir ${tokenPath(change)} && rm -rf ${change.directory}`;
+
+/** Returns a script that makes the timer roll back a change now, which is independent of the connection. */
+export const expireChange = (change: PendingChange): Script =>
+  script`${isPending(change)} && true >${change.directory}/expired`;
 
 /** Returns a script that rolls back a change, unless the timer has already done so. */
 export const rollBackChange = (change: PendingChange): Script => script`${undoFunction}

@@ -283,11 +283,13 @@ export interface SshReloginControl {
   /**
    * Logs in on a second connection and runs a built-in script there as the become user. If the script succeeds, the
    * session switches to the new connection and closes the old one. Otherwise, it keeps the old connection.
-   * @param port the new port of sshd, if it has changed. After a success, all of the run's sessions to this sshd use
-   *   it.
+   * @param to the new port or address of sshd. After a success, all of the run's sessions to this sshd use it.
    * @throws HostError if the login fails
    */
-  logInAgain(script?: Script, port?: number): Promise<CommandResult>;
+  logInAgain(
+    script?: Script,
+    to?: Partial<Pick<SshLoginSettings, "port" | "movedAddress">>,
+  ): Promise<CommandResult>;
   /** Runs a task during which the connection is not closed as idle, because a new login may be impossible. */
   holdConnection<T>(task: () => Promise<T>): Promise<T>;
   /** Returns the settings for a new login, with this run's changes to sshd, and the source of a missing passphrase. */
@@ -342,4 +344,7 @@ export interface SessionPool {
 }
 
 /** The changed ports and host keys, by a hash of the route to each server, which may contain secrets. */
-export type SshdChanges = ReadonlyMap<string, Partial<Pick<SshLoginSettings, "port" | "hostKey">>>;
+export type SshdChanges = ReadonlyMap<
+  string,
+  Partial<Pick<SshLoginSettings, "port" | "movedAddress" | "hostKey">>
+>;

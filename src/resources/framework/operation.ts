@@ -10,6 +10,7 @@ import type { PutFileRequest } from "../../host/shell/put-file-request.ts";
 import { type Script, script } from "../../host/shell/script.ts";
 import type { TreeDestination, TreeUploadEntry } from "../../host/shell/tree/tree-upload-request.ts";
 import type { Claim } from "../../model/claim.ts";
+import type { NetworkService } from "./network-services.ts";
 
 /** A single action that a resource type requests on a host, such as writing a file or running a script. */
 export type Operation =
@@ -127,6 +128,10 @@ export interface ScriptOperation {
   readonly showsProgress?: boolean;
   /** Whether the script may drop the connection to the host, as a reboot does. Defaults to false. */
   readonly endsConnection?: boolean;
+  /** The services whose configuration the script loads. The step's scripts then run under the rollback timer (rule C27). */
+  readonly loads?: readonly NetworkService[];
+  /** The script that undoes such a step. By default, a rollback repeats it with the old files. */
+  readonly revert?: Script;
   /** The path of the text file that the script deletes, so that the plan can show the lines that are lost. */
   readonly deletesFile?: string;
   /** The files and links that the script changes or deletes below the step's `path`, so that they can be saved first. */

@@ -96,7 +96,7 @@ export function buildHostResourceSchema(
         optional: true,
         hostEffect: false,
         description:
-          "The `restore_name` of each handler that the step notifies and that restores files. The step then saves the files that it changes. An empty list means that it notifies a handler with `restore_on_failure = true`, but runs on another host or as another user. Conn3x sets it when it compiles a circuit.",
+          "The `restore_name` of each handler that the step notifies and that restores files. The step then saves the files that it changes. An empty list means that it notifies a handler with `restore_on_failure = true`, but runs on another host or as another user. A name that ends in `:network` applies only to files of the network and the firewall. Conn3x sets it when it compiles a circuit.",
       }),
       [sensitiveValuesName]: ofType(mapOf(listOf(stringType)), {
         optional: true,

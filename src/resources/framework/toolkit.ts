@@ -374,7 +374,14 @@ export {
   type RuleMatchSettings,
   withPositions,
 } from "./firewall/rule.ts";
-export { mayBlockPort, storedRulesFiles } from "./firewall/stored-rules.ts";
+export { closesLogin, mayBlockPort } from "./firewall/stored-rules.ts";
+export {
+  findServicesByUnit,
+  listCheckErrors,
+  networkRollbackSettings,
+  type NetworkService,
+  networkServices,
+} from "./network-services.ts";
 export type { AnsibleRequest, AnsibleResult } from "../../host/shell/ansible-request.ts";
 export { combinedInputs } from "./local-file.ts";
 export { describeAnsibleFailure, parseAnsibleResult } from "./ansible-result.ts";

@@ -11,7 +11,14 @@ import type { ActionKind } from "./kind.ts";
 import { reservedSettingNames } from "./settings.ts";
 
 /** The settings of an action that describe when it runs or serve its deletion, and therefore do not apply to a check. */
-const schedulingSettings = ["triggers", "suppressed", "maintenance", "credentials"];
+const schedulingSettings = [
+  "triggers",
+  "suppressed",
+  "maintenance",
+  "credentials",
+  "rollback_timeout",
+  "new_address",
+];
 
 const blockDescriptions = {
   check:
@@ -30,7 +37,7 @@ const restoreSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether a failure of the handler restores the files that its notifying steps have changed since it last succeeded. By default, a `service` handler restores them unless the apply has also changed a package or a database, or run a command, on the host. Other handlers default to `false`.",
+      "Whether a failure of the handler restores the files that its notifying steps have changed since it last succeeded. By default, a `service` handler restores them unless the apply has also changed a package or a database, or run a command, on the host. Files of the network or the firewall are always restored by default, also by a `command` handler.",
   }),
   restore_name: string({
     optional: true,

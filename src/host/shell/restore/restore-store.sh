@@ -15,6 +15,7 @@
 #   started  The actions that may have run since the service was last known to be healthy: "restart" or "reload".
 #   kept     Exists if the old versions may no longer suit the host.
 #   restored The paths to which a restore has written an old version that may hold a secret. Reads treat them as private.
+#   hold     The directory of a timer, which restores network or firewall files if the run ends before the handler.
 #   created  The directories that a restore has created again, each with its identity.
 #
 # Two configurations can have handlers with the same name. $c3x_owned lists the steps and revisions of the current one.
@@ -196,6 +197,10 @@ c3x_finish_step() {
 # Succeeds if the old version of an entry is complete. Without its copy, a restore would delete the file.
 c3x_has_copy() { [ -e "$1.saved" ] && { [ -e "$1" ] || [ -L "$1" ] || [ ! -e "$1.directories" ]; }; }
 
+# c3x_end_hold
+# Cancels the timer that would restore the files.
+c3x_end_hold() { [ ! -d "$c3x_store/hold" ] || rm -rf "$c3x_store/hold"; }
+
 # c3x_restore_files
 # Restores the saved files. For each one that differs from its old version, it prints "restored", "returned" (a removal had
 # deleted it), "deleted", "foreign" (someone else has changed it), "moved" (its directory has been replaced) or "failed", a
@@ -224,6 +229,7 @@ c3x_restore_files() {
     mv -f "$c3x_entry.path" "$c3x_entry.restored" && c3x_print_fingerprint "$c3x_path" >"$c3x_entry.before"
     rm -f "$c3x_entry" "$c3x_entry.saved" "$c3x_entry.after" "$c3x_entry.parent" "$c3x_entry.directories"
   done
+  c3x_end_hold
   [ ! -e "$c3x_store/started" ] || sed 's/^/started /' "$c3x_store/started"
 }
 

@@ -87,7 +87,7 @@ export async function loadEffectiveLogin(login: SshLoginSettings): Promise<Effec
   checkUntrustedLogin(login, found, [...defaultIdentities, ...defaultKnownHosts]);
   const read = createConfigReader(login, found);
   const isSet = (name: keyof SshLoginSettings): boolean => !login.defaulted?.includes(name);
-  const address = found.hostName;
+  const address = login.movedAddress ?? found.hostName;
   const port = isSet("port") ? login.port : (read.integer("port") ?? login.port);
   const user = isSet("user") ? login.user : (read.word("user") ?? login.user);
   const hostKeyAlias = read.word("hostkeyalias");

@@ -24,6 +24,8 @@ export interface SshLoginSettings {
   readonly logName?: string;
   /** The host name, the IP address, or an alias from `ssh_config`. */
   readonly address: string;
+  /** The address to which this run has moved the host. It takes the place of `HostName`, so an alias keeps its settings. */
+  readonly movedAddress?: string | undefined;
   readonly port: number;
   readonly user: string;
   /** The content of the private key in OpenSSH or PEM format. This value is secret. */

@@ -14,8 +14,8 @@ import {
 import type { AuthenticatedSshIdentity, Transport } from "../transport/transport.ts";
 import type { SshLoginSettings } from "./login.ts";
 
-/** The port and the expected host key that override the configured values after an apply has changed sshd. */
-export type SshdChange = Partial<Pick<SshLoginSettings, "port" | "hostKey">>;
+/** The settings that override the configured ones after an apply has changed sshd or the host's address. */
+export type SshdChange = Partial<Pick<SshLoginSettings, "port" | "movedAddress" | "hostKey">>;
 
 /** The state that all sessions to the same sshd share. */
 export interface SharedSshdState {
@@ -98,10 +98,13 @@ export function createRenewableLink(
 
   const access: SshReloginControl = {
     current: () => authenticated,
-    logInAgain(script, port) {
-      // known_hosts lists the host key only under the old port, so require the same key on the new port.
+    logInAgain(script, to) {
+      // known_hosts lists the host key only under the old address and port, so require the same key at the new ones.
       const hostKey = authenticated?.hostKey;
-      const move = port === undefined ? server.moved : { port, ...(hostKey && { hostKey }) };
+      const isMove =
+        to !== undefined &&
+        (to.port !== undefined || to.movedAddress !== undefined || server.moved !== undefined);
+      const move = isMove ? { ...server.moved, ...to, ...(hostKey && { hostKey }) } : server.moved;
       return logInAgain(script?.text ?? ":", move);
     },
     holdConnection(task) {

@@ -45,6 +45,7 @@ export function opensshArguments(
     ...identityOptions(login, ownAgent, option),
     ...(prepared.hostKey?.flatMap((line) => ["-o", line]) ??
       (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", quoteConfigPath(knownHostsFile)))),
+    ...(login.movedAddress ? option("HostName", login.movedAddress.replaceAll("%", "%%")) : []),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
     // If ssh_config relaxes host key checking, leave the option out so that ssh evaluates the file itself. Unlike

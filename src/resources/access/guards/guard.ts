@@ -31,8 +31,8 @@ export interface Guard {
   readonly paths: readonly string[];
   /** A script that prints further paths, which depend on the host, by piping them to `c3x_guard`. */
   readonly discover?: Script;
-  /** Whether a mistake breaks the next login or the next boot. A change that affects logins is tested with a new login. */
-  readonly protects: "login" | "boot";
+  /** What a mistake breaks. A new login tests a change to `login` at once, and one to `network` after its handler. */
+  readonly protects: "login" | "network" | "boot";
   /** Whether the object is also checked if the run does not use SSH. Defaults to false. */
   readonly hasValidator?: true;
   /**

@@ -5,6 +5,7 @@ import { fstabGuard } from "./fstab.ts";
 import type { Guard } from "./guard.ts";
 import { loginAccountGuard } from "./login-account.ts";
 import { loginPolicyGuard } from "./login-policy.ts";
+import { networkGuards } from "./network.ts";
 import { sshServiceGuard } from "./ssh-service.ts";
 import { sshdGuard } from "./sshd.ts";
 import { startupGuards } from "./startup.ts";
@@ -19,6 +20,7 @@ export const allGuards: readonly Guard[] = [
   sudoersGuard,
   loginPolicyGuard,
   fstabGuard,
+  ...networkGuards,
   ...startupGuards,
 ];
 

@@ -1,6 +1,11 @@
 /** @module Defines `conn3x_command_action`, the resource that implements a handler with a `command` block (rules C6–C10). */
 
-import { actionTriggers, defineAction, runAgainOnTriggers } from "../../framework/index.ts";
+import {
+  actionTriggers,
+  defineAction,
+  networkRollbackSettings,
+  runAgainOnTriggers,
+} from "../../framework/index.ts";
 import { configuredCommand, runCommand } from "../command/operation.ts";
 import { commandTitle } from "../command/plan-title.ts";
 import { commandSettings, writeOnlyEnvironment, writeOnlyStdin } from "../command/settings.ts";
@@ -32,6 +37,7 @@ handler "rebuild" {
     ...commandSettings(flags),
     ...writeOnlyEnvironment(flags, use, rotation),
     ...writeOnlyStdin(flags, use, rotation),
+    ...networkRollbackSettings,
     triggers: actionTriggers,
   },
   validate: checkCommand,

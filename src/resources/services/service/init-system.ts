@@ -1,5 +1,5 @@
 /** @module Defines the interface that each supported init system implements. The implementations are in this folder. */
-import type { Script } from "../../framework/index.ts";
+import type { Script, SshConnection } from "../../framework/index.ts";
 import type { UnitUser } from "./user-scope.ts";
 
 export type InitSystemName = "systemd" | "openrc" | "sysv";
@@ -76,7 +76,10 @@ export interface ServiceFacts {
    */
   readonly lastRun?: string;
   /** The rules that a firewall service loads, by file. They are read only for a plan that starts or enables the service. */
-  readonly storedRules?: ReadonlyMap<string, readonly string[]>;
+  readonly storedRules?: {
+    readonly files: readonly (readonly [path: string, rules: readonly string[]])[];
+    readonly connection: SshConnection | undefined;
+  };
 }
 
 /** The facts that let a script skip queries. They were read immediately before the script runs. */

@@ -10,7 +10,7 @@ import {
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import type { DesiredServiceState } from "./operations.ts";
-import { warnOfStoredRules } from "./stored-rules.ts";
+import { checkStoredRules } from "./stored-rules.ts";
 
 const opensshServer = /^sshd?(?:\.service|\.socket)?$/;
 
@@ -50,7 +50,7 @@ export function findServiceLockout(
 ): readonly Diagnostic[] {
   const service = essentialServices.find(({ pattern }) => pattern.test(facts.id ?? planned.name));
   if (context?.login === undefined || facts.user) return [];
-  if (service === undefined) return warnOfStoredRules(planned, facts, context);
+  if (service === undefined) return checkStoredRules(planned, facts, context);
   const changes = {
     running: planned.running === false && facts.running,
     enabled: planned.enabled === false && facts.enabled,

@@ -4,6 +4,8 @@ import {
   at,
   type Diagnostic,
   errorDiagnostic,
+  findServicesByUnit,
+  lines,
   type Operation,
   type Planned,
   type RequiredStart,
@@ -25,6 +27,7 @@ export type DesiredServiceState = Pick<
 > & {
   /** Whether the step is being removed, so that it does not have to find the service again. */
   readonly isRemoval?: boolean;
+  readonly rollback_timeout?: unknown;
 };
 
 type PriorServiceState = { readonly running: boolean | null } | undefined;
@@ -166,22 +169,30 @@ function listChanges(
   const operations: Operation[] = [];
   const differs = (setting: "running" | "enabled" | "masked") =>
     desired[setting] !== null && desired[setting] !== facts[setting];
-  const add = (verb: string, buildScript: InitSystem["start"] | undefined) => {
+  const add = (
+    verb: string,
+    buildScript: InitSystem["start"] | undefined,
+    extras?: Partial<ScriptOperation> | false,
+  ) => {
     const script = buildScript?.(name, { ...facts, isReloaded: operations.length > 0 });
-    if (script !== undefined) operations.push(serviceOperation(verb, name, script, system));
+    if (script !== undefined) operations.push({ ...serviceOperation(verb, name, script, system), ...extras });
   };
   if (differs("masked") && desired.masked === false) add("unmask", system.unmask);
   const starts = desired.running === true && differs("running") && !isCompletedOneshot(facts, prior);
+  const loads = starts && !facts.user ? findServicesByUnit(facts.id ?? name) : [];
+  const rollback = loads.length > 0 && { loads, revert: lines([system.disable(name), system.stop(name)]) };
   const combined = starts && desired.enabled === true ? system.enableAndStart?.(name, facts) : undefined;
   if (combined !== undefined)
-    return [{ ...serviceOperation("enable and start", name, combined, system), isCompound: true }];
+    return [
+      { ...serviceOperation("enable and start", name, combined, system), ...rollback, isCompound: true },
+    ];
   if (differs("enabled")) {
     if (desired.enabled !== true) add("disable", system.disable);
     else if (facts.canEnable) add("enable", system.enable);
   }
   // Run the start command even if the service is already starting, because the command blocks until the service is
   // ready.
-  if (starts || (desired.running === true && facts.starting === true)) add("start", system.start);
+  if (starts || (desired.running === true && facts.starting === true)) add("start", system.start, rollback);
   else if (desired.running === false && (facts.running || facts.awaitsRestart)) {
     add("stop", system.stop);
     operations.push(...reportActiveTriggers(desired, facts));

@@ -1,5 +1,5 @@
 /** @module Declares the settings of `conn3x_service`. */
-import { bool, onRemoveKeepByDefault } from "../../framework/index.ts";
+import { bool, networkRollbackSettings, onRemoveKeepByDefault } from "../../framework/index.ts";
 import { serviceName } from "./name-setting.ts";
 import { userScopeSetting } from "./user-scope.ts";
 
@@ -31,5 +31,6 @@ export const serviceSettings = {
     description:
       "Whether the service is masked, which prevents it from being started. Masking requires systemd. As with `systemctl mask`, masking an alias does not mask the unit behind it. A mask stays if the step is removed, so set this to `false` to remove it. If unset, the service is neither masked nor unmasked.",
   }),
+  ...networkRollbackSettings,
   on_remove: onRemoveKeepByDefault("the service is stopped and disabled"),
 };

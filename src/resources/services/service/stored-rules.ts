@@ -1,22 +1,27 @@
-/** @module Warns before a step starts a firewall service whose stored rules may block the login. */
+/** @module Checks whether a step starts or enables a firewall service whose stored rules block the login. */
 
 import {
   buildSectionsScript,
+  closesLogin,
+  connectionScript,
   containsKey,
   type Diagnostic,
+  findServicesByUnit,
   lockoutWarning,
   mayBlockPort,
+  networkServices,
   type PlanContext,
   type Probe,
+  parseConnection,
   parseSections,
   pathKey,
+  persistentErrorAt,
   script,
-  storedRulesFiles,
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
 import type { DesiredServiceState } from "./operations.ts";
 
-type StartSettings = Pick<DesiredServiceState, "name" | "running" | "enabled">;
+type StartSettings = Pick<DesiredServiceState, "name" | "running" | "enabled" | "rollback_timeout">;
 
 /** The name of an empty section that distinguishes the response from those of other queries. */
 export const storedRulesSection = "stored firewall rules";
@@ -26,10 +31,10 @@ const findStartingSetting = ({ running, enabled }: StartSettings, facts: Service
 
 /** Returns the query for the stored rules, or undefined unless the settings start or enable a firewall service. */
 export function queryStoredRules(settings: StartSettings, facts: ServiceFacts): Probe | undefined {
-  const service = settings.name.replace(/\.service$/, "");
-  const files = [...storedRulesFiles].flatMap(([path, services]) => (services.includes(service) ? path : []));
+  const files = findServicesByUnit(settings.name).flatMap(({ rulesets = [] }) => rulesets);
   if (files.length === 0 || facts.user || !findStartingSetting(settings, facts)) return undefined;
   const printRules = script`c3x_section ${storedRulesSection}
+${connectionScript}
 for c3x_path in ${files}; do c3x_section "$c3x_path"; grep -Ev '^[[:space:]]*#' "$c3x_path" 2>/dev/null || :; done`;
   return { type: "script", hidesResponse: true, script: buildSectionsScript(printRules) };
 }
@@ -37,11 +42,15 @@ for c3x_path in ${files}; do c3x_section "$c3x_path"; grep -Ev '^[[:space:]]*#' 
 /** Parses the response to {@link queryStoredRules}. */
 export function parseStoredRules(stdout: Buffer): NonNullable<ServiceFacts["storedRules"]> {
   const sections = parseSections(stdout);
-  return new Map([...storedRulesFiles.keys()].map((path) => [path, sections.lines(path)]));
+  const paths = networkServices.flatMap(({ rulesets = [] }) => rulesets);
+  return { files: paths.map((path) => [path, sections.lines(path)]), connection: parseConnection(sections) };
 }
 
-/** Returns a warning for each file whose rules may block the login. If a step writes the file, its guard checks the new rules instead. */
-export function warnOfStoredRules(
+/**
+ * Reports each file whose rules block the login. A doubt matters only if no rollback follows. If a step writes the file, its
+ * guard checks the new rules instead.
+ */
+export function checkStoredRules(
   planned: StartSettings,
   facts: ServiceFacts,
   { login, plannedClaims }: PlanContext,
@@ -50,12 +59,23 @@ export function warnOfStoredRules(
   if (!setting || login === undefined) return [];
   const isWritten = (path: string) =>
     plannedClaims?.("path").some(({ key, edit }) => edit !== undefined && containsKey(pathKey(path), key));
-  return [...(facts.storedRules ?? [])]
-    .filter(([path, rules]) => mayBlockPort(rules, login.port) && !isWritten(path))
-    .map(([path]) =>
-      lockoutWarning(
-        setting,
-        `The service loads the firewall rules in ${path}, which do not clearly accept connections to port ${login.port}. Conn3x uses that port, and cannot roll this change back. Check the rules before you apply.`,
-      ),
-    );
+  const { files = [], connection } = facts.storedRules ?? {};
+  const port = connection?.serverPort ?? login.port;
+  const hasRollback = setting === "running" && planned.rollback_timeout !== 0;
+  return files.flatMap(([path, rules]) => {
+    if (isWritten(path) || !(hasRollback ? closesLogin(path, rules, connection) : mayBlockPort(rules, port)))
+      return [];
+    const problem = `The service loads the firewall rules in ${path}, which do not ${hasRollback ? "" : "clearly "}accept connections to port ${port}. Conn3x uses that port`;
+    return hasRollback
+      ? persistentErrorAt(
+          setting,
+          "guarded-file-rejected",
+          "Invalid system configuration",
+          `${problem}, so the start would be rolled back. Accept the port in that file, or set rollback_timeout = 0.`,
+        )
+      : lockoutWarning(
+          setting,
+          `${problem}, and cannot roll this change back. Check the rules before you apply.`,
+        );
+  });
 }

@@ -15,11 +15,13 @@ import {
   defineAction,
   defineHostCheck,
   errorAt,
+  findServicesByUnit,
   getUnitKey,
   type HostCheck,
   listClaimedNames,
   markPersistentIfMisspelled,
   needRunningUnit,
+  networkRollbackSettings,
   number,
   type Operation,
   oneOf,
@@ -72,6 +74,7 @@ const actionSettings = {
       "The time limit of the action in seconds. When it expires, the handler fails, and systemd continues its job. Defaults to `command_timeout` in the `ssh` settings, or else to 300 if the handler may restore files.",
     check: (seconds) => (seconds > 0 ? undefined : "must be a number of seconds greater than 0"),
   }),
+  ...networkRollbackSettings,
   triggers: actionTriggers,
 };
 
@@ -290,6 +293,7 @@ function actionOperations(
   dedicatedChannel = true,
 ): readonly Operation[] {
   const { name: unit, user_scope, timeout } = settings;
+  const loads = user_scope ? [] : findServicesByUnit(unit);
   const action = withInitSystem(
     Object.fromEntries(initSystems.map((init) => [init.name, selectScript(init)(unit)])),
   );
@@ -303,6 +307,7 @@ ${action}`
       purpose: `${settings.action} the service ${unit}`,
       dedicatedChannel,
       work: `service ${unit}`,
+      ...(loads.length > 0 && { loads }),
       ...(typeof timeout === "number" && { timeout }),
     },
   ]);

@@ -1,0 +1,72 @@
+/** @module Decides whether an action loads the network or firewall configuration under the rollback timer (rule C27). */
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import type { Kind } from "../../resources/framework/kind.ts";
+import { defaultRollbackTimeout, type NetworkService } from "../../resources/framework/network-services.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import { getFields } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import { isNull } from "../../values/value.ts";
+import { canLoseHost } from "../guards/pending-change.ts";
+import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
+import type { ApplyRequest } from "../provider.ts";
+import { setsWriteOnly } from "../stored/write-only-settings.ts";
+
+export interface NetworkLoad {
+  readonly services: readonly NetworkService[];
+  /** The time without a new login after which the host rolls back. */
+  readonly seconds: number;
+  /** The address to which the action moves the host. */
+  readonly newAddress: string | undefined;
+}
+
+/**
+ * Returns how an action is protected, or undefined if it loads nothing, has opted out or cannot cut the connection.
+ *
+ * @param changed the services whose files the action's steps have changed
+ */
+export function findNetworkLoad(
+  session: ReadOnlySession,
+  { rollback_timeout: timeout, new_address: address }: PlainObject,
+  operations: readonly Operation[],
+  changed: readonly NetworkService[] = [],
+): NetworkLoad | undefined {
+  const loaded = operations.flatMap((one) => (one.do === "script" && one.loads) || []);
+  const services = [...new Set([...changed, ...loaded])];
+  const hasAction = operations.some((one) => one.do === "script" || one.do === "command");
+  if (services.length === 0 || !hasAction || timeout === 0 || !canLoseHost(session)) return undefined;
+  const { address: configured, movedAddress = configured } =
+    session.access.describeLogin?.().login ?? session.login;
+  return {
+    services,
+    seconds: typeof timeout === "number" ? timeout : defaultRollbackTimeout,
+    newAddress: typeof address === "string" && address !== movedAddress ? address : undefined,
+  };
+}
+
+/** Returns the error for a handler that the host cannot repeat. */
+export const unrepeatableError = (reason: string): Diagnostic =>
+  errorDiagnostic(
+    "handler-not-repeatable",
+    "Handler cannot be rolled back",
+    `A handler that a network or firewall file notifies must be one that the host can repeat by itself, but ${reason}. Change that, or set rollback_timeout = 0 in the handler's action to run it without a rollback.`,
+  );
+
+/** Returns an error if the action of a handler has secrets, which a rollback would have to store on the host. */
+export function checkRepeatable(
+  kind: Kind,
+  { config, sensitivePaths = [] }: Pick<ApplyRequest, "config" | "sensitivePaths">,
+): Diagnostic | undefined {
+  const fields = getFields(config);
+  const own = sensitivePaths.filter(
+    ([step]) => !(step && "attribute" in step && step.attribute in kind.schema.blocks),
+  );
+  const hasSecrets =
+    setsWriteOnly(kind, config) ||
+    hasUndeclaredSecrets(kind.schema, { sensitivePaths: own }) ||
+    [...(fields ?? [])].some(
+      ([name, value]) =>
+        kind.schema.attributes[name]?.sensitive && !kind.schema.attributes[name].credential && !isNull(value),
+    );
+  return hasSecrets ? unrepeatableError("this handler has secrets or standard input") : undefined;
+}

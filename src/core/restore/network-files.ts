@@ -1,0 +1,54 @@
+/** @module Marks the handlers that load saved network or firewall files, and has the host restore those if the run ends first (rule C27). */
+import { holdFiles, recordNetworkServices, restoreFiles } from "../../host/shell/restore/restore-store.ts";
+import { lines, raw, type Script } from "../../host/shell/script.ts";
+import { beginUnconfirmedChange } from "../../host/shell/unconfirmed-change.ts";
+import {
+  defaultRollbackTimeout,
+  type NetworkService,
+  networkServices,
+} from "../../resources/framework/network-services.ts";
+import { computeShortHash } from "../../values/sha256.ts";
+import { canLoseHost, createPendingChange, renewCountdown } from "../guards/pending-change.ts";
+import { withRollbackLock } from "../guards/protect-change.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import type { RestoringHandler } from "./restore-records.ts";
+import { describeStores, findAction, listGroup, listInitialMarkers } from "./restoring-handlers.ts";
+
+/** Returns the services whose files this run or an earlier one has saved for a handler or its group. */
+export function listChangedServices(
+  context: ProviderContext,
+  handler: RestoringHandler,
+): readonly NetworkService[] {
+  const hashes = listGroup(context, handler).flatMap((one) => [
+    ...(one.progress.networkServices ?? []),
+    ...listInitialMarkers(context, one).flatMap(({ state, step }) => (state === "network" ? step : [])),
+  ]);
+  return hashes.length === 0
+    ? []
+    : networkServices.filter(({ name }) => hashes.includes(computeShortHash(name)));
+}
+
+/**
+ * Returns the script that follows the saving of such files. It starts a timer, which this run holds up until the handler
+ * has its turn.
+ */
+export function holdNetworkFiles(
+  context: ProviderContext,
+  handler: RestoringHandler,
+  services: readonly NetworkService[],
+): Script {
+  const { session, store, progress } = handler;
+  const hashes = services.map(({ name }) => computeShortHash(name));
+  progress.networkServices = [...(progress.networkServices ?? []), ...hashes];
+  const record = recordNetworkServices({ stores: [store] }, hashes);
+  if (!canLoseHost(session)) return record;
+  const seconds = Number(findAction(handler)?.settings.rollback_timeout) || defaultRollbackTimeout;
+  const { directory, cancel } = holdFiles(store);
+  const pending = { ...createPendingChange(session, 0), directory, seconds };
+  handler.stopHolding?.();
+  handler.stopHolding = renewCountdown(session, pending, (renew) =>
+    progress.outcome ? handler.stopHolding?.() : withRollbackLock({ context, session }, renew),
+  );
+  const undo = restoreFiles(describeStores(context, [handler]), undefined);
+  return lines([record, cancel, beginUnconfirmedChange({ ...pending, change: raw(":"), undo })]);
+}

@@ -1,0 +1,34 @@
+# Saves the addresses, routes or ruleset that the kernel has, and loads them again. Repeating an action with the old files
+# is not enough if those files never described that state. The functions use the working directory.
+
+c3x_save_network() {
+  ip -o link show up | sed 's/^[0-9]*: //; s/[@:].*//' >links
+  ip address save >addresses
+  ip -4 route save >routes4
+  ip -6 route save >routes6
+}
+
+# Only the missing entries are added. The network manager gets some time first, because most of them work in the background.
+c3x_restore_network() {
+  sleep 2
+  while read -r c3x_link; do ip link set dev "$c3x_link" up; done <links
+  ip address restore <addresses
+  ip -4 route restore <routes4
+  ip -6 route restore <routes6
+}
+
+# nft cannot load the tables of iptables, so each table has its own file.
+c3x_save_firewall() {
+  nft list tables | while read -r c3x_x c3x_family c3x_x; do nft list table "$c3x_family" "$c3x_x" >"table.$c3x_family.${c3x_x##*/}"; done
+  for c3x_x in iptables ip6tables; do "$c3x_x-save" >"$c3x_x"; done
+}
+
+c3x_restore_firewall() {
+  for c3x_x in iptables ip6tables; do
+    # The legacy tables are not part of the ruleset of nft.
+    ! "$c3x_x-save" | grep -q '^\*filter' || printf '%s\n' '*filter' ':INPUT ACCEPT' ':OUTPUT ACCEPT' COMMIT | "$c3x_x-restore"
+  done
+  nft flush ruleset
+  for c3x_x in table.*; do nft -f "./$c3x_x"; done
+  for c3x_x in iptables ip6tables; do "$c3x_x-restore" <"$c3x_x"; done
+}

@@ -1,0 +1,122 @@
+/** @module Lists the programs that load a host's network or firewall configuration, where a mistake can lose the host (rule C27). */
+
+import { type Script, script } from "../../host/shell/script.ts";
+import { isWithin } from "../../values/host-path.ts";
+import { number, string } from "../../values/schema/schema.ts";
+
+export interface NetworkService {
+  readonly name: string;
+  readonly type: "network" | "firewall";
+  /** The names under which the init systems run it. */
+  readonly units: readonly string[];
+  /** Its files, and the directories whose entries all belong to it. */
+  readonly paths: readonly string[];
+  /** The files with the rules that it loads when it starts. */
+  readonly rulesets?: readonly string[];
+  /** A script that checks the files without loading them. It succeeds if the program is not installed. */
+  readonly check?: Script;
+}
+
+const network = (name: string, units: string[], paths: string[], check?: Script): NetworkService => {
+  const unitFiles = units.flatMap((unit) =>
+    ["", ".d"].map((end) => `/etc/systemd/system/${unit}.service${end}`),
+  );
+  return { name, type: "network", units, paths: [...paths, ...unitFiles], ...(check && { check }) };
+};
+
+const firewall = (
+  units: string[],
+  paths: string[],
+  rulesets: string[] = [],
+  check?: string[],
+): NetworkService => ({
+  name: units[0]!,
+  type: "firewall",
+  units,
+  paths: [...rulesets, ...paths],
+  rulesets,
+  ...(check && {
+    check: script`command -v ${check[0]!} >/dev/null || exit 0
+for c3x_rules in ${rulesets}; do [ ! -f "$c3x_rules" ] || ${check} "$c3x_rules" || exit; done`,
+  }),
+});
+
+/** Without another root directory, netplan would replace the files that it has generated in `/run`. */
+const checkNetplan = script`command -v netplan >/dev/null && c3x_copy=$(mktemp -d) || exit 0
+trap 'rm -rf "$c3x_copy"' EXIT
+cp -aL --parents /etc/netplan /lib/netplan/*.yaml /run/netplan "$c3x_copy" 2>/dev/null
+c3x_output=$(netplan generate --root-dir "$c3x_copy" 2>&1) || { printf '%s\n' "$c3x_output" | sed "s,$c3x_copy,," >&2; exit 1; }`;
+
+const checkIfupdown = script`! command -v ifquery >/dev/null || ifquery --list >/dev/null`;
+
+// biome-ignore format: One line for each service.
+export const networkServices: readonly NetworkService[] = [
+  network("networkd", ["systemd-networkd"], ["/etc/systemd/network", "/etc/systemd/networkd.conf"]),
+  network("netplan", [], ["/etc/netplan"], checkNetplan),
+  network("ifupdown", ["networking"], ["/etc/network/interfaces", "/etc/network/interfaces.d"], checkIfupdown),
+  network("NetworkManager", ["NetworkManager"], ["/etc/NetworkManager"]),
+  network("ifcfg", ["network", "wicked"], ["/etc/sysconfig/network-scripts", "/etc/sysconfig/network"]),
+  network("dhcpcd", ["dhcpcd"], ["/etc/dhcpcd.conf"]),
+  firewall(["nftables"], ["/etc/nftables", "/etc/nftables.d"], ["/etc/nftables.conf", "/etc/sysconfig/nftables.conf", "/etc/nftables.nft"], ["nft", "-c", "-f"]),
+  firewall(["iptables", "netfilter-persistent"], [], ["/etc/iptables/rules.v4", "/etc/iptables/rules-save", "/etc/sysconfig/iptables"], ["iptables-restore", "--test"]),
+  firewall(["ip6tables", "netfilter-persistent"], [], ["/etc/iptables/rules.v6", "/etc/sysconfig/ip6tables"], ["ip6tables-restore", "--test"]),
+  firewall(["ufw"], ["/etc/ufw", "/etc/default/ufw"]),
+  firewall(["firewalld"], ["/etc/firewalld"]),
+];
+
+/** Returns the errors of a check without the lines that it quotes, which can come from a private file. */
+export const listCheckErrors = (output: string): readonly string[] =>
+  output
+    .replace(/^.*\n[ \t]*[\^~][\^~ ]*$/gm, "")
+    .split("\n")
+    .filter((line) => line.trim() !== "" && !/WARNING|^In file included/.test(line));
+
+/** Returns the services that one of the paths belongs to. */
+export const findServicesByPath = (paths: readonly string[]): readonly NetworkService[] =>
+  networkServices.filter((service) => service.paths.some((own) => paths.some((path) => isWithin(path, own))));
+
+/** Returns the services that a unit runs. */
+export const findServicesByUnit = (unit: string): readonly NetworkService[] =>
+  networkServices.filter(({ units }) => units.includes(unit.replace(/\.service$/, "")));
+
+/**
+ * Checks whether a path belongs to a service, or is a directory above its files.
+ *
+ * @param isPrefix whether only the start of the path is known
+ */
+export const isNetworkPath = (path: string, isPrefix = false): boolean =>
+  networkServices.some(({ paths }) =>
+    paths.some((own) => isWithin(path, own) || (isPrefix ? own.startsWith(path) : isWithin(own, path))),
+  );
+
+/** The end of the `restore_name` of a handler that restores only the files of these services. */
+export const networkOnlySuffix = ":network";
+
+/** The entry in `restored_by` for a handler that runs on another host, so that the step's host cannot repeat it. */
+export const remoteHandlerName = ":run_on";
+
+/** The time in seconds that `netplan try` allows too. Bridges, bonds and DHCP are slow. */
+export const defaultRollbackTimeout = 120;
+
+/** The settings of the kinds that can load the network or firewall configuration. */
+export const networkRollbackSettings = {
+  rollback_timeout: number({
+    optional: true,
+    hostEffect: false,
+    description: `The number of seconds without a new login after which the host rolls back a change to its network or firewall. Defaults to ${defaultRollbackTimeout}. The value 0 turns the rollback off.`,
+    check: (seconds) =>
+      Number.isInteger(seconds) && (seconds === 0 || seconds >= 5)
+        ? undefined
+        : "must be 0, or a whole number of at least 5 seconds",
+  }),
+  new_address: string({
+    optional: true,
+    hostEffect: false,
+    description:
+      "The address that the host has after a change to its network. Conn3x confirms the change there with the same host key, and uses the address for the rest of the run.",
+    check: (address) =>
+      /^[\w:][\w.:%-]*$/.test(address)
+        ? undefined
+        : "must be an IP address without a prefix length, or a host name",
+  }),
+};
