@@ -57,6 +57,7 @@ const repositoryPackages = [
 const serverPackages = [
   "apache2 php-fpm php-mysql php-curl php-gd php-mbstring php-xml php-zip wordpress wordpress-theme-twentytwentythree",
   "certbot pebble postfix libsasl2-modules fail2ban python3-systemd wireguard-tools wireguard-go iputils-ping",
+  "netplan.io ifupdown network-manager iptables-persistent udev",
 ].flatMap((line) => line.split(" "));
 
 /** The packages that each image installs and offers in its two repositories. */
