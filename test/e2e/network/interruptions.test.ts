@@ -1,0 +1,37 @@
+/** Ends runs before they can confirm a change to the network. */
+import { expect, test } from "vitest";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { createManagerFixture, narrowerMask, wrongAddress } from "./manager-suite.ts";
+import { beforeCommand, type Edit, replace } from "./network-fixture.ts";
+
+const pause = "touch /run/paused; sleep 3";
+const isPaused = "rm /run/paused";
+
+describeLab("an unconfirmed change to the network", () => {
+  const { apply, killApply, expectRecovery, sh } = createManagerFixture("systemd-networkd");
+
+  test("is rolled back if the controller is killed before the handler", () =>
+    expectRecovery(() => killApply(beforeCommand(wrongAddress, pause), isPaused), { reboots: true }));
+
+  test.each([
+    ["bad", wrongAddress],
+    ["good", narrowerMask],
+  ])("is rolled back if the controller is killed during the action of a %s change", (_, edit) => {
+    const slow: Edit = (example) => replace("reconfigure eth0", `$& && ${pause}`)(edit(example));
+    return expectRecovery(() => killApply(slow, isPaused));
+  });
+
+  test("is rolled back if a step fails before the handler", () =>
+    expectRecovery(() => apply(1, beforeCommand(wrongAddress, "false")), { reboots: true }));
+
+  test("is rolled back if a verify block fails", () => {
+    const verify = 'verify {\ncommand { run = "ip address | grep /24" }\n}';
+    const verified = replace('handler "load" {', `$&\n${verify}`);
+    return expectRecovery(() => apply(1, (example) => verified(narrowerMask(example))));
+  });
+
+  test("survives a step that takes longer than the timer", async () => {
+    await apply(0, beforeCommand(narrowerMask, "sleep 12"));
+    expect(await sh("ip address show host0")).toContain("/26");
+  });
+});
