@@ -92,7 +92,7 @@ export function createNetworkFixture(
   function write(edit: Edit, address = host().address): void {
     const steps = adapt(edit(example))
       .replace(/^ {2}file \{$/gm, '$&\non_remove = "delete"')
-      .replace(/^ {2}(command|service) \{$(?![^}]*rollback_timeout)/gm, `$&\nrollback_timeout = ${timer}`);
+      .replace(/^ {2}(command|service) \{$(?!.*rollback_timeout)/gms, `$&\nrollback_timeout = ${timer}`);
     const hosts = renderHostBlocks(lab.lab, [{ ...host(), address }]);
     workspace.write("main.circuit.hcl", `circuit "network" {\n${hosts}${steps}}\n`);
   }

@@ -1,12 +1,16 @@
+import { test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { defineFirewallTests } from "./firewall-suite.ts";
-import { readExample, replace } from "./network-fixture.ts";
+import { readExample, removeFirstStep, replace } from "./network-fixture.ts";
 
 describeLab("a change to nftables", () => {
-  defineFirewallTests({
+  const { apply, expectRecovery } = defineFirewallTests({
     service: "nftables",
     packages: "nftables netbase",
     example: readExample("nftables"),
     wrongSource: replace("tcp dport", "ip saddr 192.0.2.99 $&"),
   });
+
+  test("restores a removed ruleset file, which the service cannot load", () =>
+    expectRecovery(() => apply(1, removeFirstStep)));
 });

@@ -174,6 +174,7 @@ test.each(guides)("the commands in the guide $name print the documented output",
 const examples = [
   "bastion",
   "change-ssh-access",
+  "change-the-network",
   "inventory",
   "jinja-templates",
   "modules",

@@ -1,0 +1,18 @@
+import { expect, test } from "vitest";
+import { describeLab } from "../../support/lab/for-tests.ts";
+import { createManagerFixture, narrowerMask } from "./manager-suite.ts";
+import { type Edit, replace } from "./network-fixture.ts";
+
+describeLab("a handler that the host cannot repeat", () => {
+  const { write, runCommand, expectKept } = createManagerFixture("systemd-networkd");
+
+  test.each([
+    ["run_on", replace('handler "load" {', '$&\nrun_on = "web1"')],
+    ["a secret", replace("    run =", 'secret_environment = { TOKEN = "correct horse" }\n$&')],
+  ])("fails the plan if it has %s, unless it opts out", async (_, add) => {
+    const edit: Edit = (example) => add(narrowerMask(example));
+    write(edit);
+    expect(await runCommand(1, ["plan", "-json"])).toContain("handler-not-repeatable");
+    await expectKept((example) => replace("    run =", "rollback_timeout = 0\n$&")(edit(example)), "/26");
+  });
+});
