@@ -130,7 +130,7 @@ function checkNetworkHandler(
   )
     return nothingToReport;
   const error = checkRepeatable(kind, request);
-  const text = ["is rolled back unless a new login confirms it"];
+  const text = ["tests a new login, without which the host rolls the change back"];
   return error ? { diagnostics: [error] } : { diagnostics: [], besides: { text, removes: [] } };
 }
 

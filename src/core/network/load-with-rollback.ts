@@ -55,7 +55,8 @@ export const loadWithRollback = (
     const beginning = beginNetworkChange(pending, {
       types,
       action: lines(
-        scripts.map((one) => script`(${one.do === "script" ? one.script : raw(one.script)}\n) || exit`),
+        scripts.map((one) => script`(${one.do === "script" ? one.script : raw(one.script)}
+) || exit`),
       ),
       prepare: parts?.prepare ?? raw(":"),
       restoreFiles: parts?.restoreFiles ?? raw(":"),

@@ -156,7 +156,8 @@ async function save(
   const holds =
     services.length === 0
       ? []
-      : handlers.map((one) => script`(${holdNetworkFiles(context, one, services)}\n) || exit`);
+      : handlers.map((one) => script`(${holdNetworkFiles(context, one, services)}
+) || exit`);
   await sendStoreRequest(
     session,
     "save the old version for its handler",

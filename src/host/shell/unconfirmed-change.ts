@@ -108,7 +108,8 @@ c3x_start_timer() {
 }
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
 export -p >${directory}/environment &&
-  printf '%s\n' ${script`command . ${directory}/environment 2>/dev/null\n${undo}`.text} >${directory}/undo &&
+  printf '%s\n' ${script`command . ${directory}/environment 2>/dev/null
+${undo}`.text} >${directory}/undo &&
   printf '%s\nexit 0\n' ${timer(unconfirmed).text} >${directory}/timer &&
   mkdir ${tokenPath(unconfirmed)} && c3x_start_timer || { rm -rf ${directory}; exit 1; }
 (
