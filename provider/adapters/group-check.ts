@@ -21,7 +21,7 @@ export function withGroupCheck(provider: Provider): Provider {
       return provider.readResource(request);
     },
     configure(config, ...rest) {
-      const usages = toPlain(getFields(config)!.get("circuit_groups")!);
+      const usages = toPlain(getFields(config)?.get("circuit_groups") ?? config);
       circuits = isPlainObject(usages) ? Object.entries(usages) : [];
       return provider.configure(config, ...rest);
     },
