@@ -35,6 +35,7 @@ export const explainedCodes = [
   "for-each-not-yet-known",
   "guarded-file-rejected",
   "handler-notified-too-late",
+  "handler-not-repeatable",
   "handler-would-miss-removal",
   "held-package-change",
   "host-address-changed",

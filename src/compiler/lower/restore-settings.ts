@@ -21,7 +21,6 @@ import type {
   StepDeclaration,
   StepOrModuleCall,
 } from "../declare/declaration.ts";
-import { listStepsAndCalls } from "../declare/declaration.ts";
 import type { ResourceOrigin } from "../model.ts";
 import { buildCallPath, buildModulePath } from "./removal-settings.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
@@ -51,16 +50,10 @@ function mayChangeNetwork(step: StepOrModuleCall): boolean {
 }
 
 /** Returns the user of a handler that restores files. A procedure ignores the setting in the modules that it calls. */
-export function findRestoreUser(handler: HandlerDeclaration, circuit: CircuitDeclaration): RestoreUser {
-  const { name, restoreOnFailure, restoresByDefault, isExposed, runOn } = handler;
-  const notifies = (step: StepOrModuleCall) =>
-    step.notify.some((one) => one.handler === name) && mayChangeNetwork(step);
-  const restores =
-    restoresByDefault === "network"
-      ? isExposed || listStepsAndCalls(circuit).some(notifies)
-      : restoreOnFailure || restoresByDefault;
-  return restores && !runOn && !circuit.isInProcedure ? describeUser(circuit.ssh, handler.ssh) : undefined;
-}
+export const findRestoreUser = (handler: HandlerDeclaration, circuit: CircuitDeclaration): RestoreUser =>
+  (handler.restoreOnFailure || handler.restoresByDefault) && !handler.runOn && !circuit.isInProcedure
+    ? describeUser(circuit.ssh, handler.ssh)
+    : undefined;
 
 const getNameSuffix = (isNetworkOnly: boolean): string => (isNetworkOnly ? networkOnlySuffix : "");
 

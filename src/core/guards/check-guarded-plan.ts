@@ -83,7 +83,14 @@ export async function checkGuardedPlan(
         found,
         ownership: getStoredOwnership(data),
       });
-    checks.push(check(request.login ?? getSshBlock(prior), { instance: prior, object: stored, operate }));
+    checks.push(
+      check(request.login ?? getSshBlock(prior), {
+        instance: prior,
+        isRemoval: isNull(planned),
+        object: stored,
+        operate,
+      }),
+    );
   }
   // A replacement is planned a second time as a create, so its new object is checked then.
   if (decision.action !== "delete" && decision.action !== "replace" && !wasSkipped(getFields(planned))) {
@@ -137,6 +144,8 @@ function checkNetworkHandler(
 /** A planned change or removal of one object. */
 interface Proposal {
   readonly instance: Value;
+  /** Whether the step has left the configuration. */
+  readonly isRemoval?: boolean;
   readonly object: PlainObject;
   /** Returns the operations that the apply would run now, or undefined if they depend on unknown values. */
   readonly operate: (found: ReadResult<unknown>) => readonly Operation[] | undefined;
@@ -169,7 +178,7 @@ async function checkProposal(
 
 async function checkOnHost(
   step: GuardedStep,
-  { instance, object, operate, hidesOutput, mayFollow }: ProposalInRun,
+  { instance, isRemoval, object, operate, hidesOutput, mayFollow }: ProposalInRun,
 ): Promise<GuardPlanResult> {
   const { context, session, kind } = step;
   if ((await findGuardedChange(step, object)) === undefined) return nothingToReport;
@@ -190,8 +199,8 @@ async function checkOnHost(
     return { diagnostics: [unrepeatableError("this step notifies a handler with run_on")] };
   const stores = isNetwork && savesFiles(kind, instance) ? listStores(instance) : [];
   for (const store of stores) context.restores.getHandler(session, store).loadsNetwork = true;
-  // The handler's rollback covers every doubt about such a file.
-  const isConfirmed = stores.length > 0;
+  // The handler's rollback covers every doubt about such a file, but the handler may be removed together with its step.
+  const isConfirmed = stores.length > 0 && !isRemoval;
   // The operations of a later edit depend on the delivered content, so the edited result cannot be rehearsed.
   const isEditedLater = parseLaterEdits(object.later_edits).some(({ path }) =>
     change.paths.some((guarded) => isWithin(path, guarded)),

@@ -1,18 +1,14 @@
 /** @module Confirms or rolls back a change that the host would otherwise roll back when its timer expires. */
 import { randomBytes } from "node:crypto";
 import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { script } from "../../host/shell/script.ts";
 import {
   confirmChange,
-  finishChange,
-  isPending,
   type PendingChange,
   rollBackChange,
   rollbackDirectory,
   userRollbackPrefix,
 } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type ReadOnlySession, type Session } from "../../host/ssh/index.ts";
-import { getHousekeepingWriter } from "../change/change-host.ts";
 import { getEffectiveUser } from "../hosts/effective-user.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import { renewMatchingLogins, type WarningReporter } from "./reconnect-after-user-change.ts";
@@ -41,29 +37,6 @@ export const isPrivileged = ({ login, access }: ReadOnlySession): boolean =>
 /** Checks whether a session can change the network that it depends on. */
 export const canLoseHost = (session: ReadOnlySession): boolean =>
   session.access.current() !== undefined && !session.login.isImage && isPrivileged(session);
-
-/**
- * Restarts the countdown of a change regularly, until the returned function is called or the session is closed.
- *
- * @param schedule may delay or omit a request
- */
-export function renewCountdown(
-  session: ReadOnlySession,
-  change: PendingChange,
-  schedule = (renew: () => Promise<unknown>): Promise<unknown> | undefined => renew(),
-): () => undefined {
-  const body = script`${isPending(change)} && { ${finishChange(change)}; }`;
-  const renew = () => getHousekeepingWriter(session).mutate(body, { purpose: "hold up the rollback timer" });
-  const stop = () => void clearInterval(timer);
-  const timer = setInterval(
-    () =>
-      schedule(renew)?.catch(
-        (error: unknown) => error instanceof HostError && error.code === "closed" && stop(),
-      ),
-    change.seconds * 250,
-  ).unref();
-  return stop;
-}
 
 /** Returns the port that the session currently connects to. */
 export const getCurrentPort = ({ login, access }: ReadOnlySession): number =>

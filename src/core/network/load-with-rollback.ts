@@ -8,9 +8,10 @@ import type { CommandResponse, Operation } from "../../resources/framework/opera
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { invalidContentError } from "../guards/guard-diagnostics.ts";
-import { createPendingChange, renewCountdown } from "../guards/pending-change.ts";
+import { createPendingChange } from "../guards/pending-change.ts";
 import { withRollbackLock } from "../guards/protect-change.ts";
 import { renewMatchingLogins } from "../guards/reconnect-after-user-change.ts";
+import { renewCountdown } from "../guards/renew-countdown.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
@@ -42,7 +43,7 @@ export const loadWithRollback = (
 ): Promise<readonly CommandResponse[]> =>
   withRollbackLock(change, async () => {
     const { session, progress } = change;
-    await checkFiles(change, load);
+    await runChecks(change, load, "check");
     const pending = { ...createPendingChange(session, 0), seconds: load.seconds };
     const scripts = operations.filter((one) => one.do === "script" || one.do === "command");
     const last = scripts.at(-1)!;
@@ -55,8 +56,10 @@ export const loadWithRollback = (
     const beginning = beginNetworkChange(pending, {
       types,
       action: lines(
-        scripts.map((one) => script`(${one.do === "script" ? one.script : raw(one.script)}
-) || exit`),
+        scripts.map(
+          (one) => script`(${one.do === "script" ? one.script : raw(one.script)}
+) || exit`,
+        ),
       ),
       prepare: parts?.prepare ?? raw(":"),
       restoreFiles: parts?.restoreFiles ?? raw(":"),
@@ -70,6 +73,7 @@ export const loadWithRollback = (
       const response = await perform(getHousekeepingWriter(session), replayAction(pending))
         .then((replayed) => parts?.verify().then(() => replayed) ?? replayed)
         .finally(stopRenewing);
+      await runChecks(change, load, "verify");
       await watcher.confirm();
       await renewMatchingLogins(session, (other) => other !== session.access, progress.note);
       if (load.newAddress !== undefined) progress.note(movedWarning(session.login.host, load.newAddress));
@@ -86,11 +90,15 @@ export const loadWithRollback = (
     }
   });
 
-async function checkFiles({ session, progress }: HostChange, { services }: NetworkLoad): Promise<void> {
-  for (const { name, check } of services) {
+async function runChecks(
+  { session, progress }: HostChange,
+  { services }: NetworkLoad,
+  phase: "check" | "verify",
+): Promise<void> {
+  for (const { name, [phase]: check } of services) {
     const result = check && (await session.run({ script: check.text, isBuiltIn: true, timeout: 60 }));
     if (!result || result.status === 0) continue;
-    const text = `${session.login.host}: ${name} rejects its configuration, so it was not loaded.`;
+    const text = `${session.login.host}: the configuration of ${name} is invalid${phase === "check" ? ", so it was not loaded" : ""}.`;
     const output = listCheckErrors(result.stderr.toString("utf8"));
     throw new InstanceFailure(
       invalidContentError({ type: "invalid", text, output }, progress.hidesOutput === true),

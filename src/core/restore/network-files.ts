@@ -8,8 +8,9 @@ import {
   networkServices,
 } from "../../resources/framework/network-services.ts";
 import { computeShortHash } from "../../values/sha256.ts";
-import { canLoseHost, createPendingChange, renewCountdown } from "../guards/pending-change.ts";
+import { canLoseHost, createPendingChange } from "../guards/pending-change.ts";
 import { withRollbackLock } from "../guards/protect-change.ts";
+import { renewCountdown } from "../guards/renew-countdown.ts";
 import type { ProviderContext } from "../provider-context.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { describeStores, findAction, listGroup, listInitialMarkers } from "./restoring-handlers.ts";

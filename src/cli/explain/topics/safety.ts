@@ -7,13 +7,24 @@ export const safety: ExplanationTopic = {
       codes: ["login-lockout", "unconfirmed-change"],
       title: "A change to SSH access was not confirmed",
       cause: [
-        "Changes to sshd, authorized keys, sudo rules, the login user or the firewall can lock you out. Conn3x therefore starts a rollback timer on the host, and then tests the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls the change back when the timer expires. The timer runs for at least twice the `connect_timeout`.",
+        "Changes to sshd, authorized keys, sudo rules, the login user, the network or the firewall can lock you out. Conn3x therefore starts a rollback timer on the host, and then tests the change with a second login. If that login fails, Conn3x rolls the change back. If the original connection is also lost, the host rolls the change back when the timer expires. The timer runs for at least twice the `connect_timeout`, or for `rollback_timeout` if a handler or a `service` step loads the change.",
         "If another run reads the host before the rollback timer expires, that run shows a warning about an unconfirmed change. Wait a minute and plan again.",
       ],
       fix: [
         "The error shows why the second login failed and whether the rollback succeeded. Make sure that the new settings still allow Conn3x's user, authentication method and port. For example, authorize a key before you disable passwords, and allow the SSH port before you enable a firewall. To check that the host is reachable again, run:",
       ],
       example: shell("conn3x run -limit=web1 -- true"),
+    },
+    {
+      codes: ["handler-not-repeatable"],
+      title: "A network or firewall handler cannot be rolled back",
+      cause: [
+        "If a change to the network or the firewall locks Conn3x out, the host restores the files and repeats their handler by itself. It cannot repeat a handler that runs on another host, and Conn3x does not leave a handler's secrets or standard input on it.",
+      ],
+      fix: [
+        "Load the files with a handler that has neither `run_on` nor secrets. If a handler cannot cut the connection, such as one that sends a notification, set `rollback_timeout = 0` in its `command` or `service` block.",
+      ],
+      guide: "guides/change-the-network.md",
     },
     {
       codes: ["login-access-removed"],
@@ -32,7 +43,7 @@ export const safety: ExplanationTopic = {
       title: "A change to a protected file is invalid or cannot be verified",
       cause: [
         "Logins and the boot depend on files such as `sshd_config`, the sudoers files and `/etc/fstab`. Conn3x checks every change to these files with the program that owns them, whichever kind of step makes the change. If that program rejects the result, the plan fails or the apply restores the previous file.",
-        "Some changes can only be tested by a real login or a reboot, for example changes to PAM or to the network configuration. The plan then shows a warning. It also shows this warning if it cannot rehearse the change, for example because it has no root privileges.",
+        "Some changes can only be tested by a real login or a reboot, for example changes to PAM, or to a network file that notifies no handler. The plan then shows a warning. It also shows this warning if it cannot rehearse the change, for example because it has no root privileges.",
       ],
       fix: [
         "For an invalid file, correct the line that the error quotes. The file must be valid after every step, so make changes that depend on each other in one step. For a change that cannot be verified, make sure that you have console access, and apply it to one host first:",

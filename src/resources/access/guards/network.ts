@@ -55,7 +55,7 @@ const networkGuard = watchFiles(
 
 const firewallGuard: Guard = {
   subject: "the stored firewall rules",
-  paths: firewalls.flatMap((firewall) => (firewall.check ? firewall.paths : [])),
+  paths: firewalls.flatMap(({ paths }) => paths),
   protects: "network",
   // nft rejects a rule for an interface that does not exist.
   needsDevices: true,

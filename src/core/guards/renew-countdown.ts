@@ -1,0 +1,27 @@
+import { script } from "../../host/shell/script.ts";
+import { finishChange, isPending, type PendingChange } from "../../host/shell/unconfirmed-change.ts";
+import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
+import { getHousekeepingWriter } from "../change/change-host.ts";
+
+/**
+ * Restarts the countdown of a change regularly, until the returned function is called or the session is closed.
+ *
+ * @param schedule may delay or omit a request
+ */
+export function renewCountdown(
+  session: ReadOnlySession,
+  change: PendingChange,
+  schedule = (renew: () => Promise<unknown>): Promise<unknown> | undefined => renew(),
+): () => undefined {
+  const body = script`${isPending(change)} && { ${finishChange(change)}; }`;
+  const renew = () => getHousekeepingWriter(session).mutate(body, { purpose: "hold up the rollback timer" });
+  const stop = () => void clearInterval(timer);
+  const timer = setInterval(
+    () =>
+      schedule(renew)?.catch(
+        (error: unknown) => error instanceof HostError && error.code === "closed" && stop(),
+      ),
+    change.seconds * 250,
+  ).unref();
+  return stop;
+}
