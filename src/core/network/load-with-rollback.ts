@@ -67,6 +67,7 @@ export const loadWithRollback = (
     });
     const begun = await perform(writer, beginning, { accept: [0] });
     const watcher = watchChange(session, pending, load.newAddress);
+    progress.onOutput?.(`Waiting for a new login. Without one, the host rolls back after ${load.seconds} s.`);
     try {
       await watcher.waitForAction(types, last.timeout ?? (session.login.commandTimeout || 300));
       const stopRenewing = renewCountdown(session, pending);

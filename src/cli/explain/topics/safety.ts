@@ -24,6 +24,7 @@ export const safety: ExplanationTopic = {
       fix: [
         "Load the files with a handler that has neither `run_on` nor secrets. If a handler cannot cut the connection, such as one that sends a notification, set `rollback_timeout = 0` in its `command` or `service` block.",
       ],
+      example: hcl('command {\n  run              = "notify-team"\n  rollback_timeout = 0\n}'),
       guide: "guides/change-the-network.md",
     },
     {
