@@ -19,7 +19,7 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
 import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-settings.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
-import { checkRepeatable, unrepeatableError } from "../network/network-load.ts";
+import { checkRepeatable, getRollbackSettings, unrepeatableError } from "../network/network-load.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
@@ -129,15 +129,18 @@ function checkNetworkHandler(
   planned: Value,
 ): GuardPlanResult {
   const handler = recordHandler(context, kind, { ...request, planned });
-  if (
-    !handler?.loadsNetwork ||
-    !canLoseHost(handler.session) ||
-    isNull(planned) ||
-    plainObject(planned).rollback_timeout === 0
-  )
-    return nothingToReport;
+  const load =
+    handler?.loadsNetwork && !isNull(planned) && getRollbackSettings(handler.session, plainObject(planned));
+  if (!load) return nothingToReport;
   const error = checkRepeatable(kind, request);
-  const text = ["tests a new login, without which the host rolls the change back"];
+  const { newAddress } = load;
+  const advice = getFields(getSshBlock(planned)!)?.get("host_id")?.data
+    ? ""
+    : ". Without a host_id, the edit of hosts then runs its handlers again";
+  const text = [
+    "tests a new login, without which the host rolls the change back",
+    ...(newAddress ? [`moves the host to new_address${advice}`] : []),
+  ];
   return error ? { diagnostics: [error] } : { diagnostics: [], besides: { text, removes: [] } };
 }
 

@@ -20,28 +20,37 @@ export interface NetworkLoad {
   readonly newAddress: string | undefined;
 }
 
+/** Returns the settings of an action's rollback, or undefined if it has opted out or cannot cut the connection. */
+export function getRollbackSettings(
+  session: ReadOnlySession,
+  { rollback_timeout: timeout, new_address: address }: PlainObject,
+): Omit<NetworkLoad, "services"> | undefined {
+  if (timeout === 0 || !canLoseHost(session)) return undefined;
+  const { address: configured, movedAddress = configured } =
+    session.access.describeLogin?.().login ?? session.login;
+  return {
+    seconds: typeof timeout === "number" ? timeout : defaultRollbackTimeout,
+    newAddress: typeof address === "string" && address !== movedAddress ? address : undefined,
+  };
+}
+
 /**
- * Returns how an action is protected, or undefined if it loads nothing, has opted out or cannot cut the connection.
+ * Returns how an action is protected, or undefined if it loads nothing or has no rollback.
  *
  * @param changed the services whose files the action's steps have changed
  */
 export function findNetworkLoad(
   session: ReadOnlySession,
-  { rollback_timeout: timeout, new_address: address }: PlainObject,
+  settings: PlainObject,
   operations: readonly Operation[],
   changed: readonly NetworkService[] = [],
 ): NetworkLoad | undefined {
-  const loaded = operations.flatMap((one) => (one.do === "script" && one.loads) || []);
-  const services = [...new Set([...changed, ...loaded])];
-  const hasAction = operations.some((one) => one.do === "script" || one.do === "command");
-  if (services.length === 0 || !hasAction || timeout === 0 || !canLoseHost(session)) return undefined;
-  const { address: configured, movedAddress = configured } =
-    session.access.describeLogin?.().login ?? session.login;
-  return {
-    services,
-    seconds: typeof timeout === "number" ? timeout : defaultRollbackTimeout,
-    newAddress: typeof address === "string" && address !== movedAddress ? address : undefined,
-  };
+  const scripts = operations.filter((one) => one.do === "script" || one.do === "command");
+  const services = [
+    ...new Set(scripts.flatMap((one) => [...changed, ...((one.do === "script" && one.loads) || [])])),
+  ];
+  const rollback = services.length > 0 && getRollbackSettings(session, settings);
+  return rollback ? { services, ...rollback } : undefined;
 }
 
 /** Returns the error for a handler that the host cannot repeat. */

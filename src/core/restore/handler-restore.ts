@@ -137,7 +137,7 @@ ${first.script}`;
       return [{ ...first, script: joined }, ...rest];
     },
     /** The network services whose files the action loads. */
-    changedServices: handler ? listChangedServices(context, handler) : [],
+    changedServices: record ? listChangedServices(context, record) : [],
     /** Returns the scripts with which the host restores the files itself, in place of {@link recordStart} and of a restore. */
     delegateToHost(isRestart: boolean): Omit<HandlerParts, "verify"> {
       if (!handler) return { prepare: raw(":"), restoreFiles: raw(":"), onRollback() {} };

@@ -29,6 +29,16 @@ export function listChangedServices(
     : networkServices.filter(({ name }) => hashes.includes(computeShortHash(name)));
 }
 
+/** Records that a handler loads the files of some services, and returns the hashes of their names. */
+export function recordServices(
+  { progress }: RestoringHandler,
+  services: readonly NetworkService[],
+): readonly string[] {
+  const hashes = services.map(({ name }) => computeShortHash(name));
+  if (hashes.length > 0) progress.networkServices = [...(progress.networkServices ?? []), ...hashes];
+  return hashes;
+}
+
 /**
  * Returns the script that follows the saving of such files. It starts a timer, which this run holds up until the handler
  * has its turn.
@@ -39,9 +49,7 @@ export function holdNetworkFiles(
   services: readonly NetworkService[],
 ): Script {
   const { session, store, progress } = handler;
-  const hashes = services.map(({ name }) => computeShortHash(name));
-  progress.networkServices = [...(progress.networkServices ?? []), ...hashes];
-  const record = recordNetworkServices({ stores: [store] }, hashes);
+  const record = recordNetworkServices({ stores: [store] }, recordServices(handler, services));
   if (!canLoseHost(session)) return record;
   const seconds = Number(findAction(handler)?.settings.rollback_timeout) || defaultRollbackTimeout;
   const { directory, cancel } = holdFiles(store);

@@ -12,7 +12,7 @@ export interface RestoreProgress {
   hasInheritedFiles?: boolean;
   /** Whether a step has not saved its files, because a lasting change had ruled out their restore. */
   hasUnsavedFiles?: boolean;
-  /** The hashes of the network services whose files this run has saved. */
+  /** The hashes of the network services whose files this run has saved or adopted. */
   networkServices?: readonly string[];
   hasRepeatedRemovals?: boolean;
   hasRemovedEdits?: boolean;

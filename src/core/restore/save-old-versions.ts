@@ -33,7 +33,7 @@ import type { FactReader } from "../read/fact-reader.ts";
 import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { mustSaveFiles } from "./default-restore.ts";
-import { holdNetworkFiles } from "./network-files.ts";
+import { holdNetworkFiles, recordServices } from "./network-files.ts";
 import {
   findRestoredMarker,
   getMarkerName,
@@ -156,8 +156,10 @@ async function save(
   const holds =
     services.length === 0
       ? []
-      : handlers.map((one) => script`(${holdNetworkFiles(context, one, services)}
-) || exit`);
+      : handlers.map(
+          (one) => script`(${holdNetworkFiles(context, one, services)}
+) || exit`,
+        );
   await sendStoreRequest(
     session,
     "save the old version for its handler",
@@ -221,6 +223,12 @@ export async function recordNewVersions(
   if (!isSaved && !isIdle) recordUnrestorable(step, state);
   const removals = listRemovalMarkers(step, state);
   if (!isSaved && removals.length === 0) return undefined;
+  // The first run of a handler also loads an adopted file, which may never have been loaded.
+  for (const store of listStores(state))
+    recordServices(
+      step.context.restores.getHandler(session, store),
+      findServicesByPath([String(plainObject(state).path)]),
+    );
   const marker = findRestoredMarker(step, state);
   // The step is not reverted if the files that it had released are deleted again.
   const release = getReleaseMarkerName(kind.type, plainObject(state).id);

@@ -11,6 +11,7 @@ const steps = `
   step "token" {
     file {
       path    = "/srv/token"
+      mode    = "0600"
       content = var.token
     }
     notify = [handler.load]

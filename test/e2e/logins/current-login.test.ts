@@ -69,7 +69,9 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
     ["package", { names: ["openssh-server"], state: "purged" }],
     ["systemd_unit", { name: "ssh.service", drop_in: "a", content: "[Unit]\n", running: false }],
   ])("a plan warns of %s %j", async (kind, settings) => {
-    expect(await planProblems(kind, settings)).toMatchObject([lockout]);
+    // The lab's key also opens other accounts, which the revocation of that key reports.
+    const others = "exclusive" in settings ? [{ code: "key-authorized-elsewhere" }] : [];
+    expect(await planProblems(kind, settings)).toMatchObject([lockout, ...others]);
   });
 
   test.each([

@@ -20,7 +20,7 @@ export function mayBlockPort(rules: readonly string[], port: number): boolean {
 
 /** Matches a rule for the loopback interface, for ICMP or for existing connections. */
 const unrelatedRule =
-  /(?:iif(?:name)?|-i) "?lo\b|(?:protocol|l4proto|nexthdr) (?:ipv6-)?icmp|^(?!.*\bnew\b).*established/i;
+  /(?:iif(?:name)?|-i) "?lo\b|(?:protocol|l4proto|nexthdr) (?:\{ *)?(?:ipv6-)?icmp(?!.*tcp)|^(?!.*\bnew\b).*established/i;
 
 /** Checks whether rules certainly drop a new IPv4 login: they drop input by default, and accept only other traffic. */
 export function closesLogin(
