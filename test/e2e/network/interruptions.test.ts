@@ -22,12 +22,17 @@ describeLab("an unconfirmed change to the network", () => {
   });
 
   test("is rolled back if a step fails before the handler", () =>
-    expectRecovery(() => apply(1, beforeCommand(wrongAddress, "false")), { reboots: true }));
+    expectRecovery(
+      async () => expect(await apply(1, beforeCommand(wrongAddress, "exit 7"))).toContain("status 7"),
+      { reboots: true },
+    ));
 
   test("is rolled back if a verify block fails", () => {
     const verify = 'verify {\ncommand { run = "ip address | grep /24" }\n}';
     const verified = replace('handler "load" {', `$&\n${verify}`);
-    return expectRecovery(() => apply(1, (example) => verified(narrowerMask(example))));
+    return expectRecovery(async () =>
+      expect(await apply(1, (example) => verified(narrowerMask(example)))).toContain("The host is back"),
+    );
   });
 
   test("survives a step that takes longer than the timer", async () => {

@@ -53,17 +53,14 @@ export function defineManagerTests(manager: NetworkManager, syntax: Syntax) {
   });
 
   test.each([
-    ["address", wrongAddress, true],
-    ["mask", replace("/24", "/23"), false],
-    ["gateway", wrongGateway, false],
-  ])("rolls back a wrong %s", (_, edit, reboots) =>
-    expectRecovery(async () => expect(await apply(1, edit)).toContain("The host is back"), { reboots }),
-  );
-
-  test.each([
+    ["a wrong address", wrongAddress, true],
+    ["a wrong mask", replace("/24", "/23"), false],
+    ["a wrong gateway", wrongGateway, false],
     ["a wrong interface", wrongInterface, false],
     ["the removal of the step", removeFirstStep, true],
-  ])("rolls back %s", (_, edit, reboots) => expectRecovery(() => apply(1, edit), { reboots }));
+  ])("rolls back %s", (_, edit, reboots) =>
+    expectRecovery(async () => expect(await apply(1, edit)).toContain("The host is back"), { reboots }),
+  );
 
   test("does not keep a syntax error", () =>
     expectRecovery(async () => {
@@ -72,7 +69,7 @@ export function defineManagerTests(manager: NetworkManager, syntax: Syntax) {
       expect(plan.includes("guarded-file-rejected"), plan).toBe(syntax.isChecked);
       // An earlier change could make the file valid, so only the apply can reject it.
       const output = await apply(1, afterCommand(syntax.error));
-      expect(output).toMatch(/restored|rolled back|The host is back/);
+      expect(output).toContain(syntax.isChecked ? "explain guarded-file-rejected" : "The host is back");
     }));
 
   return fixture;

@@ -1,4 +1,4 @@
-import { test } from "vitest";
+import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { defineFirewallTests } from "./firewall-suite.ts";
 import { readExample, removeFirstStep, replace } from "./network-fixture.ts";
@@ -12,5 +12,5 @@ describeLab("a change to nftables", () => {
   });
 
   test("restores a removed ruleset file, which the service cannot load", () =>
-    expectRecovery(() => apply(1, removeFirstStep)));
+    expectRecovery(async () => expect(await apply(1, removeFirstStep)).toContain("The host is back")));
 });
