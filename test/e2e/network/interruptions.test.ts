@@ -1,14 +1,15 @@
 /** Ends runs before they can confirm a change to the network. */
-import { expect, test } from "vitest";
+import { afterEach, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createManagerFixture, narrowerMask, wrongAddress } from "./manager-suite.ts";
 import { beforeCommand, type Edit, replace } from "./network-fixture.ts";
 
 const pause = "touch /run/paused; sleep 3";
-const isPaused = "rm /run/paused";
+const isPaused = "test -e /run/paused";
 
 describeLab("an unconfirmed change to the network", () => {
   const { apply, killApply, expectRecovery, sh } = createManagerFixture("systemd-networkd");
+  afterEach(() => sh("rm -f /run/paused"));
 
   test("is rolled back if the controller is killed before the handler", () =>
     expectRecovery(() => killApply(beforeCommand(wrongAddress, pause), isPaused), { reboots: true }));

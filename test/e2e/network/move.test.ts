@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createManagerFixture, wrongGateway } from "./manager-suite.ts";
-import { type Edit, readExample, unchanged } from "./network-fixture.ts";
+import { type Edit, readExample } from "./network-fixture.ts";
 
 const move: Edit = () => readExample("Move a host to another address");
 
@@ -16,30 +16,31 @@ step "later" {
 describeLab("new_address", () => {
   const fixture = createManagerFixture("systemd-networkd");
   const { host, secondAddress, sh, apply, runCommand, expectKept, expectRecovery, readState } = fixture;
-  const readRevisions = () => readState().match(/"revision": ?"[^"]+"/g);
-  const readLoads = () => sh("journalctl -qu systemd-networkd | grep -c 'Reconfiguring\\|Configuring'");
+  const readRevisions = (): string[] => readState().match(/(?<="revision": ?")[^"]+/g) ?? [];
+  const countLoads = async () => Number(await sh("journalctl -qu systemd-networkd | grep -ci configuring"));
 
-  test.each(["the embedded engine", "-engine=tofu", "plain OpenTofu"] as const)(
-    "continues the run at the new address with %s, and the edit of hosts changes nothing",
-    async (runner) => {
+  test.each([
+    ["the embedded engine", "web1"],
+    ["-engine=tofu", "web1"],
+    ["plain OpenTofu", "web1"],
+    ["the embedded engine", undefined],
+  ] as const)(
+    "continues the run with %s, and the edit of hosts runs the handler only without a host_id (%s)",
+    async (runner, hostId) => {
       await sh("rm -f /run/connections");
-      const output = await expectKept(thenContinue, "192.0.2.6/24", runner, secondAddress());
-      expect(output).toMatch(new RegExp(`Warning: .*${secondAddress()}`));
-      const [revisions, loads] = [readRevisions(), await readLoads()];
+      const output = await expectKept(thenContinue, "192.0.2.6/24", runner, { hostId });
+      expect(output).toContain("Warning: SSH address has changed");
+      const [revisions, loads] = [readRevisions(), await countLoads()];
       expect(revisions).toHaveLength(3);
 
-      expect(await apply(0, thenContinue, runner, secondAddress())).not.toContain("Error");
+      const moved = { address: secondAddress(), hostId };
+      await apply(0, thenContinue, runner, moved);
       await runCommand(0, ["plan", "-detailed-exitcode"], runner);
-      expect([readRevisions(), await readLoads()]).toEqual([revisions, loads]);
+      expect(readRevisions().filter((one) => revisions.includes(one))).toEqual(hostId ? revisions : []);
+      expect(await countLoads()).toBe(hostId ? loads : loads + 1);
       expect(await sh("cat /run/connections")).toMatch(/^[1-9]$/);
 
-      await apply(
-        0,
-        (example) => move(example).replaceAll("192.0.2.6", host().address),
-        runner,
-        secondAddress(),
-      );
-      await apply(0, unchanged, runner);
+      await apply(0, (example) => move(example).replaceAll("192.0.2.6", host().address), runner, moved);
     },
   );
 

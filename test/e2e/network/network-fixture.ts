@@ -21,6 +21,12 @@ const recoveryMs = (timer + 12) * 1000;
 
 export type Runner = "the embedded engine" | "-engine=tofu" | "plain OpenTofu";
 
+/** The host's entry in `hosts`, where it differs from the default. */
+interface HostEntry {
+  readonly address?: string;
+  readonly hostId?: string | undefined;
+}
+
 /** Changes the steps and handlers of an example. */
 export type Edit = (example: string) => string;
 
@@ -61,7 +67,10 @@ const inspect = `find /etc/systemd/network /etc/netplan /etc/network/interfaces*
 ip -4 -brief address show host0 | tr -s ' ' | cut -d' ' -f2-; ip -4 route | cut -d' ' -f1-3
 nft --stateless list ruleset 2>/dev/null
 systemctl show nftables netfilter-persistent -p ActiveState -p UnitFileState
-find /run -maxdepth 2 -path '/run/conn3x-*'; systemctl list-units --all --plain --no-legend '*conn3x*'`;
+find /run -maxdepth 2 -path '/run/conn3x-*'
+units() { systemctl list-units --all --plain --no-legend '*conn3x*'; }
+# A cancelled timer ends with its next tick.
+[ -z "$(units)" ] || { sleep 1.5; units; }`;
 
 /**
  * Reserves a host behind a gateway. Before each test, the example is applied. Call it inside `describeLab`.
@@ -89,11 +98,14 @@ export function createNetworkFixture(
       .replaceAll("192.0.2.6", secondAddress())
       .replaceAll("192.0.2.", `${lab.lab.prefix}.`);
 
-  function write(edit: Edit, address = host().address): void {
+  function write(edit: Edit, { address = host().address, hostId }: HostEntry = {}): void {
     const steps = adapt(edit(example))
       .replace(/^ {2}file \{$/gm, '$&\non_remove = "delete"')
       .replace(/^ {2}(command|service) \{$(?!.*rollback_timeout)/gms, `$&\nrollback_timeout = ${timer}`);
-    const hosts = renderHostBlocks(lab.lab, [{ ...host(), address }]);
+    const hosts = renderHostBlocks(lab.lab, [{ ...host(), address }]).replace(
+      "host_key",
+      hostId ? `host_id = "${hostId}", $&` : "$&",
+    );
     workspace.write("main.circuit.hcl", `circuit "network" {\n${hosts}${steps}}\n`);
   }
 
@@ -108,8 +120,8 @@ export function createNetworkFixture(
     return output.replace(/[\s│]+/g, " ");
   }
 
-  function apply(status: number, edit: Edit, runner?: Runner, address?: string): Promise<string> {
-    write(edit, address);
+  function apply(status: number, edit: Edit, runner?: Runner, entry?: HostEntry): Promise<string> {
+    write(edit, entry);
     return runCommand(status, ["apply", "-auto-approve"], runner);
   }
 
@@ -144,21 +156,22 @@ export function createNetworkFixture(
   }
 
   /** Applies a good change, and asserts that it is still in effect after the timer. Returns the apply's output. */
-  async function expectKept(edit: Edit, effect: string, runner?: Runner, address?: string): Promise<string> {
+  async function expectKept(edit: Edit, effect: string, runner?: Runner, entry?: HostEntry): Promise<string> {
     expect(await snapshot()).not.toContain(adapt(effect));
-    const output = await apply(0, edit, runner);
+    const output = await apply(0, edit, runner, entry);
     const after = await snapshot();
     expect(after).toContain(adapt(effect));
     expect(after).not.toContain("conn3x");
     await sleep((timer + 3) * 1000);
     expect(await snapshot()).toBe(after);
-    expect(await logIn(address)).toBe(host().name);
+    expect(await logIn(/^UP ([\d.]+)/m.exec(after)![1])).toBe(host().name);
     return output;
   }
 
   /** Starts an apply, and kills it as soon as a condition holds on the host. */
   async function killApply(edit: Edit, condition: string): Promise<void> {
     write(edit);
+    expect((await host().exec(condition)).status).not.toBe(0);
     const options = { cwd: workspace.directory, env: process.env };
     const running = startKillable(cliFile, ["apply", "-auto-approve"], options);
     try {
