@@ -222,7 +222,7 @@ async function checkOnHost(
   const outcome = !isNetwork
     ? "Unless an earlier step resolves this, the change is rolled back and the step fails."
     : isConfirmed
-      ? "Unless another step resolves this, the handler fails and the file is restored."
+      ? "Unless another step resolves this, the apply fails and the file is restored."
       : "No handler loads the file under a rollback, so it can make the host unreachable at the next start.";
   const errors = invalid
     .map((one) => invalidContentError(one, hidesOutput))

@@ -1,5 +1,6 @@
+import { renewTimers } from "../../host/shell/network-change.ts";
 import { script } from "../../host/shell/script.ts";
-import { finishChange, isPending, type PendingChange } from "../../host/shell/unconfirmed-change.ts";
+import { isPending, type PendingChange } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 
@@ -13,7 +14,7 @@ export function renewCountdown(
   change: PendingChange,
   schedule = (renew: () => Promise<unknown>): Promise<unknown> | undefined => renew(),
 ): () => undefined {
-  const body = script`${isPending(change)} && { ${finishChange(change)}; }`;
+  const body = script`${isPending(change)} && { ${renewTimers(change)}; }`;
   const renew = () => getHousekeepingWriter(session).mutate(body, { purpose: "hold up the rollback timer" });
   const stop = () => void clearInterval(timer);
   const timer = setInterval(

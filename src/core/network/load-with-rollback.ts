@@ -3,11 +3,9 @@ import { appendDetail, warningDiagnostic } from "../../diagnostics/diagnostic.ts
 import { beginNetworkChange, replayAction } from "../../host/shell/network-change.ts";
 import { selectLines } from "../../host/shell/restore/restore-store.ts";
 import { lines, raw, type Script, script } from "../../host/shell/script.ts";
-import { listCheckErrors } from "../../resources/framework/network-services.ts";
 import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 import type { HostChange } from "../change/host-change.ts";
-import { invalidContentError } from "../guards/guard-diagnostics.ts";
 import { createPendingChange } from "../guards/pending-change.ts";
 import { withRollbackLock } from "../guards/protect-change.ts";
 import { renewMatchingLogins } from "../guards/reconnect-after-user-change.ts";
@@ -15,6 +13,7 @@ import { renewCountdown } from "../guards/renew-countdown.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
+import { checkServices, checkStoredRules } from "./check-services.ts";
 import type { NetworkLoad } from "./network-load.ts";
 import { watchChange } from "./watch-change.ts";
 
@@ -43,7 +42,8 @@ export const loadWithRollback = (
 ): Promise<readonly CommandResponse[]> =>
   withRollbackLock(change, async () => {
     const { session, progress } = change;
-    await runChecks(change, load, "check");
+    await checkServices(change, load, "check");
+    await checkStoredRules(change, load);
     const pending = { ...createPendingChange(session, 0), seconds: load.seconds };
     const scripts = operations.filter((one) => one.do === "script" || one.do === "command");
     const last = scripts.at(-1)!;
@@ -66,15 +66,17 @@ export const loadWithRollback = (
       revert: scripts.flatMap((one) => (one.do === "script" && one.revert) || [])[0],
     });
     const begun = await perform(writer, beginning, { accept: [0] });
-    const watcher = watchChange(session, pending, load.newAddress);
-    progress.onOutput?.(`Waiting for a new login. Without one, the host rolls back after ${load.seconds} s.`);
+    const watcher = watchChange(session, pending, types, load.newAddress);
+    progress.onOutput?.(
+      `Waiting for the action and a new login. The host rolls back after ${load.seconds} s without contact.`,
+    );
     try {
-      await watcher.waitForAction(types, last.timeout ?? (session.login.commandTimeout || 300));
+      await watcher.waitForAction(last.timeout ?? (session.login.commandTimeout || 300));
       const stopRenewing = renewCountdown(session, pending);
       const response = await perform(getHousekeepingWriter(session), replayAction(pending))
         .then((replayed) => parts?.verify().then(() => replayed) ?? replayed)
         .finally(stopRenewing);
-      await runChecks(change, load, "verify");
+      await checkServices(change, load, "verify");
       await watcher.confirm();
       await renewMatchingLogins(session, (other) => other !== session.access, progress.note);
       if (load.newAddress !== undefined) progress.note(movedWarning(session.login.host, load.newAddress));
@@ -83,29 +85,15 @@ export const loadWithRollback = (
       parts?.onRollback();
       const files = selectLines(begun.stdout.toString("utf8"), "changed");
       const restored = files.length > 0 ? ` It has restored these files:\n  ${files.join("\n  ")}` : "";
+      const failure = toDiagnostic(error);
+      const subject = failure.code === "login-lockout" ? "The host is back, and" : "The host";
       const outcome = (await watcher.rollBack())
-        ? `The host is back, and has rolled the change back.${restored}\nFix or revert the change, then apply again.`
+        ? `${subject} has rolled the change back.${restored}\nFix or revert the change, then apply again.`
         : "The host has not answered since its timer should have rolled the change back. Check it on its console.";
       await renewMatchingLogins(session, (other) => other !== session.access, undefined);
-      throw new InstanceFailure(appendDetail(toDiagnostic(error), outcome));
+      throw new InstanceFailure(appendDetail(failure, outcome));
     }
   });
-
-async function runChecks(
-  { session, progress }: HostChange,
-  { services }: NetworkLoad,
-  phase: "check" | "verify",
-): Promise<void> {
-  for (const { name, [phase]: check } of services) {
-    const result = check && (await session.run({ script: check.text, isBuiltIn: true, timeout: 60 }));
-    if (!result || result.status === 0) continue;
-    const text = `${session.login.host}: the configuration of ${name} is invalid${phase === "check" ? ", so it was not loaded" : ""}.`;
-    const output = listCheckErrors(result.stderr.toString("utf8"));
-    throw new InstanceFailure(
-      invalidContentError({ type: "invalid", text, output }, progress.hidesOutput === true),
-    );
-  }
-}
 
 const movedWarning = (host: string, address: string) =>
   warningDiagnostic(

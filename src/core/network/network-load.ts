@@ -6,11 +6,11 @@ import { defaultRollbackTimeout, type NetworkService } from "../../resources/fra
 import type { Operation } from "../../resources/framework/operation.ts";
 import { getFields } from "../../values/nested-values.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import { writeOnlySettings } from "../../values/schema/attribute-flags.ts";
 import { isNull } from "../../values/value.ts";
 import { canLoseHost } from "../guards/pending-change.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest } from "../provider.ts";
-import { setsWriteOnly } from "../stored/write-only-settings.ts";
 
 export interface NetworkLoad {
   readonly services: readonly NetworkService[];
@@ -66,16 +66,11 @@ export function checkRepeatable(
   kind: Kind,
   { config, sensitivePaths = [] }: Pick<ApplyRequest, "config" | "sensitivePaths">,
 ): Diagnostic | undefined {
-  const fields = getFields(config);
   const own = sensitivePaths.filter(
     ([step]) => !(step && "attribute" in step && step.attribute in kind.schema.blocks),
   );
   const hasSecrets =
-    setsWriteOnly(kind, config) ||
     hasUndeclaredSecrets(kind.schema, { sensitivePaths: own }) ||
-    [...(fields ?? [])].some(
-      ([name, value]) =>
-        kind.schema.attributes[name]?.sensitive && !kind.schema.attributes[name].credential && !isNull(value),
-    );
+    writeOnlySettings(kind.schema).some(({ name }) => !isNull(getFields(config)?.get(name) ?? config));
   return hasSecrets ? unrepeatableError("this handler has secrets or standard input") : undefined;
 }

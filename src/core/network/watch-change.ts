@@ -18,6 +18,7 @@ const pauseMs = 1500;
 export function watchChange(
   { login, access }: ReadOnlySession,
   pending: PendingChange,
+  types: NetworkAction["types"],
   newAddress: string | undefined,
 ) {
   const oldAddress = access.describeLogin?.().login.movedAddress;
@@ -48,10 +49,13 @@ export function watchChange(
   }
 
   function lockout(): InstanceFailure {
-    const advice = newAddress
+    const move = newAddress
       ? `Check that the host gets the address ${newAddress}.`
       : 'If the change moves the host on purpose, set "new_address". If the new address is not known, set rollback_timeout = 0.';
-    const detail = `${login.host}: no new login succeeded within ${pending.seconds} s of the change to its network or firewall: ${refusal}\n${advice} For a slow network, raise "rollback_timeout".`;
+    const advice = types.includes("network")
+      ? `${move} For a slow network, raise "rollback_timeout".`
+      : "Check that the rules accept new SSH connections from this machine or its jump host.";
+    const detail = `${login.host}: no new login succeeded within ${pending.seconds} s of the change to its ${types.join(" and ")}: ${refusal}\n${advice}`;
     return new InstanceFailure(
       errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail),
     );
@@ -59,7 +63,7 @@ export function watchChange(
 
   return {
     /** Returns once the action has ended. An action that should move the host may fail at the old address. */
-    async waitForAction(types: NetworkAction["types"], limitSeconds: number): Promise<void> {
+    async waitForAction(limitSeconds: number): Promise<void> {
       const limit = Date.now() + (limitSeconds + getSettleSeconds(types)) * 1000 + 2 * pauseMs;
       let hasEnded = false;
       const isOver = () => hasEnded || Date.now() > Math.min(expiry, limit);

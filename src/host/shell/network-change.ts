@@ -3,6 +3,7 @@
  * because it may end the connection, and leaves its output and its status in the directory of the change.
  */
 import stateLibrary from "./network-state.sh";
+import { storesDirectory } from "./restore/restore-store.ts";
 import { lines, raw, type Script, script } from "./script.ts";
 import { beginUnconfirmedChange, finishChange, isPending, type PendingChange } from "./unconfirmed-change.ts";
 
@@ -28,10 +29,10 @@ export function beginNetworkChange(
   { types, action, prepare, restoreFiles, revert }: NetworkAction,
 ): Script {
   const { directory } = pending;
-  const callAll = (verb: string) => script`(
+  const callAll = (verb: string, selected = types) => script`(
 ${raw(stateLibrary)}
 cd ${directory} || exit
-${lines(types.map((type) => raw(`c3x_${verb}_${type}`)))}
+${lines(selected.map((type) => raw(`c3x_${verb}_${type}`)))}
 ) 2>/dev/null`;
   const background = script`echo $$ >${directory}/group
 sleep 1
@@ -47,11 +48,16 @@ $(command -v setsid) sh -c ${background.text} </dev/null >/dev/null 2>&1 &`;
   const undo = script`[ -s ${directory}/status ] || kill -s TERM -- "-$(cat ${directory}/group)"
 (${restoreFiles}
 )
+${types.includes("network") ? callAll("clean", ["network"]) : []}
 [ ! -e ${directory}/output ] || timeout 60 sh ${directory}/revert </dev/null
 ${callAll("restore")}
 true`;
   return beginUnconfirmedChange({ ...pending, change, undo });
 }
+
+/** Returns a script that restarts the countdown of a change, and those of the files that wait for their handlers. */
+export const renewTimers = (pending: PendingChange): Script => script`${finishChange(pending)}
+for c3x_x in ${storesDirectory}/*/hold; do [ ! -d "$c3x_x" ] || true >"$c3x_x/made"; done`;
 
 /**
  * Returns a script that succeeds once the action has ended. Until then, it restarts the countdown.
@@ -60,7 +66,7 @@ true`;
  */
 export const awaitAction = (pending: PendingChange, isFailureOnly: boolean): Script =>
   script`${isPending(pending)} || exit
-read -r c3x_status <${pending.directory}/status || { ${finishChange(pending)}; echo running; exit 1; }
+read -r c3x_status <${pending.directory}/status || { ${renewTimers(pending)}; echo running; exit 1; }
 ${isFailureOnly ? raw('[ "$c3x_status" != 0 ]') : finishChange(pending)}`;
 
 /** Returns a script that has the output and the status of the action. */

@@ -1,11 +1,21 @@
 # Saves the addresses, routes or ruleset that the kernel has, and loads them again. Repeating an action with the old files
 # is not enough if those files never described that state. The functions use the working directory.
 
+c3x_list_links() { ip -o link show "$@" | sed 's/^[0-9]*: //; s/[@:].*//'; }
+
 c3x_save_network() {
-  ip -o link show up | sed 's/^[0-9]*: //; s/[@:].*//' >links
+  c3x_list_links >all-links
+  c3x_list_links up >links
   ip address save >addresses
   ip -4 route save >routes4
   ip -6 route save >routes6
+}
+
+# A network manager keeps a device whose file is gone, and that device keeps its ports.
+c3x_clean_network() {
+  [ -s all-links ] || return
+  for c3x_x in bridge bond vlan; do c3x_list_links type $c3x_x; done | grep -vxFf all-links |
+    while read -r c3x_link; do ip link delete dev "$c3x_link"; done
 }
 
 # Only the missing entries are added. The network manager gets some time first, because most of them work in the background.

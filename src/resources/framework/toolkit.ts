@@ -374,7 +374,7 @@ export {
   type RuleMatchSettings,
   withPositions,
 } from "./firewall/rule.ts";
-export { closesLogin, mayBlockPort } from "./firewall/stored-rules.ts";
+export { closesLogin, mayBlockPort, printStoredRules } from "./firewall/stored-rules.ts";
 export {
   findServicesByUnit,
   listCheckErrors,

@@ -83,9 +83,12 @@ export const markStarted = (stores: Stores, isRestart: boolean): Script =>
 export const recordNetworkServices = (stores: Stores, services: readonly string[]): Script =>
   inStores(stores, script`for c3x_x in ${services}; do true >"$c3x_store/network.$c3x_x.none.none"; done`);
 
+/** The directory that holds root's directories of the handlers. */
+export const storesDirectory = "/var/lib/conn3x-restore";
+
 /** Returns the directory of the timer that restores root's files for a handler, and the script that cancels that timer. */
 export function holdFiles(store: string): { readonly directory: string; readonly cancel: Script } {
-  const directory = `/var/lib/conn3x-restore/${store}/hold`;
+  const directory = `${storesDirectory}/${store}/hold`;
   return { directory, cancel: script`rm -rf ${directory}` };
 }
 

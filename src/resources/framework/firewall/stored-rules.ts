@@ -1,5 +1,10 @@
 /** @module Inspects the rules that a firewall service loads from a file when it starts. */
-import type { SshConnection } from "../accounts/ssh-connection.ts";
+import { type Script, script } from "../../../host/shell/script.ts";
+import { connectionScript, type SshConnection } from "../accounts/ssh-connection.ts";
+
+/** Returns a script that prints the connection, and a section with the rules of each file. */
+export const printStoredRules = (paths: readonly string[]): Script => script`${connectionScript}
+for c3x_path in ${paths}; do c3x_section "$c3x_path"; grep -Ev '^[[:space:]]*#' "$c3x_path" 2>/dev/null || :; done`;
 
 /** Matches a rule that is limited to invalid packets, to another protocol, or to a list of single ports. */
 const limitedRule =

@@ -3,7 +3,6 @@
 import {
   buildSectionsScript,
   closesLogin,
-  connectionScript,
   containsKey,
   type Diagnostic,
   findServicesByUnit,
@@ -16,6 +15,7 @@ import {
   parseSections,
   pathKey,
   persistentErrorAt,
+  printStoredRules,
   script,
 } from "../../framework/index.ts";
 import type { ServiceFacts } from "./init-system.ts";
@@ -34,8 +34,7 @@ export function queryStoredRules(settings: StartSettings, facts: ServiceFacts): 
   const files = findServicesByUnit(settings.name).flatMap(({ rulesets = [] }) => rulesets);
   if (files.length === 0 || facts.user || !findStartingSetting(settings, facts)) return undefined;
   const printRules = script`c3x_section ${storedRulesSection}
-${connectionScript}
-for c3x_path in ${files}; do c3x_section "$c3x_path"; grep -Ev '^[[:space:]]*#' "$c3x_path" 2>/dev/null || :; done`;
+${printStoredRules(files)}`;
   return { type: "script", hidesResponse: true, script: buildSectionsScript(printRules) };
 }
 
