@@ -1,6 +1,5 @@
-import { renewTimers } from "../../host/shell/network-change.ts";
-import { script } from "../../host/shell/script.ts";
-import { isPending, type PendingChange } from "../../host/shell/unconfirmed-change.ts";
+import { renewChange } from "../../host/shell/network-change.ts";
+import type { PendingChange } from "../../host/shell/unconfirmed-change.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { getHousekeepingWriter } from "../change/change-host.ts";
 
@@ -14,8 +13,8 @@ export function renewCountdown(
   change: PendingChange,
   schedule = (renew: () => Promise<unknown>): Promise<unknown> | undefined => renew(),
 ): () => undefined {
-  const body = script`${isPending(change)} && { ${renewTimers(change)}; }`;
-  const renew = () => getHousekeepingWriter(session).mutate(body, { purpose: "hold up the rollback timer" });
+  const renew = () =>
+    getHousekeepingWriter(session).mutate(renewChange(change), { purpose: "hold up the rollback timer" });
   const stop = () => void clearInterval(timer);
   const timer = setInterval(
     () =>

@@ -144,7 +144,7 @@ ${first.script}`;
       const group = listAffected();
       const stores = describeStores(context, group);
       return {
-        prepare: lines([markStarted(stores, isRestart), keepFiles(stores, false)]),
+        prepare: lines([markStarted(stores, isRestart, true), keepFiles(stores, false)]),
         restoreFiles: lines([restoreFiles(stores, findServiceHash(context, handler)), markHealthy(stores)]),
         onRollback() {
           for (const one of group) one.progress.outcome = "restored";

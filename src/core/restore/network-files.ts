@@ -1,7 +1,12 @@
 /** @module Marks the handlers that load saved network or firewall files, and has the host restore those if the run ends first (rule C27). */
-import { holdFiles, recordNetworkServices, restoreFiles } from "../../host/shell/restore/restore-store.ts";
-import { lines, raw, type Script } from "../../host/shell/script.ts";
-import { beginUnconfirmedChange } from "../../host/shell/unconfirmed-change.ts";
+
+import { beginHold } from "../../host/shell/network-change.ts";
+import {
+  getHoldDirectory,
+  recordNetworkServices,
+  restoreFiles,
+} from "../../host/shell/restore/restore-store.ts";
+import { lines, type Script } from "../../host/shell/script.ts";
 import {
   defaultRollbackTimeout,
   type NetworkService,
@@ -52,12 +57,11 @@ export function holdNetworkFiles(
   const record = recordNetworkServices({ stores: [store] }, recordServices(handler, services));
   if (!canLoseHost(session)) return record;
   const seconds = Number(findAction(handler)?.settings.rollback_timeout) || defaultRollbackTimeout;
-  const { directory, cancel } = holdFiles(store);
-  const pending = { ...createPendingChange(session, 0), directory, seconds };
+  const pending = { ...createPendingChange(session, 0), directory: getHoldDirectory(store), seconds };
   handler.stopHolding?.();
   handler.stopHolding = renewCountdown(session, pending, (renew) =>
     progress.outcome ? handler.stopHolding?.() : withRollbackLock({ context, session }, renew),
   );
   const undo = restoreFiles(describeStores(context, [handler]), undefined);
-  return lines([record, cancel, beginUnconfirmedChange({ ...pending, change: raw(":"), undo })]);
+  return lines([record, beginHold(pending, undo)]);
 }

@@ -3,9 +3,14 @@
  * because it may end the connection, and leaves its output and its status in the directory of the change.
  */
 import stateLibrary from "./network-state.sh";
-import { storesDirectory } from "./restore/restore-store.ts";
 import { lines, raw, type Script, script } from "./script.ts";
-import { beginUnconfirmedChange, finishChange, isPending, type PendingChange } from "./unconfirmed-change.ts";
+import {
+  beginUnconfirmedChange,
+  finishChange,
+  isPending,
+  type PendingChange,
+  rollbackDirectory,
+} from "./unconfirmed-change.ts";
 
 /** An action that loads the configuration of the network or the firewall. */
 export interface NetworkAction {
@@ -55,10 +60,6 @@ true`;
   return beginUnconfirmedChange({ ...pending, change, undo });
 }
 
-/** Returns a script that restarts the countdown of a change, and those of the files that wait for their handlers. */
-export const renewTimers = (pending: PendingChange): Script => script`${finishChange(pending)}
-for c3x_x in ${storesDirectory}/*/hold; do [ ! -d "$c3x_x" ] || true >"$c3x_x/made"; done`;
-
 /**
  * Returns a script that succeeds once the action has ended. Until then, it restarts the countdown.
  *
@@ -66,9 +67,37 @@ for c3x_x in ${storesDirectory}/*/hold; do [ ! -d "$c3x_x" ] || true >"$c3x_x/ma
  */
 export const awaitAction = (pending: PendingChange, isFailureOnly: boolean): Script =>
   script`${isPending(pending)} || exit
-read -r c3x_status <${pending.directory}/status || { ${renewTimers(pending)}; echo running; exit 1; }
+read -r c3x_status <${pending.directory}/status || { ${finishChange(pending)}; echo running; exit 1; }
 ${isFailureOnly ? raw('[ "$c3x_status" != 0 ]') : finishChange(pending)}`;
 
 /** Returns a script that has the output and the status of the action. */
 export const replayAction = ({ directory }: PendingChange): Script =>
   script`cat ${directory}/output && cat ${directory}/errors >&2 && exit "$(cat ${directory}/status)"`;
+
+/**
+ * Returns a script that starts the timer for files whose handler has not finished. It waits while another change is unconfirmed.
+ *
+ * A reboot loads the files, so a unit starts the timer again. If the run does not return, the host then reboots with the old ones.
+ */
+export function beginHold(pending: PendingChange, restoreFiles: Script): Script {
+  const { id, directory } = pending;
+  const name = `conn3x-hold-${id}.service`;
+  const [unit, link] = [`/etc/systemd/system/${name}`, `/etc/systemd/system/multi-user.target.wants/${name}`];
+  const cleanup = script`rm -f ${unit} ${link}`;
+  const start = `rm -f ${directory}/seen; c3x_booted=y sh ${directory}/timer none; ${cleanup.text}`;
+  const content = ["[Service]", `ExecStart=/bin/sh -c "${start}"`];
+  return script`rm -rf ${directory}
+${beginUnconfirmedChange({
+  ...pending,
+  change: script`[ ! -d /run/systemd/system ] || { printf '%s\n' ${content} >${unit} && ln -s ${unit} ${link}; } 2>/dev/null || :`,
+  undo: script`[ ! -e ${directory}/seen ] || c3x_booted=
+(${restoreFiles}
+) && [ -n "$c3x_booted" ] && systemctl reboot`,
+  isBusy: script`[ -d ${rollbackDirectory} ]`,
+  cleanup,
+})}`;
+}
+
+/** Returns a script that restarts the countdown of a change, and records that the run has reached the host. */
+export const renewChange = (pending: PendingChange): Script =>
+  script`${isPending(pending)} && true >${pending.directory}/seen && { ${finishChange(pending)}; }`;

@@ -31,6 +31,10 @@ export interface UnconfirmedChange extends PendingChange {
   readonly undo: Script;
   /** Whether further requests continue the change. It then ends with {@link finishChange}. Defaults to false. */
   readonly isOpen?: boolean;
+  /** A shell condition under which the countdown starts again. */
+  readonly isBusy?: Script;
+  /** Runs when the timer ends, whatever the outcome. */
+  readonly cleanup?: Script;
 }
 
 const tokenPath = ({ directory, id }: PendingChange): string => `${directory}/pending-${id}`;
@@ -64,11 +68,12 @@ const getMaxChangeSeconds = ({ isOpen }: UnconfirmedChange): number => (isOpen ?
 const timer = (change: UnconfirmedChange): Script => script`${undoFunction}
 left=${change.seconds} patience=${getMaxChangeSeconds(change)}
 while ${isPending(change)} && [ $left -gt 0 ] && [ ! -e ${change.directory}/expired ]; do
-  if [ -e ${change.directory}/made ]; then rm -f ${change.directory}/made; left=${change.seconds} patience=0; fi
+  if [ -e ${change.directory}/made ] || ${change.isBusy ?? raw("false")}; then rm -f ${change.directory}/made; left=${change.seconds} patience=0; fi
   if [ $patience -gt 0 ] && kill -0 "$1"; then patience=$((patience - 1)); else left=$((left - 1)); fi
   sleep 1
 done
-c3x_undo ${tokenPath(change)}`;
+c3x_undo ${tokenPath(change)}
+${change.cleanup ?? []}`;
 
 /** Sets `$connection` to the value of `SSH_CONNECTION`, even under sudo. */
 export const findConnection: Script = raw(connectionLookup);
@@ -108,8 +113,10 @@ c3x_start_timer() {
 }
 # shellcheck disable=SC2015 # A failure of any of the commands needs the cleanup.
 export -p >${directory}/environment &&
-  printf '%s\n' ${script`command . ${directory}/environment 2>/dev/null
-${undo}`.text} >${directory}/undo &&
+  printf '%s\n' ${
+    script`command . ${directory}/environment 2>/dev/null
+${undo}`.text
+  } >${directory}/undo &&
   printf '%s\nexit 0\n' ${timer(unconfirmed).text} >${directory}/timer &&
   mkdir ${tokenPath(unconfirmed)} && c3x_start_timer || { rm -rf ${directory}; exit 1; }
 (

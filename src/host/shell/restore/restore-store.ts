@@ -76,21 +76,19 @@ true`;
 export const printEdited = (stores: Stores, step: string): Script =>
   inStores(stores, script`c3x_print_edited ${step}`);
 
-export const markStarted = (stores: Stores, isRestart: boolean): Script =>
-  inStores(stores, script`echo ${isRestart ? "restart" : "reload"} >>"$c3x_store/started" && c3x_end_hold`);
+/** @param isUnconfirmed whether the action runs under the rollback timer. Otherwise, no timer may restore its files. */
+export const markStarted = (stores: Stores, isRestart: boolean, isUnconfirmed = false): Script =>
+  inStores(
+    stores,
+    script`echo ${isRestart ? "restart" : "reload"} >>"$c3x_store/started"${raw(isUnconfirmed ? "" : " && c3x_end_hold")}`,
+  );
 
 /** @param services the hashes that the `network` markers record */
 export const recordNetworkServices = (stores: Stores, services: readonly string[]): Script =>
   inStores(stores, script`for c3x_x in ${services}; do true >"$c3x_store/network.$c3x_x.none.none"; done`);
 
-/** The directory that holds root's directories of the handlers. */
-export const storesDirectory = "/var/lib/conn3x-restore";
-
-/** Returns the directory of the timer that restores root's files for a handler, and the script that cancels that timer. */
-export function holdFiles(store: string): { readonly directory: string; readonly cancel: Script } {
-  const directory = `${storesDirectory}/${store}/hold`;
-  return { directory, cancel: script`rm -rf ${directory}` };
-}
+/** Returns the directory of the timer that restores root's files for a handler. */
+export const getHoldDirectory = (store: string): string => `/var/lib/conn3x-restore/${store}/hold`;
 
 export const markHealthy = (stores: Stores): Script => inStores(stores, raw('rm -f "$c3x_store/started"'));
 
