@@ -5,6 +5,8 @@ import { readExample, replace } from "./network-fixture.ts";
 const rules = `<<-END
       *filter
       :INPUT DROP
+      :FORWARD DROP
+      :OUTPUT ACCEPT
       -A INPUT -m conntrack --ctstate ESTABLISHED,RELATED -j ACCEPT
       -A INPUT -p tcp --dport 22 -j ACCEPT
       -A INPUT -p tcp --dport 443 -j ACCEPT
