@@ -67,6 +67,7 @@ export const testsByFolder = {
     "e2e/logins/guarded-environment",
     "e2e/logins/current-login",
   ],
+  "src/core/network": ["e2e/network"],
   "src/diagnostics": ["integration/secrets", "integration/cli/hostile-text"],
   "src/engine": [
     "integration/engine",

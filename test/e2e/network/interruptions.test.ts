@@ -2,7 +2,7 @@
 import { afterEach, expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createManagerFixture, narrowerMask, wrongAddress } from "./manager-suite.ts";
-import { beforeCommand, type Edit, replace } from "./network-fixture.ts";
+import { beforeCommand, type Edit, replace, unchanged } from "./network-fixture.ts";
 
 const pause = "touch /run/paused; sleep 3";
 const isPaused = "test -e /run/paused";
@@ -35,6 +35,13 @@ describeLab("an unconfirmed change to the network", () => {
       expect(await apply(1, (example) => verified(narrowerMask(example)))).toContain("The host is back"),
     );
   });
+
+  test("is rolled back if the file was already wrong, and has no old version", () =>
+    expectRecovery(async () => {
+      await sh(`sed -i 's|\\.[0-9]*/25|.99/25|' /etc/systemd/network/*`);
+      expect(await apply(1, wrongAddress)).toContain("The host is back");
+      await apply(0, unchanged);
+    }));
 
   test("survives a step that takes longer than the timer", async () => {
     await apply(0, beforeCommand(narrowerMask, "sleep 12"));

@@ -9,6 +9,7 @@ describeLab("a handler that the host cannot repeat", () => {
   test.each([
     ["run_on", replace('handler "load" {', '$&\nrun_on = "web1"')],
     ["a secret", replace("    run =", 'secret_environment = { TOKEN = "correct horse" }\n$&')],
+    ["standard input", replace("    run =", 'stdin = "correct horse"\n$&')],
   ])("fails the plan if it has %s, unless it opts out", async (_, add) => {
     const edit: Edit = (example) => add(narrowerMask(example));
     write(edit);
