@@ -14,7 +14,7 @@ import { cliFile, conn3x, providerFile } from "../conn3x.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
 /** The `rollback_timeout` of the tests, in seconds. */
-export const timer = 8;
+const timer = 8;
 
 /** The time in which a host must be back: the timer, and the repeated action on a busy machine. */
 const recoveryMs = (timer + 12) * 1000;
