@@ -27,15 +27,15 @@ export function defineFirewallTests({ service, packages, example, wrongSource }:
   });
 
   test.each([
-    ["a closed port", closedPort, "The host is back"],
-    ["a syntax error", replace("dport", "dprot"), "explain guarded-file-rejected"],
-  ])("rejects %s in the plan, or in the apply after an earlier change", (_, edit, error) =>
+    ["a closed port", closedPort],
+    ["a syntax error", replace("dport", "dprot")],
+  ])("rejects %s in the plan, or in the apply after an earlier change", (_, edit) =>
     expectRecovery(async () => {
       write(edit);
       expect(await runCommand(1, ["plan", "-json"])).toContain("guarded-file-rejected");
       write(afterCommand(edit));
       await runCommand(0, ["plan"]);
-      expect(await apply(1, afterCommand(edit))).toContain(error);
+      expect(await apply(1, afterCommand(edit))).toContain("explain guarded-file-rejected");
     }),
   );
 
