@@ -1,7 +1,8 @@
 /** @module Checks the files of the network and the firewall around the action that loads them (rule C27). */
+import type { Script } from "../../host/shell/script.ts";
 import { parseConnection } from "../../resources/framework/accounts/ssh-connection.ts";
 import { closesLogin, printStoredRules } from "../../resources/framework/firewall/stored-rules.ts";
-import { listCheckErrors } from "../../resources/framework/network-services.ts";
+import { listCheckErrors, verifyNetwork } from "../../resources/framework/network-services.ts";
 import { buildSectionsScript } from "../../resources/framework/query-output-sections.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { invalidContentError } from "../guards/guard-diagnostics.ts";
@@ -9,25 +10,21 @@ import { querySections } from "../guards/query-sections.ts";
 import { InstanceFailure } from "../provider-context.ts";
 import type { NetworkLoad } from "./network-load.ts";
 
-/** @throws InstanceFailure if a script of a service fails */
-export async function checkServices(
-  { session, progress }: HostChange,
-  { services }: NetworkLoad,
-  phase: "check" | "verify",
-): Promise<void> {
-  for (const { name, [phase]: check } of services) {
-    const result = check && (await session.run({ script: check.text, isBuiltIn: true, timeout: 60 }));
-    if (!result || result.status === 0) continue;
-    const text = `${session.login.host}: the configuration of ${name} is invalid${phase === "check" ? ", so it was not loaded" : ""}.`;
-    const output = listCheckErrors(result.stderr.toString("utf8"));
-    throw new InstanceFailure(
-      invalidContentError({ type: "invalid", text, output }, progress.hidesOutput === true),
-    );
-  }
+async function runCheck({ session, progress }: HostChange, check: Script, problem: string): Promise<void> {
+  const { status, stderr } = await session.run({ script: check.text, isBuiltIn: true, timeout: 60 });
+  if (status === 0) return;
+  const [text, output] = [`${session.login.host}: ${problem}`, listCheckErrors(stderr.toString("utf8"))];
+  throw new InstanceFailure(
+    invalidContentError({ type: "invalid", text, output }, progress.hidesOutput === true),
+  );
 }
 
-/** @throws InstanceFailure if the rules close the login, which would cut the host off until the timer expires */
-export async function checkStoredRules({ session }: HostChange, { services }: NetworkLoad): Promise<void> {
+/** @throws InstanceFailure if a program rejects its files, or if rules close the login, which would cost an outage */
+export async function checkBeforeAction(change: HostChange, { services }: NetworkLoad): Promise<void> {
+  for (const { name, check } of services)
+    if (check)
+      await runCheck(change, check, `the configuration of ${name} is invalid, so it was not loaded.`);
+  const { session } = change;
   const paths = services.flatMap(({ rulesets = [] }) => rulesets);
   if (paths.length === 0) return;
   const sections = await querySections(
@@ -40,4 +37,11 @@ export async function checkStoredRules({ session }: HostChange, { services }: Ne
   if (path === undefined) return;
   const text = `${session.login.host}: the rules in ${path} do not accept connections to port ${connection!.serverPort}, which Conn3x uses, so they were not loaded. Accept that port in the file.`;
   throw new InstanceFailure(invalidContentError({ type: "invalid", text }, false));
+}
+
+/** @throws InstanceFailure if the login depends on settings that the action has left in place, but that the files no longer have */
+export async function checkAfterAction(change: HostChange, { services }: NetworkLoad): Promise<void> {
+  const problem =
+    'the action has not loaded the whole change. To move the host, set "new_address", and use an action that reconfigures the interface.';
+  if (services.some(({ type }) => type === "network")) await runCheck(change, verifyNetwork, problem);
 }

@@ -13,7 +13,7 @@ import { renewCountdown } from "../guards/renew-countdown.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { InstanceFailure, toDiagnostic } from "../provider-context.ts";
-import { checkServices, checkStoredRules } from "./check-services.ts";
+import { checkAfterAction, checkBeforeAction } from "./check-services.ts";
 import type { NetworkLoad } from "./network-load.ts";
 import { watchChange } from "./watch-change.ts";
 
@@ -42,8 +42,7 @@ export const loadWithRollback = (
 ): Promise<readonly CommandResponse[]> =>
   withRollbackLock(change, async () => {
     const { session, progress } = change;
-    await checkServices(change, load, "check");
-    await checkStoredRules(change, load);
+    await checkBeforeAction(change, load);
     const pending = { ...createPendingChange(session, 0), seconds: load.seconds };
     const scripts = operations.filter((one) => one.do === "script" || one.do === "command");
     const last = scripts.at(-1)!;
@@ -76,7 +75,7 @@ export const loadWithRollback = (
       const response = await perform(getHousekeepingWriter(session), replayAction(pending))
         .then((replayed) => parts?.verify().then(() => replayed) ?? replayed)
         .finally(stopRenewing);
-      await checkServices(change, load, "verify");
+      await checkAfterAction(change, load);
       await watcher.confirm();
       await renewMatchingLogins(session, (other) => other !== session.access, progress.note);
       if (load.newAddress !== undefined) progress.note(movedWarning(session.login.host, load.newAddress));

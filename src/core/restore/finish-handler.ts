@@ -47,14 +47,17 @@ export async function isReverted(
   { planned, lastRun }: ApplyRequest,
 ): Promise<boolean> {
   const { session, store } = handler;
-  // Only a restore creates markers in other states, and the host is identified again after it.
-  const isKnown = !handler.progress.outcome && (await context.machines.getId(session)) !== undefined;
+  // Only a restore creates markers in other states, and the host is identified again after it, unless its own timer has run.
+  const isKnown =
+    !handler.progress.outcome &&
+    !handler.stopHolding &&
+    (await context.machines.getId(session)) !== undefined;
   if (isKnown && listInitialMarkers(context, handler).every(({ state }) => state === "saved")) return false;
   const output = await queryMarkers(session);
   const markers = parseRestoreMarkers(output).filter((marker) => marker.store === store);
   const now = new Set(listChanges(planned));
   if (markers.some(({ state, to }) => state === "restored" && now.has(to)))
-    throw new InstanceFailure(unappliedError(session));
+    throw new InstanceFailure(handler.stopHolding ? expiredError(session) : unappliedError(session));
   const before = lastRun && new Set(listChanges(lastRun));
   return (
     before?.size === now.size &&
@@ -200,4 +203,11 @@ const unappliedError = ({ login }: ReadOnlySession) =>
     "restored-change-not-applied",
     "Restored change has not been applied again",
     `${login.host}: this handler has restored the files of a step after a failure, and that step has not been applied since. The handler did not run. Apply again with a refresh, and include the step. If the step tolerates drift, add -replace=STEP.`,
+  );
+
+const expiredError = ({ login }: ReadOnlySession) =>
+  errorDiagnostic(
+    "login-lockout",
+    "Change would lock Conn3x out of the host",
+    `${login.host}: Conn3x lost contact with the host after a change to its network or firewall files, for example because a reboot loaded them. The host is back, and has restored the files, so the handler did not run. Fix or revert the change, then apply again. For a slow boot, raise "rollback_timeout".`,
   );

@@ -84,7 +84,7 @@ export function beginHold(pending: PendingChange, restoreFiles: Script): Script 
   const name = `conn3x-hold-${id}.service`;
   const [unit, link] = [`/etc/systemd/system/${name}`, `/etc/systemd/system/multi-user.target.wants/${name}`];
   const cleanup = script`rm -f ${unit} ${link}`;
-  const start = `rm -f ${directory}/seen; c3x_booted=y sh ${directory}/timer none; ${cleanup.text}`;
+  const start = `rm -f ${directory}/seen; c3x_booted=y sh ${directory}/timer none; ${cleanup.text}; systemctl daemon-reload`;
   const content = ["[Service]", `ExecStart=/bin/sh -c "${start}"`];
   return script`rm -rf ${directory}
 ${beginUnconfirmedChange({

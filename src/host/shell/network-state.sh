@@ -3,7 +3,14 @@
 
 c3x_list_links() { ip -o link show "$@" | sed 's/^[0-9]*: //; s/[@:].*//'; }
 
+# Prints the static addresses and the default routes, as arguments of ip.
+c3x_list_entries() {
+  ip -o address show permanent scope global | awk '{ print "address delete", $4, "dev", $2 }'
+  for c3x_x in -4 -6; do ip $c3x_x route show default | awk '$2 == "via" { print "route delete", $1, $2, $3, $4, $5 }'; done
+}
+
 c3x_save_network() {
+  c3x_list_entries >entries
   c3x_list_links >all-links
   c3x_list_links up >links
   ip address save >addresses
@@ -18,9 +25,10 @@ c3x_clean_network() {
     while read -r c3x_link; do ip link delete dev "$c3x_link"; done
 }
 
-# Only the missing entries are added. The network manager gets some time first, because most of them work in the background.
+# The network manager gets some time first, because most of them work in the background.
 c3x_restore_network() {
   sleep 2
+  [ ! -s entries ] || c3x_list_entries | grep -vxFf entries | ip -force -batch -
   while read -r c3x_link; do ip link set dev "$c3x_link" up; done <links
   ip address restore <addresses
   ip -4 route restore <routes4

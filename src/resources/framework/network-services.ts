@@ -1,9 +1,10 @@
 /** @module Lists the programs that load a host's network or firewall configuration, where a mistake can lose the host (rule C27). */
 
-import { type Script, script } from "../../host/shell/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { findConnection } from "../../host/shell/unconfirmed-change.ts";
 import { isWithin } from "../../values/host-path.ts";
 import { number, string } from "../../values/schema/schema.ts";
+import verifyScript from "./verify-network.sh";
 
 export interface NetworkService {
   readonly name: string;
@@ -16,8 +17,6 @@ export interface NetworkService {
   readonly rulesets?: readonly string[];
   /** A script that checks the files without loading them. It succeeds if the program is not installed. */
   readonly check?: Script;
-  /** A script that fails if the login works only until the next boot. It runs after the action. */
-  readonly verify?: Script;
 }
 
 const network = (name: string, units: string[], paths: string[], check?: Script): NetworkService => {
@@ -52,17 +51,11 @@ c3x_output=$(netplan generate --root-dir "$c3x_copy" 2>&1) || { printf '%s\n' "$
 
 const checkIfupdown = script`! command -v ifquery >/dev/null || ifquery --list >/dev/null`;
 
-/** ifdown leaves an interface up whose stanza is gone. */
-const verifyIfupdown = script`${findConnection}
-c3x_link=$(ip -o route get "\${connection%% *}" 2>/dev/null | sed -n 's/.* dev \([^ ]*\).*/\1/p')
-! ifquery --state "$c3x_link" >/dev/null 2>&1 || ifquery "$c3x_link" >/dev/null 2>&1 ||
-  { echo "The login uses $c3x_link, which is no longer configured and would stay down after a reboot." >&2; exit 1; }`;
-
 // biome-ignore format: One line for each service.
 export const networkServices: readonly NetworkService[] = [
   network("networkd", ["systemd-networkd"], ["/etc/systemd/network", "/etc/systemd/networkd.conf"]),
   network("netplan", [], ["/etc/netplan"], checkNetplan),
-  { ...network("ifupdown", ["networking"], ["/etc/network/interfaces", "/etc/network/interfaces.d"], checkIfupdown), verify: verifyIfupdown },
+  network("ifupdown", ["networking"], ["/etc/network/interfaces", "/etc/network/interfaces.d"], checkIfupdown),
   network("NetworkManager", ["NetworkManager"], ["/etc/NetworkManager/system-connections", "/etc/NetworkManager/conf.d", "/etc/NetworkManager/NetworkManager.conf"]),
   network("ifcfg", ["network", "wicked"], ["/etc/sysconfig/network-scripts", "/etc/sysconfig/network"]),
   network("dhcpcd", ["dhcpcd"], ["/etc/dhcpcd.conf"]),
@@ -72,6 +65,12 @@ export const networkServices: readonly NetworkService[] = [
   firewall(["ufw"], ["/etc/ufw", "/etc/default/ufw"]),
   firewall(["firewalld"], ["/etc/firewalld"]),
 ];
+
+/** A script that runs after an action, and fails if the login works only until the next boot. */
+export const verifyNetwork: Script = script`(${findConnection}
+set -- ${networkServices.flatMap(({ type, paths }) => (type === "network" ? paths : []))}
+${raw(verifyScript)}
+)`;
 
 /** Returns the errors of a check without the lines that it quotes, which can come from a private file. */
 export const listCheckErrors = (output: string): readonly string[] =>

@@ -32,7 +32,9 @@ describeLab("an unconfirmed change to the network", () => {
     const verify = 'verify {\ncommand { run = "ip address | grep /24" }\n}';
     const verified = replace('handler "load" {', `$&\n${verify}`);
     return expectRecovery(async () =>
-      expect(await apply(1, (example) => verified(narrowerMask(example)))).toContain("The host is back"),
+      expect(await apply(1, (example) => verified(narrowerMask(example)))).toContain(
+        "has rolled the change back",
+      ),
     );
   });
 

@@ -139,6 +139,8 @@ export async function loadEffectiveLogin(login: SshLoginSettings): Promise<Effec
       ? login.keepalive
       : (read.integer("serveraliveinterval") ?? login.keepalive),
     keepaliveCount: (isSet("keepalive") ? undefined : read.integer("serveralivecountmax")) ?? 3,
+    // The key of a host that has moved is still listed under its old address.
+    ...(login.movedAddress && { hostKeyAlias: port === 22 ? found.hostName : `[${found.hostName}]:${port}` }),
     ...(hostKeyAlias === undefined ? {} : { hostKeyAlias }),
     ...(agentSocket === undefined ? {} : { agentSocket }),
     ...(proxyJump === undefined ? {} : { proxyJump }),

@@ -45,7 +45,12 @@ export function opensshArguments(
     ...identityOptions(login, ownAgent, option),
     ...(prepared.hostKey?.flatMap((line) => ["-o", line]) ??
       (knownHostsFile === undefined ? [] : option("UserKnownHostsFile", quoteConfigPath(knownHostsFile)))),
-    ...(login.movedAddress ? option("HostName", login.movedAddress.replaceAll("%", "%%")) : []),
+    ...(login.movedAddress
+      ? [
+          ...option("HostName", login.movedAddress.replaceAll("%", "%%")),
+          ...option("HostKeyAlias", effective.hostKeyAlias!),
+        ]
+      : []),
     ...(isSet("port") ? ["-p", String(login.port)] : []),
     ...(isSet("user") ? ["-l", login.user] : []),
     // If ssh_config relaxes host key checking, leave the option out so that ssh evaluates the file itself. Unlike

@@ -16,12 +16,12 @@ import {
 import { findNewErrors, type Guard } from "./guard.ts";
 import { watchFiles } from "./startup.ts";
 
-/** A later step may add a file that is missing. */
+/** A later step may add a missing file, or a definition in another file. */
 const listErrors = (sections: Sections, section: string): readonly string[] =>
   sections
     .all(section)
     .flatMap(listCheckErrors)
-    .filter((line) => !line.includes("File not found"));
+    .filter((line) => !/File not found|No such file|unknown identifier|not defined/.test(line));
 
 /** Adds the checks of the services' programs to a guard. */
 function withChecks(guard: Guard, services: readonly NetworkService[]): Guard {
