@@ -11,6 +11,7 @@ import {
 } from "./network-fixture.ts";
 
 const address = /\$\{host\.address\}/;
+const rolledBack = "has rolled the change back";
 
 export const wrongAddress: Edit = replace(address, "192.0.2.99");
 export const wrongGateway: Edit = replace("192.0.2.1", "192.0.2.2");
@@ -52,14 +53,15 @@ export function defineManagerTests(manager: NetworkManager, syntax: Syntax) {
     expect(await expectKept(narrowerMask, "/26")).not.toContain("Warning");
   });
 
+  // With some managers, the last two edits make the action fail, which is then the reported error.
   test.each([
-    ["a wrong address", wrongAddress, true],
-    ["a wrong mask", replace("/24", "/23"), false],
-    ["a wrong gateway", wrongGateway, false],
-    ["a wrong interface", wrongInterface, false],
-    ["the removal of the step", removeFirstStep, true],
-  ])("rolls back %s", (_, edit, reboots) =>
-    expectRecovery(async () => expect(await apply(1, edit)).toContain("The host is back"), { reboots }),
+    ["a wrong address", wrongAddress, "The host is back", true],
+    ["a wrong mask", replace("/24", "/23"), "The host is back", false],
+    ["a wrong gateway", wrongGateway, "The host is back", false],
+    ["a wrong interface", wrongInterface, rolledBack, false],
+    ["the removal of the step", removeFirstStep, rolledBack, true],
+  ])("rolls back %s", (_, edit, error, reboots) =>
+    expectRecovery(async () => expect(await apply(1, edit)).toContain(error), { reboots }),
   );
 
   test("does not keep a syntax error", () =>
@@ -69,7 +71,7 @@ export function defineManagerTests(manager: NetworkManager, syntax: Syntax) {
       expect(plan.includes("guarded-file-rejected"), plan).toBe(syntax.isChecked);
       // An earlier change could make the file valid, so only the apply can reject it.
       const output = await apply(1, afterCommand(syntax.error));
-      expect(output).toContain(syntax.isChecked ? "explain guarded-file-rejected" : "The host is back");
+      expect(output).toContain(syntax.isChecked ? "explain guarded-file-rejected" : rolledBack);
     }));
 
   return fixture;

@@ -12,5 +12,7 @@ describeLab("a change to nftables", () => {
   });
 
   test("restores a removed ruleset file, which the service cannot load", () =>
-    expectRecovery(async () => expect(await apply(1, removeFirstStep)).toContain("The host is back")));
+    expectRecovery(async () =>
+      expect(await apply(1, removeFirstStep)).toContain("has rolled the change back"),
+    ));
 });
