@@ -41,7 +41,7 @@ import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-p
 import { releaseDirectories, removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
-import { listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
+import { getHostRecord, listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
 import { discardOrphanedFiles, recordLeftVersions } from "../restore/index.ts";
@@ -223,6 +223,8 @@ async function removeLocked(scope: Removal): Promise<readonly Diagnostic[] | und
   const hasWaited = await waitForEarlierCommands(session, first, progress);
   const operations = hasWaited ? await decide() : first;
   recordGone(scope, request.prior, data, "deleted");
+  const successors = kind.removal?.findSuccessors && decodePlanned(request.plannedPrivate).shown;
+  for (const key of successors ?? []) getHostRecord(scope).successors.add(key);
   releaseDirectories(scope, request.prior, data);
   const cleanup = removeUnusedDirectories(scope, request.prior, data);
   // An automatic rollback restores files into their directories, which must therefore outlast a protected change.

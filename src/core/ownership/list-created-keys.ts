@@ -73,6 +73,7 @@ export function listCreatedKeys(work: StartedStep): readonly Key[] {
 /** OpenTofu and Terraform on their own cannot keep an object for another step, so only its creator may delete it. */
 function inheritsObject(work: DecodedStep, claims: readonly Claim[]): boolean {
   if (listRemovalMarkers(work, work.request.planned).length > 0) return true;
+  if (claims.some(({ key }) => getHostRecord(work).successors.has(key[0]!))) return true;
   const { created } = getOwners(work);
   if (work.context.engine !== "standalone" && created.hasObject(claims)) return true;
   // The creator of a parent gives it up. See `takeOverDirectory`.

@@ -21,6 +21,8 @@ export class HostRecord {
   readonly createdDirectories = new Set<string>();
   /** The paths of the directories whose own step this run has deleted. They remain if they were not empty yet. */
   readonly releasedDirectories = new Set<string>();
+  /** The claim keys of the objects that a removal has created ahead of their own steps (rule X7). */
+  readonly successors = new Set<string>();
   /** The objects that stay missing, each with the held step that is the cause (rule D1). */
   readonly heldMissing: (StepObject & { readonly held: StepObject })[] = [];
   /** The steps with the drift mode `warn`. Their planned objects have the values that the hold keeps on the host. */

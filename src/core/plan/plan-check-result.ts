@@ -34,6 +34,8 @@ export interface PlanCheckResult {
   readonly besides?: SideEffects;
   /** The lines that state which content a removal keeps or loses. */
   readonly removalNotes?: readonly string[];
+  /** See `RemovalHooks.findSuccessors`. */
+  readonly successors?: readonly string[] | undefined;
   /** Set if the host shows that the removed object must stay. */
   readonly keeps?: Decision["keeps"];
   readonly leavesAccess?: Decision["leavesAccess"];

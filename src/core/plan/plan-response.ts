@@ -132,7 +132,7 @@ export async function buildPlanResponse(
       decision.action === "create"
         ? planInheritedDirectories(context, kind, planned, ownPrivate)
         : ownPrivate,
-      (decision.action === "delete" ? removalResult : checkResult)?.besides?.removes,
+      listShownObjects(decision.action === "delete" ? removalResult : checkResult),
     ),
     ...getCurrentFiles(kind, [request.prior, removalResult?.facts], [planned, checkResult.facts]),
     ...getSecretAdder(kind, planned, request.config),
@@ -142,6 +142,9 @@ export async function buildPlanResponse(
     ...(checkResult.realNames === undefined ? {} : { realNames: checkResult.realNames }),
   };
 }
+
+const listShownObjects = (result: PlanCheckResult | undefined): readonly string[] | undefined =>
+  result?.successors ?? result?.besides?.removes;
 
 /** Returns the fields of a decision that describe the object that the plan found on the host. */
 function getObjectFindings(checkResult: PlanCheckResult, fileDiffs: readonly FileDiff[]) {

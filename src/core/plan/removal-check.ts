@@ -203,6 +203,13 @@ async function checkAbsentState(
   const found = await context.facts.read(session, kind, gone, "plan_check");
   const removals = getPlannedRemovals({ context, session, kind });
   const prior = withExplicitSettingsOnly(kind, stored, data);
+  const findSuccessors = () =>
+    found.state === "present"
+      ? kind.removal?.findSuccessors?.(found.facts, getRunContext(context, session))
+      : undefined;
+  // An external engine may plan the successor after the removal.
+  if (context.engine !== "embedded" && findSuccessors()?.length === 0)
+    await context.walk.removals.waitForOtherPlans();
   const checked = checkStep(kind, {
     object: gone,
     found,
@@ -220,6 +227,7 @@ async function checkAbsentState(
       mayFollow,
     ),
     ...getSideEffects(kind, found, gone, removals),
+    successors: findSuccessors(),
   };
 }
 

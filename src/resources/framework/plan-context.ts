@@ -36,7 +36,7 @@ export interface PlannedRemovals {
   readonly named: ReadonlySet<string>;
   /**
    * The names that the plan listed as being removed as a side effect, or undefined if they were unknown during
-   * planning.
+   * planning. For a deletion with `RemovalHooks.findSuccessors`, they are the successors instead.
    */
   readonly shown?: readonly string[];
 }

@@ -525,6 +525,15 @@ export interface RemovalHooks<S, F, N extends string = never> {
    */
   readonly asSettings?: (request: Pick<DeleteRequest<S, F>, "prior" | "ownership">) => ReturnedValues<S, N>;
   /**
+   * If the planned removals block the login, returns the claim keys of the planned objects that admit it again (rule X7), and
+   * otherwise undefined. `delete` receives them as `removals.shown`, and must create them first. It requires `asSettings`.
+   * @internal
+   */
+  readonly findSuccessors?: (
+    facts: F,
+    run: Pick<PlanContext, "login" | "plannedClaims">,
+  ) => readonly string[] | undefined;
+  /**
    * Returns a check for anything that the deletion would leave behind, such as a running unit whose file is deleted.
    */
   readonly checkLeftovers?: (request: { readonly prior: Stored<S> }) => HostCheck | undefined;
