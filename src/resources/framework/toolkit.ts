@@ -351,6 +351,7 @@ export {
   type FirewallQueryKey,
   type FirewallSelection,
 } from "./firewall/facts.ts";
+export { checkEffect, ineffectiveRuleWarning } from "./firewall/effect.ts";
 export type { FirewallRuleEdit, FirewallSnapshot, OrderedRuleList } from "./firewall/firewall.ts";
 export { nftablesFiles } from "./firewall/nftables.ts";
 export {

@@ -188,8 +188,8 @@ describeLab("the ready-made circuits", { timeout: 900_000 }, () => {
     if (profile === "hardened")
       test("warn that firewalld blocks the ports of another backend", async () => {
         const project = await createServerProject(lab.lab, [host()]);
-        project.configure('module "firewall" { source = "conn3x//firewall" }');
-        expect(await project.run(0, "plan")).toMatch(/firewalld is active/);
+        project.configure(calls("nftables").match(/module "firewall" \{.*?\n\}/s)![0]);
+        expect(await project.run(0, "plan")).toMatch(/firewalld\s+is\s+active/);
       });
 
     if (profile === "cloud")

@@ -36,17 +36,9 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
     await check({ "sshd -T | grep 'allowusers deploy'": "allowusers deploy" });
   });
 
-  test("the firewall restricts SSH only after a rule allows the controller", async () => {
+  test("the firewall restricts SSH to the controller in one apply", async () => {
     const allow = `ssh_from = ["${timeServer.address().address}"]\nallow`;
-    const output = await configure({ firewall: { allow } }).run(
-      1,
-      "apply",
-      "-auto-approve",
-      "-step=firewall",
-    );
-    expect(output).toContain("The change was rolled back.");
-    await check({ [connectFromOutside(22)]: "open" });
-    await place().apply("-step=firewall");
+    await configure({ firewall: { allow } }).apply("-step=firewall");
     await check({ [connectFromOutside(22)]: /timed out/ });
     await configure({ firewall: { allow: allow.replace("[", '["anywhere", ') } }).apply("-step=firewall");
     await check({ [connectFromOutside(22)]: "open" });

@@ -188,10 +188,10 @@ chmod 755 ${spy}`);
     timeout: 180_000,
   }, async () => {
     await sh(
-      "nft 'table inet theirs { chain input { type filter hook input priority 0; policy drop; ip protocol tcp accept; }; }'",
+      "nft 'table inet theirs { chain input { type filter hook input priority 0; policy drop; ct state established accept; tcp dport { 22, 2201, 2202 } accept; }; }'",
     );
     expect(await planProblems(kind, { backend: "nftables", port: "80" })).toMatchObject([
-      { detail: expect.stringContaining("table inet theirs on the host drops") },
+      { detail: expect.stringContaining("`policy drop` in the nftables table inet theirs") },
     ]);
     const settings = { backend: "nftables", port: "2201", action: "reject" };
     const stored = await made(kind, settings);

@@ -3,6 +3,7 @@
 import {
   type CheckRequest,
   type Config,
+  checkEffect,
   type Diagnostic,
   type Displayed,
   definiteValue,
@@ -13,7 +14,9 @@ import {
   findCoveringRule,
   findEffectiveRule,
   formatMatch,
+  formatRule,
   hasRule,
+  ineffectiveRuleWarning,
   isBlocking,
   isCatchAll,
   isDesiredAbsent,
@@ -34,7 +37,7 @@ import {
   warningAt,
   withPositions,
 } from "../../framework/index.ts";
-import { planRuleEdit } from "./edit.ts";
+import { isInSync, planRuleEdit } from "./edit.ts";
 import type { FirewallRuleSettings } from "./schema.ts";
 
 /** Checks whether all settings that define the firewall rule have known values. */
@@ -128,6 +131,8 @@ export function checkRulePlan({
 }: CheckRequest<FirewallRuleSettings, FirewallFacts | null>): Problems {
   if (!isRuleKnown(planned)) return [];
   const lockout = context === undefined ? [] : warnAboutLoginPort(planned, facts, context, prior);
+  // The refresh has already reported the effect of a drifted rule.
+  if (["in_sync", "action", "state"].some((name) => context?.hasDrifted?.(name))) return lockout;
   if (isDesiredAbsent(planned))
     return [...warnIfPortStaysOpen(ruleFromSettings(planned), facts, context), ...lockout];
   const match = formatMatch(ruleFromSettings(planned));
@@ -135,55 +140,79 @@ export function checkRulePlan({
   if (facts?.backend === "ufw" && listed.some((rule) => formatMatch(rule) === match))
     return [duplicateUfwRuleError("port")];
   return [
-    ...(facts === null
-      ? [firewallNotFoundError(planned)]
-      : warnIfIneffective(ruleFromSettings(planned), facts, context)),
+    ...(facts === null ? [firewallNotFoundError(planned)] : warnIfIneffective(planned, facts, context)),
     ...lockout,
   ];
 }
 
-function warnIfPortStaysOpen(
+/** Returns the saved rules that no planned step removes. */
+export const listRemainingRules = (
+  facts: FirewallFacts | null,
+  plannedClaims: PlannedClaims | undefined,
+): readonly FirewallRule[] => {
+  const removed = listClaimedNames(plannedClaims, "firewall match", "forbids");
+  return facts?.firewall.stored.filter((rule) => !removed.has(formatMatch(rule))) ?? [];
+};
+
+export function warnIfPortStaysOpen(
   rule: FirewallRule,
   facts: FirewallFacts | null,
   context?: PlanContext,
 ): readonly Diagnostic[] {
   if (facts === null || isBlocking(rule)) return [];
-  const { stored, implied } = facts.firewall;
-  const remaining = stored.filter(
-    (one) =>
-      formatMatch(one) !== formatMatch(rule) &&
-      !listClaimedNames(context?.plannedClaims, "firewall match", "forbids").has(formatMatch(one)),
+  const remaining = listRemainingRules(facts, context?.plannedClaims).filter(
+    (one) => formatMatch(one) !== formatMatch(rule),
   );
-  const covering = findCoveringRule([...remaining, ...implied], rule);
+  const covering = findCoveringRule([...remaining, ...facts.firewall.implied], rule);
   if (covering === undefined || isBlocking(covering)) return [];
   const detail = `${facts.backend} also allows ${formatMatch(rule)} through a service, a profile or a broader rule, which this step does not remove. To close the port, set action = "deny" instead of state = "absent".`;
   return [warningAt("state", "port-remains-open", "Port remains open", detail)];
 }
 
 function warnIfIneffective(
-  rule: FirewallRule,
-  { backend, firewall, blockingFirewall }: FirewallFacts,
+  planned: Planned<FirewallRuleSettings>,
+  facts: FirewallFacts,
   context?: PlanContext,
 ): readonly Diagnostic[] {
-  const warn = (detail: string) => [
-    warningAt("backend", "firewall-rule-ineffective", "Firewall rule may have no effect", detail),
-  ];
-  if (blockingFirewall !== undefined && rule.action === "allow")
-    return warn(
-      blockingFirewall.startsWith("table ")
-        ? `The nftables ${blockingFirewall} on the host drops all traffic that it does not explicitly accept, even if another table allows it. Allow the traffic in that table, or remove the table.`
-        : `${blockingFirewall} is active on the host, and blocks the traffic that its own rules do not allow. Set backend = "${blockingFirewall}", or turn it off.`,
-    );
-  const first = findCoveringRule([...firewall.implied, rule], rule)!;
-  if (first.position === undefined && first.action !== rule.action && !isBlocking(rule))
-    return warn(
-      `An existing ${first.action} entry of ${backend}, such as a profile or a rule without a protocol, may match this traffic first. Delete that entry on the host, or use its action in this step.`,
-    );
+  const [rule, { backend, firewall }] = [ruleFromSettings(planned), facts];
+  const stored = [...firewall.stored, ...listPlannedRules(context?.plannedClaims)];
+  const isLoaded = firewall.isActive && isInSync(firewall, rule) && !planned.zone;
+  const warnings = checkEffect(rule, { ...facts, firewall: { ...firewall, stored } }, isLoaded);
+  if (warnings.length > 0) return warnings;
+  // A new rule precedes the broader entries, except that a default deny comes last.
+  const first = findCoveringRule([...firewall.implied, ...(isCatchAll(rule) ? [] : [rule])], rule) ?? rule;
+  const isOverridden = isBlocking(rule) ? !isBlocking(first) : first.action !== rule.action;
+  if (first.position === undefined && isOverridden)
+    return [
+      ineffectiveRuleWarning(
+        `An existing ${first.action} entry of ${backend}, such as a profile or a rule without a protocol, may match this traffic first. Delete that entry on the host, or use its action in this step.`,
+      ),
+    ];
   // The warning applies to the whole host, so report it only for the first firewall rule to avoid duplicates.
   const isFirst = listClaimedNames(context?.plannedClaims, "firewall rule").size <= 1;
   return firewall.caveat !== undefined && isFirst && !(backend === "ufw" && isCatchAll(rule))
-    ? warn(firewall.caveat)
+    ? [ineffectiveRuleWarning(firewall.caveat)]
     : [];
+}
+
+/** Returns the rules that the planned `firewall_rule` steps add. */
+export const listPlannedRules = (plannedClaims: PlannedClaims | undefined): readonly FirewallRule[] =>
+  [...listClaimedNames(plannedClaims, "firewall rule")].map(parseRule);
+
+/** See `RemovalHooks.findSuccessors`. */
+export function findSuccessors(
+  facts: FirewallFacts,
+  { login, plannedClaims }: Pick<PlanContext, "login" | "plannedClaims">,
+): readonly string[] | undefined {
+  const { serverPort = login?.port ?? 0, clientAddress } = facts.connection ?? {};
+  const remaining = [...listRemainingRules(facts, plannedClaims), ...facts.firewall.implied];
+  if (!login || !isBlocking(findEffectiveRule(remaining, serverPort, clientAddress))) return undefined;
+  const rule = findEffectiveRule(
+    [...remaining, ...listPlannedRules(plannedClaims)],
+    serverPort,
+    clientAddress,
+  )!;
+  return isBlocking(rule) ? [] : [`firewall rule:${formatRule(rule)}`];
 }
 
 /** Returns the implied rules, with the ordered list that the plan's earlier changes leave on the host. */

@@ -56,10 +56,16 @@ export function describeRulesets(
     remedy: "The service will be enabled.",
     sideEffect: "enables conn3x-firewall.service, which loads the saved ruleset at boot",
   };
+  const unprotected = {
+    text: "A stop of nftables.service would delete the rules.",
+    remedy: "A drop-in will load them again.",
+    sideEffect: "adds a drop-in to nftables.service, which keeps the rules loaded",
+  };
   if (table === undefined) return [missing];
   return [
     ...extra,
     ...(hasRule(table.live, rule) ? (table.isIncomplete ? [incomplete] : []) : [missing]),
     ...(table.isDisabledAtBoot ? [disabled] : []),
+    ...(table.lacksDropIn ? [unprotected] : []),
   ];
 }

@@ -42,7 +42,7 @@ test.each([
   [22, "10.9.0.1", "deny all from 10.0.0.0/8"],
   [22, "10.1.0.1", "allow 22/tcp from 10.1.0.0/16"],
   [80, "2001:db8::1", "allow all from 2001:db8::/32"],
-  [22, undefined, "allow 22/tcp"],
+  [22, undefined, "allow all from 2001:db8::/32"],
 ])("matches a connection to port %s from %s with the rule %s", (port, client, expectedRule) => {
   const rules = [
     "deny all",

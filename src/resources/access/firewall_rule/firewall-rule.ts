@@ -14,27 +14,29 @@ import {
   asAbsent,
   asRefusal,
   type Claim,
+  checkEffect,
   claimIfMissing,
-  type Desired,
   defineStep,
   describeLostRule,
   type FirewallFacts,
+  findCoveringRule,
   firewallFacts,
   firewallFollowUp,
   formatMatch,
   formatRule,
+  hasRule,
+  isBlocking,
   isDesiredAbsent,
   matchFromSettings,
   nftablesFiles,
-  type Operation,
   type PartialValues,
   type Planned,
+  parseRule,
   parseRuleSettings,
   pathKey,
   type ReadRequest,
   type RuleMatchSettings,
   ruleFromSettings,
-  type Stored,
   unconfirmedChangeLock,
 } from "../../framework/index.ts";
 import { ruleBatch } from "./batch.ts";
@@ -42,9 +44,11 @@ import {
   checkActions,
   checkRule,
   checkRulePlan,
+  findSuccessors,
   firewallNotFoundError,
   isRuleKnown,
   reportUnreadableFirewall,
+  warnIfPortStaysOpen,
 } from "./check.ts";
 import { describeRulesets, genericRulesetDifference } from "./differences.ts";
 import { buildEditOperations, findMatchingRules, isInSync, planRuleEdit } from "./edit.ts";
@@ -64,7 +68,7 @@ const isOpenToAll = ({
 export const firewallRuleKind = defineStep({
   name: "firewall_rule",
   description:
-    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. If several rules match a connection, the rule with the narrowest `source` wins, followed by the rule with the narrowest `port`. The order of the steps does not affect precedence. A rule that sets only `action = "deny"` blocks all traffic that no other rule allows. On hosts that use ufw, this default-deny rule also enables the firewall. Place the default-deny step after the other firewall steps. After a change that blocks more traffic, Conn3x tests a new SSH login and rolls the change back if the login fails. If Conn3x loses its connection, a timer on the host performs the rollback. The rules do not apply to ports that Docker or Podman publish, because that traffic is forwarded.',
+    'Manages a firewall rule for incoming IPv4 and IPv6 connections. The rule takes effect immediately and persists across reboots. If several rules match a connection, the rule with the narrowest `source` wins, followed by the rule with the narrowest `port`. The order of the steps does not affect precedence. A rule that sets only `action = "deny"` blocks all traffic that no other rule allows. On hosts that use ufw, this default-deny rule also enables the firewall. Place the default-deny step after the other firewall steps. After a change that blocks more traffic, Conn3x tests a new SSH login and rolls the change back if the login fails. If Conn3x loses its connection, a timer on the host performs the rollback. Every plan warns if other rules on the host override the rule, or if a port that Docker or Podman publishes bypasses it.',
   example: `step "open" {
   for_each = toset(["22", "443"])
   firewall_rule {
@@ -95,6 +99,11 @@ step "close_the_rest" {
     exists: ({ settings, facts }) =>
       isDesiredAbsent(settings) || findMatchingRules(facts.firewall, settings).length > 0,
     values: readValues,
+    warnings({ settings, facts }) {
+      const rule = ruleFromSettings(settings);
+      if (isDesiredAbsent(settings)) return warnIfPortStaysOpen(rule, facts);
+      return checkEffect(rule, facts, isInSync(facts.firewall, rule) && !settings.zone);
+    },
     differences: {
       in_sync({ found, host }) {
         if (found.in_sync !== false) return [];
@@ -113,12 +122,24 @@ step "close_the_rest" {
     sideEffects: ({ planned, facts }) => ({ text: describeResync(planned, facts) }),
   },
   apply({ desired, facts, prior }) {
-    return facts === null ? [asRefusal(firewallNotFoundError(desired))] : applyRule(desired, facts, prior);
+    return facts === null
+      ? [asRefusal(firewallNotFoundError(desired))]
+      : buildEditOperations(facts.firewall, planRuleEdit(facts.firewall, desired, prior));
   },
-  delete: ({ prior, facts }) =>
-    isDesiredAbsent(prior) || facts === null ? [] : applyRule(asAbsent(prior), facts),
+  delete({ prior, facts, removals }) {
+    if (isDesiredAbsent(prior) || facts === null) return [];
+    const { firewall } = facts;
+    const { remove } = planRuleEdit(firewall, asAbsent(prior));
+    const remaining = [...firewall.stored.filter((rule) => !hasRule(remove, rule)), ...firewall.implied];
+    // An earlier change may have added the successor, or deleted the rule that blocks its traffic.
+    const add = (removals?.shown ?? [])
+      .map((key) => parseRule(key.replace("firewall rule:", "")))
+      .filter((rule) => isBlocking(findCoveringRule(remaining, rule)));
+    return buildEditOperations(firewall, { add, remove });
+  },
   removal: {
     asSettings: () => ({ state: "absent" as const }),
+    findSuccessors,
     weakens: ({ prior }) => describeLostRule(ruleFromSettings(prior)),
   },
   execution: { batch: ruleBatch },
@@ -169,12 +190,6 @@ function describeResync(
     ),
   ];
 }
-
-const applyRule = (
-  desired: Desired<FirewallRuleSettings>,
-  { firewall }: FirewallFacts,
-  prior?: Stored<FirewallRuleSettings>,
-): readonly Operation[] => buildEditOperations(firewall, planRuleEdit(firewall, desired, prior));
 
 /** Only the plan checks of other rules use this claim. The ID, which includes the zone, detects conflicts. */
 function claimRule(settings: Planned<FirewallRuleSettings>): readonly Claim[] {

@@ -11,6 +11,7 @@ import {
   asRefusal,
   type CheckRequest,
   type Claim,
+  checkEffect,
   claimIfMissing,
   defineStep,
   describeLostRule,
@@ -22,10 +23,10 @@ import {
   formatMatch,
   formatRule,
   ignored,
+  ineffectiveRuleWarning,
   isBlocking,
   knownStrings,
   lines,
-  listClaimedNames,
   lockoutWarning,
   nftablesFiles,
   type Operation,
@@ -37,7 +38,6 @@ import {
   reportReadFailure,
   script,
   unconfirmedChangeLock,
-  warningAt,
   withPositions,
 } from "../../framework/index.ts";
 import {
@@ -45,6 +45,8 @@ import {
   checkZone,
   duplicateUfwRuleError,
   firewallNotFoundError,
+  listPlannedRules,
+  listRemainingRules,
 } from "../firewall_rule/check.ts";
 import { type FirewallRulesSettings, firewallRulesSettings } from "./schema.ts";
 
@@ -98,12 +100,17 @@ export const firewallRulesKind = defineStep({
       const rules = list.isSaved(parseRules(wanted)) ? wanted : list.stored.map(formatRule);
       return { rules, in_sync: hasList(list, parseRules(rules)) };
     },
+    warnings({ settings, facts }) {
+      const rules = withPositions(parseRules(settings.rules));
+      const isLoaded = hasList(facts.firewall.list, rules) && !settings.zone;
+      return rules.flatMap((rule) => checkEffect(rule, facts, isLoaded));
+    },
     differences: {
       in_sync: ({ found }) =>
         found.in_sync === false
           ? [
               {
-                text: "The live rules differ from the saved rules, or are in another order.",
+                text: "The live rules differ from the saved rules, are in another order, or would not be loaded again.",
                 remedy: "The list will be loaded and saved.",
               },
             ]
@@ -179,16 +186,14 @@ function checkListPlan({
   if (facts === null) return [firewallNotFoundError(planned)];
   const { backend, firewall, connection } = facts;
   const rules = withPositions(parseRules(known.rules));
-  const earlier = [...listClaimedNames(context?.plannedClaims, "firewall rule")].map(parseRule);
+  const earlier = listPlannedRules(context?.plannedClaims);
   if (
     backend === "ufw" &&
     rules.some((rule) => earlier.some((other) => formatMatch(other) === formatMatch(rule)))
   )
     return [duplicateUfwRuleError("rules")];
   const others = [
-    ...firewall.stored.filter(
-      (rule) => !listClaimedNames(context?.plannedClaims, "firewall match", "forbids").has(formatMatch(rule)),
-    ),
+    ...listRemainingRules(facts, context?.plannedClaims),
     ...firewall.implied.filter(({ position }) => position === undefined),
     ...earlier,
   ];
@@ -197,16 +202,8 @@ function checkListPlan({
     port !== undefined &&
     isBlocking(findEffectiveRule([...list, ...others], port, connection?.clientAddress));
   return [
-    ...(firewall.caveat === undefined || rules.length === 0
-      ? []
-      : [
-          warningAt(
-            "backend",
-            "firewall-rule-ineffective",
-            "Firewall rule may have no effect",
-            firewall.caveat,
-          ),
-        ]),
+    ...(firewall.caveat === undefined || rules.length === 0 ? [] : [ineffectiveRuleWarning(firewall.caveat)]),
+    ...rules.flatMap((rule) => checkEffect(rule, facts, false)),
     ...(isBlocked(rules) && !isBlocked(firewall.list.stored)
       ? [
           lockoutWarning(

@@ -15,7 +15,8 @@ import type { FollowUpHooks } from "../step-definition.ts";
 import { definiteValue, type Planned } from "../typed-settings.ts";
 import type { FirewallBackend, FirewallSnapshot } from "./firewall.ts";
 import { firewalld } from "./firewalld.ts";
-import { findBlockingFirewall, listChainsScript, nftables } from "./nftables.ts";
+import { nftables } from "./nftables.ts";
+import { parseRuleset, rulesetScript, type Table } from "./ruleset.ts";
 import { ufw } from "./ufw.ts";
 
 /**
@@ -49,7 +50,8 @@ export interface FirewallFacts {
    * a change is planned.
    */
   readonly connection?: SshConnection | undefined;
-  readonly blockingFirewall?: string | undefined;
+  /** The tables of all programs. They are not read before a change, or in an image. */
+  readonly ruleset: readonly Table[];
 }
 
 /**
@@ -78,15 +80,21 @@ elif ! [ -O /proc/1 ]; then c3x_section denied; else`,
       ...[...new Set(subjects.flatMap(listCandidateBackends))].map(({ buildQuery }) =>
         buildQuery([...new Set(subjects.map(([, zone]) => zone))], isApplying === true),
       ),
+      ...(isApplying ? [] : [rulesetScript]),
       script`fi`,
     ),
   parse(stdout, subjects) {
     const sections = parseSections(stdout);
-    return subjects.map((subject) => selectFirewall(sections, subject));
+    const ruleset = parseRuleset(sections);
+    return subjects.map((subject) => selectFirewall(sections, subject, ruleset));
   },
 };
 
-function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResult<FirewallFacts> {
+function selectFirewall(
+  sections: Sections,
+  subject: FirewallQueryKey,
+  ruleset: readonly Table[],
+): ReadResult<FirewallFacts> {
   if (sections.has("denied"))
     return {
       state: "unreadable",
@@ -98,11 +106,7 @@ function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResu
   for (const backend of listCandidateBackends(subject)) {
     const firewall = backend.parse(sections, subject[1]);
     if (typeof firewall === "string") return { state: "unreadable", why: firewall.replace(/\.$/, "") };
-    if (firewall !== undefined)
-      installed.push({
-        backend: backend.name,
-        firewall,
-      });
+    if (firewall !== undefined) installed.push({ backend: backend.name, firewall, ruleset });
   }
   const facts = installed.find(({ firewall }) => firewall.isActive) ?? installed[0];
   return facts === undefined
@@ -111,22 +115,7 @@ function selectFirewall(sections: Sections, subject: FirewallQueryKey): ReadResu
 }
 
 export const firewallFollowUp: FollowUpHooks<FirewallSelection, FirewallFacts> = {
-  buildProbe: ({ facts: { backend }, purpose }) =>
-    isPlanRead(purpose)
-      ? {
-          type: "script",
-          script: buildSectionsScript(
-            connectionScript,
-            ...(backend === "nftables" ? [listChainsScript] : []),
-          ),
-        }
-      : undefined,
-  parse({ response: { stdout }, facts }) {
-    const sections = parseSections(stdout);
-    return {
-      ...facts,
-      connection: parseConnection(sections),
-      blockingFirewall: findBlockingFirewall(sections.lines("chains")),
-    };
-  },
+  buildProbe: ({ purpose }) =>
+    isPlanRead(purpose) ? { type: "script", script: buildSectionsScript(connectionScript) } : undefined,
+  parse: ({ response, facts }) => ({ ...facts, connection: parseConnection(parseSections(response.stdout)) }),
 };

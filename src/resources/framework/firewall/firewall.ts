@@ -39,6 +39,8 @@ export interface FirewallSnapshot {
     /** Whether the saved file has statements that are missing from the active nftables table. */
     readonly isIncomplete: boolean;
     readonly isDisabledAtBoot: boolean;
+    /** Whether nothing loads the table again after nftables.service has flushed it. */
+    readonly lacksDropIn: boolean;
   };
   /**
    * The rules that are implied by other firewall configuration, such as services, application profiles or a zone's

@@ -27,6 +27,8 @@ import {
 const rulesFile = "/etc/nftables.d/conn3x.nft";
 const unit = "conn3x-firewall.service";
 const unitFile = `/etc/systemd/system/${unit}`;
+const dropInDirectory = "/etc/systemd/system/nftables.service.d";
+const dropInFile = `${dropInDirectory}/conn3x.conf`;
 
 /**
  * The files that restore the firewall rules at boot. They must not be deleted when another step purges unmanaged files
@@ -35,22 +37,19 @@ const unitFile = `/etc/systemd/system/${unit}`;
 export const nftablesFiles = [
   rulesFile,
   unitFile,
-  ...["sysinit.target", "nftables.service"].map((other) => `/etc/systemd/system/${other}.wants/${unit}`),
+  dropInFile,
+  `/etc/systemd/system/sysinit.target.wants/${unit}`,
 ];
 
 /**
  * A dedicated systemd unit that loads Conn3x's firewall rules at boot. Enabling the stock nftables.service instead
- * could load an untested configuration. The unit restarts and reloads along with nftables.service, because that service
- * flushes all tables.
+ * could load an untested configuration.
  */
 const unitText = `[Unit]
 Description=Firewall rules of Conn3x
 DefaultDependencies=no
 Wants=network-pre.target
 Before=network-pre.target
-After=nftables.service
-PartOf=nftables.service
-ReloadPropagatedFrom=nftables.service
 
 [Service]
 Type=oneshot
@@ -59,7 +58,14 @@ ExecStart=/usr/bin/env nft -f ${rulesFile}
 ExecReload=/usr/bin/env nft -f ${rulesFile}
 
 [Install]
-WantedBy=sysinit.target nftables.service
+WantedBy=sysinit.target
+`;
+
+/** Loads the rules again after each action of nftables.service, because all of them flush the whole ruleset. */
+const dropInText = `[Service]
+ExecStartPost=-/usr/bin/env nft -f ${rulesFile}
+ExecReload=-/usr/bin/env nft -f ${rulesFile}
+ExecStopPost=-/usr/bin/env nft -f ${rulesFile}
 `;
 
 export const nftables: FirewallBackend = {
@@ -68,6 +74,7 @@ export const nftables: FirewallBackend = {
   c3x_section nft-installed
   if ${usesSystemd}; then c3x_section nft-systemd; fi
   if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
+  if [ -f ${dropInFile} ]; then c3x_section nft-drop-in; fi
   if [ -f ${rulesFile} ] && [ -r ${rulesFile} ]; then c3x_section nft-stored; cat ${rulesFile}; fi
   if [ -n "$c3x_image" ]; then c3x_section nft-offline
   elif [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
@@ -75,7 +82,9 @@ fi`,
   parse(sections) {
     if (!sections.has("nft-installed")) return undefined;
     const hasSystemd = sections.has("nft-systemd");
-    const needsUnit = hasSystemd && !sections.has("nft-enabled");
+    const isDisabledAtBoot = hasSystemd && !sections.has("nft-enabled");
+    const lacksDropIn = hasSystemd && !sections.has("nft-drop-in");
+    const needsUnit = isDisabledAtBoot || lacksDropIn;
     const isOffline = sections.has("nft-offline");
     const saved = sections.lines("nft-stored");
     const live = isOffline ? saved : sections.lines("nft-running");
@@ -101,7 +110,8 @@ fi`,
         live: live.flatMap(parseRule),
         extra: subtractStatements(live, saved),
         isIncomplete: subtractStatements(saved, live).length > 0,
-        isDisabledAtBoot: needsUnit,
+        isDisabledAtBoot,
+        lacksDropIn,
       },
       implied: parseList(saved),
       caveat: hasSystemd
@@ -222,37 +232,23 @@ function storeTable(text: string, original: string, needsUnit: boolean): readonl
     putContent(Buffer.from(content), { path, follow: true, parents: true });
   const enable: Operation = {
     do: "script",
-    script: script`systemctl enable --quiet ${unit} && systemctl start ${unit}`,
+    script: script`systemctl reenable --quiet ${unit} && systemctl start ${unit}`,
     purpose: "enable loading the firewall rules at boot",
     dedicatedChannel: true,
     isContained: true,
   };
-  return [{ ...put(rulesFile, text), original }, ...(needsUnit ? [put(unitFile, unitText), enable] : [])];
+  return [
+    { ...put(rulesFile, text), original },
+    ...(needsUnit ? [put(unitFile, unitText), put(dropInFile, dropInText), enable] : []),
+  ];
 }
 
 const removeFiles = (original: string): Operation => ({
   do: "script",
   script: script`[ ! -e ${rulesFile} ] || (${removeFileAt(rulesFile, { follow: false, original })}) || exit
+rm -f ${dropInFile}; rmdir ${dropInDirectory} 2>/dev/null
 [ ! -e ${unitFile} ] || { systemctl disable --quiet ${unit} && systemctl stop ${unit}; } || exit
 rm -f ${unitFile}`,
   purpose: "remove the firewall configuration files",
   dedicatedChannel: true,
 });
-
-/** A script fragment that lists all nftables chains on the host. */
-export const listChainsScript: Script = script`c3x_section chains; [ -n "$c3x_image" ] || nft list chains 2>/dev/null`;
-
-/**
- * Returns `firewalld` or `ufw` if one is active, or else the first nftables table whose input chain has a `drop` policy.
- * Such a table can block traffic that Conn3x allows, because a packet must be accepted by every table.
- */
-export function findBlockingFirewall(chains: readonly string[]): string | undefined {
-  // firewalld ends its chain with a rule that rejects, and has the policy accept.
-  if (chains.some((line) => line.includes("chain filter_INPUT_POLICIES"))) return "firewalld";
-  const dropping = chains.findIndex((line) => /hook input .*policy drop/.test(line));
-  if (dropping >= 0 && chains.some((line) => line.includes("chain ufw-user-input"))) return "ufw";
-  return chains
-    .slice(0, dropping + 1)
-    .findLast((line) => line.startsWith("table "))
-    ?.replace(/ \{$/, "");
-}

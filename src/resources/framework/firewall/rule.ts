@@ -4,6 +4,7 @@
  */
 
 import { formatIpAddress, parseIpAddress } from "../../../values/ip-address.ts";
+import { memoize } from "../../../values/memoize.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { definiteValue } from "../typed-settings.ts";
 
@@ -26,6 +27,8 @@ export interface FirewallRule {
   readonly source: string | undefined;
   /** The index in the host's ordered list, which precedes all other rules. It is undefined for other rules. */
   readonly position?: number;
+  /** Whether the rule also has a match that this type cannot express, such as an interface. */
+  readonly isConditional?: boolean;
 }
 
 type OptionalStringSetting<T extends string> = MaybeUnknown<T> | null | undefined;
@@ -150,9 +153,11 @@ function coversPorts(outer: FirewallRule, inner: FirewallRule): boolean {
   return parsePortRange(inner.port).every((port) => first <= port && port <= last);
 }
 
+const parseSource = memoize(({ source = "" }: FirewallRule) => parseNetwork(source));
+
 function coversSource(outer: FirewallRule, inner: FirewallRule): boolean {
   if (outer.source === undefined) return true;
-  const [wide, narrow] = [parseNetwork(outer.source), parseNetwork(inner.source ?? "")];
+  const [wide, narrow] = [parseSource(outer), parseSource(inner)];
   return (
     wide !== undefined &&
     wide.bits === narrow?.bits &&
@@ -160,6 +165,10 @@ function coversSource(outer: FirewallRule, inner: FirewallRule): boolean {
     wide.value >> wide.hostBits === narrow.value >> wide.hostBits
   );
 }
+
+/** Checks whether `outer` matches all the traffic that `inner` matches. */
+export const coversRule = (outer: FirewallRule, inner: FirewallRule): boolean =>
+  coversPorts(outer, inner) && coversSource(outer, inner);
 
 /** Checks whether some connection matches both rules. */
 export function rulesOverlap(a: FirewallRule, b: FirewallRule): boolean {
@@ -174,19 +183,22 @@ export const findCoveringRule = (
   rules: readonly FirewallRule[],
   inner: FirewallRule,
 ): FirewallRule | undefined =>
-  sortByPrecedence(rules).find((outer) => coversPorts(outer, inner) && coversSource(outer, inner));
+  sortByPrecedence(rules.filter((outer) => !outer.isConditional && coversRule(outer, inner)))[0];
 
 /**
  * Returns the rule that determines whether a TCP connection is accepted, or undefined if no rule matches.
  *
- * @param client the client's IP address. If it is undefined, rules with a source do not match.
+ * @param client the client's IP address. If it is unknown, the source of an allow rule may contain it.
  */
 export function findEffectiveRule(
   rules: readonly FirewallRule[],
   port: number,
   client: string | undefined,
 ): FirewallRule | undefined {
-  return findCoveringRule(rules, { action: "allow", port: String(port), protocol: "tcp", source: client });
+  const connection = { action: "allow", port: String(port), protocol: "tcp", source: client } as const;
+  const matches = (rule: FirewallRule) =>
+    client === undefined && !isBlocking(rule) ? coversPorts(rule, connection) : coversRule(rule, connection);
+  return sortByPrecedence(rules.filter(matches))[0];
 }
 
 /** Maps netfilter verdicts, such as `drop`, to values of the `action` setting, such as `deny`. */

@@ -200,13 +200,15 @@ function parseEntries(file: readonly string[]): readonly UfwStatusLine[] {
       .slice(3);
     const [action, log] = verb.split("_") as [FirewallRuleAction, string?];
     const isIncoming = rest.at(-1)?.startsWith("in") === true && !verb.startsWith("route:");
+    const isConditional = rest.at(-1) !== "in" || !destination.endsWith("/0") || sourcePort !== "any";
     const rules = (isIncoming ? ports.split(",") : []).map((port) => ({
       action,
       port: port === "any" ? undefined : port.replace(":", "-"),
       protocol: protocol === "any" ? "tcp" : protocol,
       source: source.endsWith("/0") ? undefined : normaliseNetwork(source),
+      isConditional,
     }));
-    const hasNoExtras = rest.join() === "in" && destination.endsWith("/0") && sourcePort === "any";
+    const hasNoExtras = rest.length === 1 && !isConditional;
     const isPlain =
       hasNoExtras &&
       rules.length === 1 &&

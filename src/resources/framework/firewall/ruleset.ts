@@ -1,0 +1,95 @@
+/** @module Parses the kernel's ruleset, whichever program has loaded it, into sources, ports, verdicts and jumps. */
+import { type Script, script } from "../../../host/shell/script.ts";
+import type { Sections } from "../query-output-sections.ts";
+import { actionByVerdict, type FirewallRule } from "./rule.ts";
+
+/** A script fragment that prints the ruleset. Without counters and the elements of named sets, nft's part stays small. */
+export const rulesetScript: Script = script`c3x_section iptables "$(iptables-save 2>/dev/null)"
+c3x_section ip6tables "$(ip6tables-save 2>/dev/null)"
+c3x_section nftables "$(nft -s -t list ruleset 2>/dev/null)"`;
+
+export interface Statement {
+  readonly text: string;
+  /** One rule for each combination of a source and a port. */
+  readonly rules: readonly FirewallRule[];
+  readonly verdict: string;
+  /** The chains to which the statement jumps. */
+  readonly targets: readonly string[];
+  /** Whether the statement has any other match, such as an interface or a named set. */
+  readonly isConditional: boolean;
+}
+
+export interface Table {
+  /** The name, such as `nftables table inet filter`. */
+  readonly name: string;
+  readonly chains: Map<string, Statement[]>;
+  /** The policy of each chain that receives incoming connections. */
+  readonly inputs: Map<string, Statement>;
+}
+
+/** Parses the output of {@link rulesetScript}. */
+export function parseRuleset(sections: Sections): readonly Table[] {
+  const tables: Table[] = [];
+  let chain = "";
+  for (const program of ["iptables", "ip6tables", "nftables"])
+    for (const line of sections.lines(program)) {
+      const name = /^(?:\*|table )(.*\w)/.exec(line)?.[1];
+      if (name) tables.push({ name: `${program} table ${name}`, chains: new Map(), inputs: new Map() });
+      chain = /^(?::|-A |\t\w+ )(\S+)/.exec(line)?.[1] ?? chain;
+      const policy = /^(?::INPUT|\t\ttype filter hook input .*policy) (\w+)/.exec(line)?.[1];
+      const table = tables.at(-1);
+      if (policy) table?.inputs.set(chain, parseStatement(`policy ${policy.toLowerCase()}`));
+      else if (table && /^(?:-A |\t\t)/.test(line))
+        (table.chains.get(chain) ?? table.chains.set(chain, []).get(chain)!).push(
+          parseStatement(line.trim()),
+        );
+    }
+  // nft also lists the tables of iptables, but cannot print all of their matches.
+  const hasIptables = tables[0]?.name.startsWith("ip");
+  return tables.filter(
+    ({ name, inputs }) => !(hasIptables && /table ip6? /.test(name) && inputs.has("INPUT")),
+  );
+}
+
+const toNftSyntax = (rule: string): string =>
+  rule
+    .replace(/^-A \S+|--comment \S+|-m (?:comment|tcp|udp|multiport|conntrack|state) /g, "")
+    .replace(" -s ", " ip saddr ")
+    .replace(" -p ", " ip protocol ")
+    .replace(/--dports? (\S+)/, (_, ports: string) => `th dport {${ports.replaceAll(":", "-")}}`)
+    .replace(/--(?:ct)?state /, "ct state ")
+    .replace("-m addrtype --dst-type LOCAL", "fib daddr type local")
+    .replace(/-j (ACCEPT|DROP|REJECT|RETURN|DNAT)(?!\S)/, (_, target: string) => target.toLowerCase())
+    .replace(" -j ", " jump ")
+    .replace(" -g ", " goto ");
+
+/** Matches the parts of a statement that every new connection passes. */
+const alwaysTrue =
+  /\bcounter|\blog(?: (?:prefix|level|flags) \S+)*|fib daddr type local|(?<!! )ct state (?:\{[^}]*new.*?\}|\S*new\S*)/gi;
+
+function parseStatement(text: string): Statement {
+  // A verdict map with any `accept` may accept.
+  let rest = toNftSyntax(text.replace(/"(?:\\.|[^"\\])*"/g, '""')).replace(
+    /vmap (?=.*: accept)/,
+    "vmap accept ",
+  );
+  /** Removes a match from the statement, and returns its values. A negated match stays. */
+  const take = (name: string, value: string): readonly (string | undefined)[] => {
+    const found = new RegExp(`(?<!! )\\b${name} (?:\\{([^}]*)\\}|(${value})(?!\\S))`).exec(rest);
+    rest = rest.replace(found?.[0] ?? "", "");
+    return found ? (found[1] ?? found[2]!).split(",").map((one) => one.trim()) : [undefined];
+  };
+  const named = take("(?:meta l4proto|ip protocol|ip6 nexthdr)", "[\\w-]+");
+  const protocols = /\b(?:tcp|udp)(?= dport )/.exec(rest) ?? named;
+  const [sources, ports] = [take("ip6? saddr", "[\\da-f.:/]+"), take("(?:tcp|udp|th) dport", "[\\d-]+")];
+  const [, matches = "", verdict = ""] =
+    /^(.*?)(?<!\S)(accept|drop|reject|return|jump|goto|dnat)\b/.exec(rest) ?? [];
+  const action = actionByVerdict[verdict] ?? "allow";
+  const rules = protocols.flatMap((protocol) =>
+    sources.flatMap((source) =>
+      ports.map((port) => ({ action, source, protocol, port: port ?? (protocol && "1-65535") })),
+    ),
+  );
+  const targets = rest.match(/(?<=\b(?:jump|goto) )[^\s,]+/g) ?? [];
+  return { text, rules, verdict, targets, isConditional: matches.replace(alwaysTrue, "").trim() !== "" };
+}
