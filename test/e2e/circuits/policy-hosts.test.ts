@@ -188,7 +188,11 @@ describeLab("the ready-made circuits", { timeout: 900_000 }, () => {
     if (profile === "hardened")
       test("warn that firewalld blocks the ports of another backend", async () => {
         const project = await createServerProject(lab.lab, [host()]);
-        project.configure(calls("nftables").match(/module "firewall" \{.*?\n\}/s)![0]);
+        await host().must("apt-get install -y nftables");
+        project.configure(`module "firewall" {
+          source = "conn3x//firewall"
+          allow  = { app = { ports = [8080], from = ["anywhere"] } }
+        }`);
         expect(await project.run(0, "plan")).toMatch(/firewalld\s+is\s+active/);
       });
 

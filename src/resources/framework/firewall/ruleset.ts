@@ -33,7 +33,7 @@ export function parseRuleset(sections: Sections): readonly Table[] {
   let chain = "";
   for (const program of ["iptables", "ip6tables", "nftables"])
     for (const line of sections.lines(program)) {
-      const name = /^(?:\*|table )(.*\w)/.exec(line)?.[1];
+      const name = /^(?:\*|table )(\S+(?: \S+)?)/.exec(line)?.[1];
       if (name) tables.push({ name: `${program} table ${name}`, chains: new Map(), inputs: new Map() });
       chain = /^(?::|-A |\t\w+ )(\S+)/.exec(line)?.[1] ?? chain;
       const policy = /^(?::INPUT|\t\ttype filter hook input .*policy) (\w+)/.exec(line)?.[1];
