@@ -66,7 +66,7 @@ export const mayBeRolledBack = async (step: GuardedStep, object: PlainObject): P
  *
  * @throws HostError if the host cannot be reached
  */
-export const rollBackAbandoned = (step: GuardedStep): Promise<boolean> =>
+export const rollBackAbandoned = (step: Pick<GuardedStep, "context" | "session">): Promise<boolean> =>
   withRollbackLock(step, async () => {
     if (!(await hasPendingRollback(step.session))) return false;
     await getHousekeepingWriter(step.session).mutate(rollBackAbandonedChange, {

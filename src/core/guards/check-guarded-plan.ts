@@ -59,8 +59,9 @@ export async function checkGuardedPlan(
   { decision, planned }: PlannedValuesAndAction,
   reported: readonly Diagnostic[],
 ): Promise<readonly GuardPlanResult[]> {
-  if (decision.action === "none" || hasErrors(reported)) return [];
+  if (hasErrors(reported) || (decision.action === "none" && !wasSkipped(getFields(planned)))) return [];
   if (kind.role === "action") return [checkNetworkHandler(context, kind, request, planned)];
+  if (decision.action === "none") return [];
   const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
   const hidesOutput =
@@ -133,6 +134,15 @@ function checkNetworkHandler(
     handler?.loadsNetwork && !isNull(planned) && getRollbackSettings(handler.session, plainObject(planned));
   if (!load) return nothingToReport;
   const error = checkRepeatable(kind, request);
+  if (wasSkipped(getFields(planned))) {
+    const text =
+      "This handler is disabled, so no login tests the changed network or firewall files that notify it.";
+    return {
+      diagnostics: [
+        accessWarning({ type: "unverified", text }, { subject: "the network", affectsLogin: false }),
+      ],
+    };
+  }
   const { newAddress } = load;
   const advice = getFields(getSshBlock(planned)!)?.get("host_id")?.data
     ? ""

@@ -13,6 +13,7 @@ import type { Value } from "../../values/value.ts";
 import { assertWritesAllowed } from "../apply/preflight-check.ts";
 import { changeHost, getHousekeepingWriter } from "../change/change-host.ts";
 import type { ChangeProgress, HostChange } from "../change/host-change.ts";
+import { rollBackAbandoned } from "../guards/abandoned-change.ts";
 import { assertNotFrozen } from "../hosts/frozen-host.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { imageObstacle, isSkippedInImage } from "../hosts/image-hosts.ts";
@@ -161,6 +162,8 @@ async function decideAction(
     watch: [],
   };
 
+  // That restores the files of a killed run, which the next check then reports.
+  if (load) await rollBackAbandoned(handler);
   const [isReverted] = await Promise.all([
     !isFinal && !mustStart && restore.isReverted(),
     waitForEarlierCommands(session, run, progress),

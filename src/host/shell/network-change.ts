@@ -83,8 +83,8 @@ export function beginHold(pending: PendingChange, restoreFiles: Script): Script 
   const { id, directory } = pending;
   const name = `conn3x-hold-${id}.service`;
   const [unit, link] = [`/etc/systemd/system/${name}`, `/etc/systemd/system/multi-user.target.wants/${name}`];
-  const cleanup = script`rm -f ${unit} ${link}`;
-  const start = `rm -f ${directory}/seen; c3x_booted=y sh ${directory}/timer none; ${cleanup.text}; systemctl daemon-reload`;
+  const remove = script`rm -f ${unit} ${link}`;
+  const start = `rm -f ${directory}/seen; c3x_booted=y sh ${directory}/timer none; ${remove.text}; systemctl daemon-reload`;
   const content = ["[Service]", `ExecStart=/bin/sh -c "${start}"`];
   return script`rm -rf ${directory}
 ${beginUnconfirmedChange({
@@ -94,7 +94,8 @@ ${beginUnconfirmedChange({
 (${restoreFiles}
 ) && [ -n "$c3x_booted" ] && systemctl reboot`,
   isBusy: script`[ -d ${rollbackDirectory} ]`,
-  cleanup,
+  cleanup: script`${remove}
+! systemctl list-units --all ${name} 2>/dev/null | grep -q "loaded  *inactive" || systemctl daemon-reload`,
 })}`;
 }
 

@@ -20,9 +20,11 @@ for c3x_record in /var/lib/conn3x-restore/*/*.path; do
     for c3x_x in "$c3x_address" $c3x_gateway; do
       grep -Ev '^[[:space:]]*#' "${c3x_record%.path}" 2>/dev/null | grep -qwF -e "$c3x_x" || continue
       grep -RqswF -e "$c3x_x" "$@" || c3x_fail "$c3x_x"
-      # The file may now match another interface.
-      [ "$c3x_top" != /etc/systemd/network ] || ! grep -qswF -e "$c3x_x" "$c3x_path" ||
-        ! grep -qsx ADMIN_STATE=unmanaged "/run/systemd/netif/links/${c3x_entry%%:*}" || c3x_fail "$c3x_link"
     done
+    # The file may now match another interface.
+    c3x_state=/run/systemd/netif/links/${c3x_entry%%:*}
+    { [ "$c3x_top" = /etc/systemd/network ] && [ -f "$c3x_state" ] && grep -qswF -e "$c3x_address" "$c3x_path"; } || continue
+    c3x_x=$(sed -n 's/^NETWORK_FILE=//p' "$c3x_state")
+    grep -RqswF -e "$c3x_address" "$c3x_x" "$c3x_top/${c3x_x##*/}.d" || c3x_fail "$c3x_link"
   done
 done

@@ -22,9 +22,6 @@ const pendingChanges = [
   'create conn3x_command_action.web__queue["web1"]',
   'replace conn3x_command_action.web__shop["web1"]',
   'update conn3x_file.web__shop["web1"]',
-  // The releases have installed a unit whose rules do not survive a stop of nftables.service.
-  'update conn3x_firewall_rule.web__firewall_rule["web1"]',
-  'update conn3x_firewall_rules.web__firewall_rules["web1"]',
 ];
 
 /** Removes the circuit whose host is not archived from the configuration and the state. */
@@ -62,12 +59,12 @@ describeLab.each(listFrozenReleases())("release %s", (release) => {
   const plan = async (...args: readonly string[]) =>
     listPlannedChanges(await run(0, "plan", "-json", ...args));
 
-  test("the embedded engine plans only the two pending handlers and the firewall's drop-in", async () => {
+  test("the embedded engine plans only the two pending handlers", async () => {
     expect(await plan()).toEqual(pendingChanges);
   });
 
   for (const { name, program } of findEngines())
-    test(`${name} plans only the two pending handlers and the firewall's drop-in`, async () => {
+    test(`${name} plans only the two pending handlers`, async () => {
       expect(await plan(`-engine=${program}`)).toEqual(pendingChanges);
     });
 

@@ -22,6 +22,19 @@ describeLab("an unconfirmed change to the network", () => {
     return expectRecovery(() => killApply(slow, isPaused));
   });
 
+  test("is rolled back by the next run, which converges when it is repeated", async () => {
+    const slow: Edit = (example) =>
+      replace(
+        'reconfigure eth0"',
+        `reconfigure eth0 && ${pause}"\nrollback_timeout = 600`,
+      )(narrowerMask(example));
+    await killApply(slow, isPaused);
+    expect(await apply(1, slow)).toContain("Restored change has not been applied again");
+    expect(await sh("ip address show host0")).toContain("/25");
+    await apply(0, slow);
+    expect(await sh("ip address show host0")).toContain("/26");
+  });
+
   test("is rolled back if a step fails before the handler", () =>
     expectRecovery(
       async () => expect(await apply(1, beforeCommand(wrongAddress, "exit 7"))).toContain("status 7"),

@@ -44,6 +44,12 @@ describeLab("new_address", () => {
     },
   );
 
+  test("confirms with OpenSSH, whose known_hosts lists only the old address", async () => {
+    await expectKept(move, "192.0.2.6/24", undefined, { usesOpenssh: true });
+    const back: Edit = (example) => move(example).replaceAll("192.0.2.6", host().address);
+    await apply(0, back, undefined, { address: secondAddress() });
+  });
+
   test("returns to the old address if the new one does not answer", () =>
     expectRecovery(
       async () =>

@@ -25,6 +25,8 @@ export type Runner = "the embedded engine" | "-engine=tofu" | "plain OpenTofu";
 interface HostEntry {
   readonly address?: string;
   readonly hostId?: string | undefined;
+  /** Whether OpenSSH logs in, with the key that `known_hosts` lists for the first address. */
+  readonly usesOpenssh?: boolean;
 }
 
 /** Changes the steps and handlers of an example. */
@@ -98,7 +100,7 @@ export function createNetworkFixture(
       .replaceAll("192.0.2.6", secondAddress())
       .replaceAll("192.0.2.", `${lab.lab.prefix}.`);
 
-  function write(edit: Edit, { address = host().address, hostId }: HostEntry = {}): void {
+  function write(edit: Edit, { address = host().address, hostId, usesOpenssh }: HostEntry = {}): void {
     const steps = adapt(edit(example))
       .replace(/^ {2}file \{$/gm, '$&\non_remove = "delete"')
       .replace(/^ {2}(command|service) \{$(?!.*rollback_timeout)/gms, `$&\nrollback_timeout = ${timer}`);
@@ -106,7 +108,9 @@ export function createNetworkFixture(
       "host_key",
       hostId ? `host_id = "${hostId}", $&` : "$&",
     );
-    workspace.write("main.circuit.hcl", `circuit "network" {\n${hosts}${steps}}\n`);
+    const openssh = `transport = "openssh", ssh_config_file = "none", known_hosts_file = "${lab.lab.knownHostsFile}"`;
+    const login = usesOpenssh ? hosts.replace(/host_key = ".*"/, openssh) : hosts;
+    workspace.write("main.circuit.hcl", `circuit "network" {\n${login}${steps}}\n`);
   }
 
   /** Runs a command with the last written configuration, and returns its output with whitespace collapsed. */

@@ -6,6 +6,11 @@ import { type Edit, replace } from "./network-fixture.ts";
 describeLab("a handler that the host cannot repeat", () => {
   const { write, runCommand, expectKept } = createManagerFixture("systemd-networkd");
 
+  test("warns if the only handler is disabled", async () => {
+    write((example) => replace('handler "load" {', "$&\nwhen = false")(narrowerMask(example)));
+    expect(await runCommand(0, ["plan", "-json"])).toContain("access-not-verified");
+  });
+
   test.each([
     ["run_on", replace('handler "load" {', '$&\nrun_on = "web1"')],
     ["a secret", replace("    run =", 'secret_environment = { TOKEN = "correct horse" }\n$&')],

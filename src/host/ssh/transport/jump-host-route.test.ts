@@ -36,6 +36,11 @@ describe("resolveJumpPath", () => {
     expect(listHops(await resolvePath(""))).toEqual(["me@target:22"]);
   });
 
+  it("moves only the target to a new address, and keeps the settings of its alias", async () => {
+    const route = await resolvePath("Host target\nPort 2022\nProxyJump one\n", { movedAddress: "192.0.2.6" });
+    expect(listHops(route)).toEqual(["me@192.0.2.6:2022", "me@one:22"]);
+  });
+
   it("keeps the order of jump hosts from proxy_jump, ProxyJump and bastions", async () => {
     const jumps = "a@one:2022,two,ssh://c@[2001:db8::1]:7";
     const wanted = ["me@target:22", "c@2001:db8::1:7", "me@two:22", "a@one:2022"];

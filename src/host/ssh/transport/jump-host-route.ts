@@ -104,6 +104,7 @@ export function jumpHostLogin(
     macs: _macs,
     pubkeyAcceptedAlgorithms: _pubkeyAcceptedAlgorithms,
     requiredRsaSize: _requiredRsaSize,
+    movedAddress: _movedAddress,
     ...inherited
   } = outer;
   const ownKey = jumpHost.privateKey !== undefined || jumpHost.privateKeyFile !== undefined;

@@ -38,7 +38,7 @@ export const nftablesFiles = [
   rulesFile,
   unitFile,
   dropInFile,
-  `/etc/systemd/system/sysinit.target.wants/${unit}`,
+  ...["sysinit.target", "nftables.service"].map((other) => `/etc/systemd/system/${other}.wants/${unit}`),
 ];
 
 /**
@@ -74,7 +74,8 @@ export const nftables: FirewallBackend = {
   c3x_section nft-installed
   if ${usesSystemd}; then c3x_section nft-systemd; fi
   if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
-  if [ -f ${dropInFile} ]; then c3x_section nft-drop-in; fi
+  # A unit that nftables.service wants is enough while that service is not in use.
+  if [ -f ${dropInFile} ] || { [ -L /etc/systemd/system/nftables.service.wants/${unit} ] && ! systemctl is-active --quiet nftables; }; then c3x_section nft-drop-in; fi
   if [ -f ${rulesFile} ] && [ -r ${rulesFile} ]; then c3x_section nft-stored; cat ${rulesFile}; fi
   if [ -n "$c3x_image" ]; then c3x_section nft-offline
   elif [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
