@@ -19,13 +19,14 @@ import type { PlainObject } from "../../values/plain-data.ts";
 import { isNull, Unknown, type Value } from "../../values/value.ts";
 import { getSettingsForCreate, withoutUnknowns } from "../adoption/ignored-settings.ts";
 import { withAdvisorySettings, withExplicitSettingsOnly } from "../apply/resource-hook-inputs.ts";
-import { checkRepeatable, getRollbackSettings, unrepeatableError } from "../network/network-load.ts";
+import { unrepeatableError } from "../network/network-load.ts";
+import { planNetworkHandler } from "../network/plan-network-handler.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { getStoredOwnership } from "../ownership/get-ownership.ts";
 import { endsManagement } from "../plan/removal-check.ts";
 import type { PlanRequest } from "../provider.ts";
 import { findSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { listStores, notifiesRemoteHandler, recordHandler, savesFiles } from "../restore/index.ts";
+import { listStores, notifiesRemoteHandler, savesFiles } from "../restore/index.ts";
 import { lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { hasSecretForm, setsWriteOnly, withWriteOnly } from "../stored/write-only-settings.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -60,7 +61,7 @@ export async function checkGuardedPlan(
   reported: readonly Diagnostic[],
 ): Promise<readonly GuardPlanResult[]> {
   if (hasErrors(reported) || (decision.action === "none" && !wasSkipped(getFields(planned)))) return [];
-  if (kind.role === "action") return [checkNetworkHandler(context, kind, request, planned)];
+  if (kind.role === "action") return [planNetworkHandler(context, kind, request, planned) ?? nothingToReport];
   if (decision.action === "none") return [];
   const { prior, config } = request;
   const stored = isNull(prior) || wasSkipped(getFields(prior)) ? undefined : plainObject(prior);
@@ -120,38 +121,6 @@ export async function checkGuardedPlan(
       ({ code }) => !isReported || code === "guarded-file-rejected" || code === "handler-not-repeatable",
     ),
   }));
-}
-
-/** Checks that the host can repeat a handler that a planned network or firewall file notifies (rule C27). */
-function checkNetworkHandler(
-  context: ProviderContext,
-  kind: Kind,
-  request: PlanRequest,
-  planned: Value,
-): GuardPlanResult {
-  const handler = recordHandler(context, kind, { ...request, planned });
-  const load =
-    handler?.loadsNetwork && !isNull(planned) && getRollbackSettings(handler.session, plainObject(planned));
-  if (!load) return nothingToReport;
-  const error = checkRepeatable(kind, request);
-  if (wasSkipped(getFields(planned))) {
-    const text =
-      "This handler is disabled, so no login tests the changed network or firewall files that notify it.";
-    return {
-      diagnostics: [
-        accessWarning({ type: "unverified", text }, { subject: "the network", affectsLogin: false }),
-      ],
-    };
-  }
-  const { newAddress } = load;
-  const advice = getFields(getSshBlock(planned)!)?.get("host_id")?.data
-    ? ""
-    : ". Without a host_id, the edit of hosts then runs its handlers again";
-  const text = [
-    "tests a new login, without which the host rolls the change back",
-    ...(newAddress ? [`moves the host to new_address${advice}`] : []),
-  ];
-  return error ? { diagnostics: [error] } : { diagnostics: [], besides: { text, removes: [] } };
 }
 
 /** A planned change or removal of one object. */

@@ -83,7 +83,10 @@ export const loadWithRollback = (
     } catch (error) {
       parts?.onRollback();
       const files = selectLines(begun.stdout.toString("utf8"), "changed");
-      const restored = files.length > 0 ? ` It has restored these files:\n  ${files.join("\n  ")}` : "";
+      const restored =
+        files.length > 0
+          ? ` It has restored these files:\n  ${files.join("\n  ")}`
+          : " It had no file to restore, so check its stored configuration before the next boot.";
       const failure = toDiagnostic(error);
       const subject = failure.code === "login-lockout" ? "The host is back, and" : "The host";
       const outcome = (await watcher.rollBack())
