@@ -257,7 +257,8 @@ describeLab("guards on the objects that a login needs", () => {
       "echo 'flush ruleset' >/srv/rules; ln -s /srv/rules /etc/nftables.conf; ln -s /dev/zero /etc/sudoers.d/a.b",
       "rm /etc/nftables.conf /etc/sudoers.d/a.b",
     );
-    const content = "table inet a { chain b { type filter hook input priority 0; policy drop; }; }\n";
+    const content =
+      "table inet a { chain b { type filter hook input priority 0; policy drop; ip saddr 192.0.2.1 accept; }; }\n";
     expect(await planCodes("file", { path: "/etc/nftables.conf", content, follow: true })).toEqual([
       unverified,
     ]);
@@ -289,7 +290,8 @@ describeLab("guards on the objects that a login needs", () => {
       "file",
       {
         path: "/etc/nftables.conf",
-        content: "table inet a { chain b { type filter hook input priority 0; policy drop; }; }\n",
+        content:
+          "table inet a { chain b { type filter hook input priority 0; policy drop; ip saddr 192.0.2.1 accept; }; }\n",
       },
     ],
     ["file", { path: "/etc/default/dropbear", content: "DROPBEAR_PORT=2\n" }],
