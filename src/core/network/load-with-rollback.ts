@@ -45,10 +45,10 @@ export const loadWithRollback = (
     await checkBeforeAction(change, load);
     const pending = { ...createPendingChange(session, 0), seconds: load.seconds };
     const scripts = operations.filter((one) => one.do === "script" || one.do === "command");
-    const last = scripts.at(-1)!;
+    const main = scripts.find((one) => one.do === "script" && one.loads) ?? scripts.at(-1)!;
     // A copy of the operation keeps its environment and its messages.
     const perform = async (via: HostWriter, body: Script, extras = {}) => {
-      const copy = last.do === "script" ? { ...last, script: body } : { ...last, script: body.text };
+      const copy = main.do === "script" ? { ...main, script: body } : { ...main, script: body.text };
       return (await performOperations(via, [{ ...copy, ...extras }], progress))[0]!;
     };
     const types = [...new Set(load.services.map(({ type }) => type))];
@@ -70,7 +70,7 @@ export const loadWithRollback = (
       `Waiting for the action and a new login. The host rolls back after ${load.seconds} s without contact.`,
     );
     try {
-      await watcher.waitForAction(last.timeout ?? (session.login.commandTimeout || 300));
+      await watcher.waitForAction(main.timeout ?? (session.login.commandTimeout || 300));
       const stopRenewing = renewCountdown(session, pending);
       const response = await perform(getHousekeepingWriter(session), replayAction(pending))
         .then((replayed) => parts?.verify().then(() => replayed) ?? replayed)

@@ -353,7 +353,7 @@ export {
 } from "./firewall/facts.ts";
 export { checkEffect, ineffectiveRuleWarning } from "./firewall/effect.ts";
 export type { FirewallRuleEdit, FirewallSnapshot, OrderedRuleList } from "./firewall/firewall.ts";
-export { nftablesFiles } from "./firewall/nftables.ts";
+export { nftablesFiles, reloadOwnRules } from "./firewall/nftables.ts";
 export {
   describeLostRule,
   findCoveringRule,

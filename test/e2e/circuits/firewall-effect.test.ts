@@ -97,14 +97,23 @@ describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
     );
   });
 
-  test("an apply upgrades a unit that stops together with nftables.service", async () => {
+  test("a unit that stops together with nftables.service survives a step, and gets the drop-in with the next rule", async () => {
     const project = await start(embedded, callFirewall());
     await project.converge();
     await sh(`set -e; cd /etc/systemd/system; rm -rf nftables.service.d
       printf '%s\\n' '[Unit]' After=nftables.service PartOf=nftables.service ReloadPropagatedFrom=nftables.service \\
         '[Install]' WantedBy=nftables.service >>conn3x-firewall.service
-      systemctl enable --quiet conn3x-firewall; systemctl start nftables`);
-    expect((await project.plan()).output).toContain("A stop of nftables.service would delete the rules");
+      systemctl enable --quiet conn3x-firewall; systemctl start nftables
+      systemctl restart conn3x-firewall`);
+    expect((await project.plan()).status).toBe(0);
+    for (const running of [false, true]) {
+      await project.configure(
+        `${callFirewall()}step "old" {\nservice {\nname = "nftables"\nrunning = ${running}\n}\n}\n`,
+      );
+      await project.converge();
+      expect(await listOpenPorts()).toEqual([22, 80]);
+    }
+    await project.configure(callFirewall().replace("[80]", "[80, 443]"));
     await project.converge();
     await expectToSurviveService();
     expect(await sh("ls /etc/systemd/system/*/conn3x-firewall.service")).not.toContain("nftables");

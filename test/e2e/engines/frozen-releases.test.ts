@@ -21,6 +21,8 @@ const developmentBuild = "968b6da04";
 const pendingChanges = [
   'create conn3x_command_action.web__queue["web1"]',
   'replace conn3x_command_action.web__shop["web1"]',
+  // This only records the handler's restore_name. "an apply runs only the pending handlers" shows that it does not run.
+  'update conn3x_command_action.web__idle["web1"]',
   'update conn3x_file.web__shop["web1"]',
 ];
 

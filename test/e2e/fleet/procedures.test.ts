@@ -23,6 +23,7 @@ const circuitStep = `
   step "token" {
     file {
       path    = "/srv/token"
+      mode    = "0600"
       content = sensitive("${secret}")
     }
   }`;

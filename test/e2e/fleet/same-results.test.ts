@@ -217,8 +217,12 @@ describeLab("a sharded run", () => {
       const { write, apply } = await createTwins(servers);
       const steps =
         step("hidden", "file", 'path = "/srv/printed/a" ; secret_content = "write-only-hunter22"') +
-        step("marked", "file", 'path = "/srv/printed/b" ; content = sensitive("marked-hunter22")') +
-        step("given", "file", 'path = "/srv/printed/c" ; content = var.token') +
+        step(
+          "marked",
+          "file",
+          'path = "/srv/printed/b" ; mode = "0600" ; content = sensitive("marked-hunter22")',
+        ) +
+        step("given", "file", 'path = "/srv/printed/c" ; mode = "0600" ; content = var.token') +
         command("print", "grep -h . /srv/printed/* >&2; false");
       write(`variable "token" {\nsensitive = true\n}\n${circuit("web", steps)}`);
       const output = await apply("-var=token=variable-hunter22", 1);

@@ -27,6 +27,7 @@ const steps = `
   step "config" {
     file {
       path    = "/etc/lab-web/config"
+      mode    = "0600"
       content = "\${var.token}\\n"
     }
     notify = [handler.restart]

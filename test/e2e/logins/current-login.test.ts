@@ -85,7 +85,7 @@ diff -r /root/ssh /etc/ssh || { rm -r /etc/ssh; cp -a /root/ssh /etc; systemctl 
   test.each([
     ["policy accept;", []],
     ["policy drop;\ntcp dport 22 accept", []],
-    ["policy drop;\n# tcp dport 22 accept", [lockout]],
+    ["policy drop;\n# tcp dport 22 accept", [{ severity: "error", code: "guarded-file-rejected" }]],
   ])("a plan that starts nftables checks the stored rules %j", async (rules, expected) => {
     await sh(`command -v nft || apt-get install -y --no-install-recommends nftables
 echo 'table inet filter { chain input { type filter hook input priority 0; ${rules}

@@ -29,6 +29,11 @@ const unit = "conn3x-firewall.service";
 const unitFile = `/etc/systemd/system/${unit}`;
 const dropInDirectory = "/etc/systemd/system/nftables.service.d";
 const dropInFile = `${dropInDirectory}/conn3x.conf`;
+/** A host with this link instead of the drop-in has no drift. It gets the drop-in with the next change of a rule. */
+const serviceLink = `/etc/systemd/system/nftables.service.wants/${unit}`;
+
+/** Loads the rules again on such a host, after a step has started or stopped nftables.service. */
+export const reloadOwnRules: Script = script`[ ! -L ${serviceLink} ] || systemctl restart ${unit}`;
 
 /**
  * The files that restore the firewall rules at boot. They must not be deleted when another step purges unmanaged files
@@ -38,7 +43,8 @@ export const nftablesFiles = [
   rulesFile,
   unitFile,
   dropInFile,
-  ...["sysinit.target", "nftables.service"].map((other) => `/etc/systemd/system/${other}.wants/${unit}`),
+  serviceLink,
+  `/etc/systemd/system/sysinit.target.wants/${unit}`,
 ];
 
 /**
@@ -74,8 +80,8 @@ export const nftables: FirewallBackend = {
   c3x_section nft-installed
   if ${usesSystemd}; then c3x_section nft-systemd; fi
   if [ -e /etc/systemd/system/sysinit.target.wants/${unit} ]; then c3x_section nft-enabled; fi
-  # A unit that nftables.service wants is enough while that service is not in use.
-  if [ -f ${dropInFile} ] || { [ -L /etc/systemd/system/nftables.service.wants/${unit} ] && ! systemctl is-active --quiet nftables; }; then c3x_section nft-drop-in; fi
+  if [ -f ${dropInFile} ]; then c3x_section nft-drop-in; fi
+  if [ -L ${serviceLink} ]; then c3x_section nft-linked; fi
   if [ -f ${rulesFile} ] && [ -r ${rulesFile} ]; then c3x_section nft-stored; cat ${rulesFile}; fi
   if [ -n "$c3x_image" ]; then c3x_section nft-offline
   elif [ -f ${rulesFile} ] || ${String(isApplying)}; then c3x_section nft-running "$(nft list table inet conn3x 2>/dev/null)"; fi
@@ -84,8 +90,8 @@ fi`,
     if (!sections.has("nft-installed")) return undefined;
     const hasSystemd = sections.has("nft-systemd");
     const isDisabledAtBoot = hasSystemd && !sections.has("nft-enabled");
-    const lacksDropIn = hasSystemd && !sections.has("nft-drop-in");
-    const needsUnit = isDisabledAtBoot || lacksDropIn;
+    const needsUnit = isDisabledAtBoot || (hasSystemd && !sections.has("nft-drop-in"));
+    const lacksDropIn = hasSystemd && !sections.has("nft-drop-in") && !sections.has("nft-linked");
     const isOffline = sections.has("nft-offline");
     const saved = sections.lines("nft-stored");
     const live = isOffline ? saved : sections.lines("nft-running");
@@ -102,7 +108,7 @@ fi`,
     };
     // Treat all rules as drifted unless the live table matches the saved one, because a manually added statement could
     // override any of them.
-    const isIntact = countStatements(live) === countStatements(saved) && !needsUnit;
+    const isIntact = countStatements(live) === countStatements(saved) && !isDisabledAtBoot && !lacksDropIn;
     return {
       isActive: saved.length > 0,
       stored,

@@ -9,9 +9,11 @@ import {
   type Operation,
   type Planned,
   type RequiredStart,
+  reloadOwnRules,
   runningServiceKey,
   type Script,
   type ScriptOperation,
+  slowScript,
   suggestName,
 } from "../../framework/index.ts";
 import { reportActiveTriggers } from "./active-triggers.ts";
@@ -157,6 +159,9 @@ export const changeService = (
 ): readonly Operation[] => [
   ...(mustRun ? enableLingering(facts) : []),
   ...runInScope(facts.user?.name, listChanges(desired, facts, prior)),
+  ...(facts.id === "nftables.service" && !facts.isOffline && desired.running === !facts.running
+    ? [slowScript("load the firewall rules after the change of the service nftables", reloadOwnRules)]
+    : []),
 ];
 
 function listChanges(
