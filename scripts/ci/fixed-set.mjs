@@ -32,6 +32,7 @@ export const fixedSet = findTestFiles([
   "test/e2e/claims/access-handover",
   "test/e2e/logins/current-login",
   "test/e2e/logins/guards",
+  "test/e2e/network/nftables",
   "test/e2e/removal/account-access",
   "test/e2e/stories/plain-edits",
 
