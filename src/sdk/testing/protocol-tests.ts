@@ -2,10 +2,12 @@
  * @module Contract tests for the plugin protocol's rules on unknown values, replacement and failures. See
  * docs/dev/provider-rules.md.
  */
+
 import { expect, test } from "vitest";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { formatPath } from "../../values/path.ts";
 import { fromPlain, type PlainObject, toPlain } from "../../values/plain-data.ts";
+import { sensitiveValuesName } from "../../values/schema/attribute-flags.ts";
 import { isConfigurable, schemaType } from "../../values/schema/schema.ts";
 import { isNull, Unknown } from "../../values/value.ts";
 import { normalizeSettings, type StoredInstance } from "./engine-simulator.ts";
@@ -66,7 +68,10 @@ export function defineConfigurationTests(fixture: ContractTestFixture): void {
 
   test("E1, E4, E7, E8: returns a valid plan when settings are added or removed", async () => {
     const { attributes, blocks } = provider().schema.resources.get(row.type)!;
-    const names = Object.keys(attributes).filter((name) => isConfigurable(attributes[name]!));
+    // The protocol declares the sensitive values as write-only, and the server removes them before the core plans.
+    const names = Object.keys(attributes).filter(
+      (name) => isConfigurable(attributes[name]!) && name !== sensitiveValuesName,
+    );
     const unknown = Object.fromEntries(names.map((name) => [name, new Unknown()]));
     const { ssh } = stage();
     const bastionLogin = { ...ssh, bastion: [{ address: new Unknown() }, { address: "b", user: "x" }] };

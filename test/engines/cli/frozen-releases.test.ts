@@ -40,6 +40,7 @@ test.skipIf(ansible === undefined).each(listFrozenReleases())(
     expect(status, stdout).toBe(0);
     expect(listPlannedChanges(stdout)).toEqual([
       'create conn3x_command_action.web__queue["web1"]',
+      'update conn3x_command_action.web__idle["web1"]',
       'update conn3x_file.db__config["db1"]',
       'update conn3x_service_action.db__restart["db1"]',
     ]);
