@@ -5,6 +5,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { networkRollbackSettings } from "../../src/resources/framework/network-services.ts";
 import { buildHostResourceSchema } from "../../src/resources/framework/settings.ts";
 import { isFromPlugin, kinds } from "../../src/resources/index.ts";
 
@@ -23,6 +24,8 @@ const readsOtherSettings =
 const commonSettings = new Set([
   ...Object.keys(buildHostResourceSchema("", {}).attributes),
   ..."on_remove triggers known_in_plan outdated credentials ignore_secret_changes later_edits".split(" "),
+  // The framework declares them for every kind that can load the network's configuration.
+  ...Object.keys(networkRollbackSettings),
   // The compiler sets it for every kind that declares it.
   "loop_lock",
   // A handler's check and the language's `check` block have the name of a setting of `ansible`.

@@ -65,7 +65,9 @@ export function declareHandler(
   const optsOut =
     attributes.has("restore_on_failure") || (timeout !== undefined && printExpression(timeout) === "0");
   const canRestore =
-    !optsOut && action.kind !== undefined && "rollback_timeout" in action.kind.schema.attributes;
+    !optsOut &&
+    action.kind !== undefined &&
+    ["restore_name", "rollback_timeout"].every((one) => one in action.kind!.schema.attributes);
   return {
     name: name.value,
     nameRange: name,

@@ -33,10 +33,14 @@ export async function changeObject(
   let spare: SpareChannel | undefined;
   const modify = async (plain: HostWriter) => {
     const load = findNetworkLoad(session, object, operations);
-    if (load) return loadWithRollback(step, plain, load, operations);
-    if (mustSaveFiles(step, step.request.planned)) spare = prepareChannel(plain, operations);
+    if (!load && mustSaveFiles(step, step.request.planned)) spare = prepareChannel(plain, operations);
     const writer = withSpareChannel(plain, spare);
     await saveOldVersions(step, object, operations);
+    if (load) {
+      const written = operations.findLastIndex((one) => one.do === "put") + 1;
+      const responses = await performOperations(writer, operations.slice(0, written), progress);
+      return [...responses, ...(await loadWithRollback(step, writer, load, operations.slice(written)))];
+    }
     const change = step.isProtected ? undefined : await findChangeToProtect(step, object, operations);
     if (change === undefined)
       return performOperations(writer, operations, progress, onLastQueued).finally(() => {

@@ -2,8 +2,14 @@
  * @module States how the safeguards treat a step, from its kind's row in `safety-table.ts` and from its settings. A question
  * that every kind must answer is a column of that table. Kinds are named here only for their own settings and objects.
  */
+import { posix } from "node:path";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import {
+  findServicesByPath,
+  isNetworkPath,
+  type NetworkService,
+} from "../../resources/framework/network-services.ts";
 import type { BuiltInKindName } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -71,6 +77,20 @@ export const isRestorablePath = (path: string): boolean =>
 /** Checks whether restoring files and links undoes the change of a step (rule C24). */
 export const isRestorableObject = (kind: StepKind, object: Value): boolean =>
   findSafety(kind.type)?.restore === "restorable" && isRestorablePath(String(readSetting(object, "path")));
+
+/** Checks whether the path of an object belongs to the network or the firewall, or may do so because it is unknown. */
+export function isNetworkObject(object: Value): boolean {
+  const path = readSetting(object, "path") ?? null;
+  return typeof path === "string"
+    ? isNetworkPath(posix.normalize(path).replace(/(?<=.)\/$/, ""))
+    : path !== null;
+}
+
+/** Returns the network services that the path of an object, or one of some other paths, belongs to. */
+export const findServicesOfObject = (
+  object: Value,
+  paths: readonly string[] = [],
+): readonly NetworkService[] => findServicesByPath([...paths, String(readSetting(object, "path"))]);
 
 /** Checks whether older configuration files may not suit the changes of a resource type: new code, a schema or a password. */
 export const makesLastingChanges = (type: string): boolean => findSafety(type)?.restore === "lasting";

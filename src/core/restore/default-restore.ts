@@ -5,9 +5,10 @@
 import { getHostIdentity } from "../../host/login/index.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
+import { isNetworkObject } from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
 import type { ProviderContext } from "../provider-context.ts";
-import { isNetworkObject, listStores, savesFiles } from "./restorable-step.ts";
+import { listStores, savesFiles } from "./restorable-step.ts";
 import type { RestoringHandler } from "./restore-records.ts";
 import { hasSavedFiles, listGroup } from "./restoring-handlers.ts";
 

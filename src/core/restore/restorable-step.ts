@@ -2,24 +2,18 @@
 import type { RestoreMarker } from "../../host/shell/restore/restore-markers.ts";
 import { printEdited } from "../../host/shell/restore/restore-store.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
-import {
-  isNetworkPath,
-  networkOnlySuffix,
-  remoteHandlerName,
-} from "../../resources/framework/network-services.ts";
+import { networkOnlySuffix, remoteHandlerName } from "../../resources/framework/network-services.ts";
 import { getPathTraits } from "../../resources/framework/paths/path-traits.ts";
 import { getFields, isElements } from "../../values/nested-values.ts";
 import { computeShortHash } from "../../values/sha256.ts";
 import type { Value } from "../../values/value.ts";
-import { normalizePath } from "../guards/guarded-paths.ts";
-import { declaresAbsence, isRestorableObject, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
+import {
+  declaresAbsence,
+  isNetworkObject,
+  isRestorableObject,
+  stopsUnitOnRemoval,
+} from "../guards/kind-safeguards.ts";
 import type { StepScope } from "../ownership/step-scope.ts";
-
-/** Checks whether the path of an object belongs to the network or the firewall, or may do so because it is unknown. */
-export function isNetworkObject(object: Value): boolean {
-  const path = getFields(object)?.get("path")?.data ?? null;
-  return typeof path === "string" ? isNetworkPath(normalizePath(path)) : path !== null;
-}
 
 const readRestoredBy = (object: Value): readonly string[] | undefined => {
   const names = getFields(object)?.get("restored_by")?.data ?? null;

@@ -10,11 +10,9 @@ import { lines, script } from "../../host/shell/script.ts";
 import { formatId } from "../../resources/framework/instance-id.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
 import { parseLaterEdits } from "../../resources/framework/later-edits.ts";
-import { findServicesByPath } from "../../resources/framework/network-services.ts";
 import type { Operation } from "../../resources/framework/operation.ts";
 import { usesSecretForm } from "../../resources/framework/text/secret-form.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
-import { getFields } from "../../values/nested-values.ts";
 import { fromPlain, type PlainObject } from "../../values/plain-data.ts";
 import { schemaType } from "../../values/schema/schema.ts";
 import { isNull, type Value } from "../../values/value.ts";
@@ -22,7 +20,12 @@ import { resolveId } from "../apply/apply-response.ts";
 import type { HostChange } from "../change/host-change.ts";
 import { settle } from "../concurrency.ts";
 import { type GuardedStep, listStepPaths } from "../guards/find-guarded-change.ts";
-import { isRestorablePath, leavesHostUnchanged, stopsUnitOnRemoval } from "../guards/kind-safeguards.ts";
+import {
+  findServicesOfObject,
+  isRestorablePath,
+  leavesHostUnchanged,
+  stopsUnitOnRemoval,
+} from "../guards/kind-safeguards.ts";
 import { isConnectionFailure } from "../hosts/host-diagnostics.ts";
 import { areInPlace, getLaterEdits } from "../later-edits/conceal-edits.ts";
 import { toEditStep } from "../later-edits/edit-step.ts";
@@ -151,8 +154,7 @@ async function save(
   }
   const stores = handlers.map(({ store }) => store);
   // The declared path may be a link to the saved one.
-  const declared = getFields(action === "apply" ? request.planned : request.prior)?.get("path")?.data;
-  const services = findServicesByPath([...saving.paths, String(declared)]);
+  const services = findServicesOfObject(action === "apply" ? request.planned : request.prior, saving.paths);
   const holds =
     services.length === 0
       ? []
@@ -225,10 +227,7 @@ export async function recordNewVersions(
   if (!isSaved && removals.length === 0) return undefined;
   // The first run of a handler also loads an adopted file, which may never have been loaded.
   for (const store of listStores(state))
-    recordServices(
-      step.context.restores.getHandler(session, store),
-      findServicesByPath([String(plainObject(state).path)]),
-    );
+    recordServices(step.context.restores.getHandler(session, store), findServicesOfObject(state));
   const marker = findRestoredMarker(step, state);
   // The step is not reverted if the files that it had released are deleted again.
   const release = getReleaseMarkerName(kind.type, plainObject(state).id);

@@ -63,6 +63,34 @@ describeLab("diagnostic codes of firewall rules", () => {
       settings: `port = "22"; action = "deny"; ${nftables}`,
       detail: "Conn3x logs in on port 22",
     });
+    const forwarding = {
+      setUp:
+        "nft 'table ip published { chain in { type nat hook prerouting priority -100; tcp dport 8081 dnat to 192.0.2.9:80; }; }'",
+      detail: "The host forwards port 8081",
+      cleanUp: "nft delete table ip published",
+    };
+    triggers("firewall_rule", "port-bypasses-firewall", {
+      ...forwarding,
+      settings: `port = "8081"; action = "deny"; ${nftables}`,
+    });
+    triggers("firewall_rules", "port-bypasses-firewall", {
+      ...forwarding,
+      settings: `rules = ["deny 8081/tcp"]; ${nftables}`,
+    });
+    const closing = {
+      setUp:
+        "echo 'table inet a { chain b { type filter hook input priority 0; policy drop; }; }' >/etc/nftables.conf",
+      detail: "do not accept connections to port 22",
+      cleanUp: ": >/etc/nftables.conf",
+    };
+    triggers("service", "guarded-file-rejected", {
+      ...closing,
+      settings: 'name = "nftables"; running = true',
+    });
+    triggers("systemd_unit", "guarded-file-rejected", {
+      ...closing,
+      settings: 'name = "nftables.service"; drop_in = "a"; content = "[Unit]"; running = true',
+    });
     triggers("firewall_rules", "firewall-rule-ineffective", {
       settings: 'rules = ["allow 81/tcp"]; backend = "ufw"',
       detail: "ufw is disabled on the host",

@@ -29,4 +29,12 @@ describeLab("a step that starts nftables", () => {
     await storeRule("tcp dport 8443 drop");
     expect(await expectKept(start, "ActiveState=active")).not.toContain("Warning");
   });
+
+  test("writes the drop-in of a systemd_unit step before it starts the service", async () => {
+    await sh("systemctl stop nftables");
+    await storeRule("tcp dport 8443 drop");
+    const settings = 'name = "nftables.service"\ndrop_in = "a"\ncontent = "[Unit]\\nDescription=Edited\\n"';
+    await apply(0, () => `step "unit" {\nsystemd_unit {\n${settings}\nrunning = true\n}\n}\n`);
+    expect(await sh("systemctl show nftables -p Description -p ActiveState --value")).toBe("Edited\nactive");
+  });
 });
