@@ -45,6 +45,7 @@ export {
   hostWarning,
   isConnectionFailure,
   isHostLevelDiagnostic,
+  unavailableHostError,
 } from "./hosts/host-diagnostics.ts";
 export type { LoginSettingsProblem } from "../host/login/index.ts";
 export { resolveConfiguredLogin, type ProviderSshSettings } from "./hosts/resolve-ssh-settings.ts";

@@ -25,6 +25,12 @@ export type FailureLogEntry =
   | (InstanceFailureRecord & { readonly kind: "blocked_resources"; readonly resources: readonly string[] })
   | { readonly kind: "stop"; readonly circuit: string; readonly because: string };
 
+/** The properties of a planned instance that the tracker needs, unless the order of circuits matters. */
+type TrackerInput = Pick<
+  PlannedInstance,
+  "resource" | "key" | "subject" | "loaded" | "decision" | "planned" | "accesses"
+>;
+
 interface RankedFailure {
   readonly rank: number;
   readonly because: string;
@@ -84,12 +90,12 @@ export class FailureTracker {
    *
    * @param because a one-line reason that is shown for instances that are skipped as a result
    */
-  recordFailure(instance: PlannedInstance, because: string): void {
+  recordFailure(instance: TrackerInput, because: string): void {
     this.#record({ kind: "failure", instance: toTrackedInstance(instance), because });
   }
 
   /** Records that an instance was skipped. Its dependents are skipped too, but its host does not count as failed. */
-  recordSkip(instance: PlannedInstance, because: string): void {
+  recordSkip(instance: TrackerInput, because: string): void {
     this.#record({ kind: "skip", instance: toTrackedInstance(instance), because });
   }
 
@@ -120,7 +126,7 @@ export class FailureTracker {
   }
 
   /** Records a failure that affects other instances like an ignored one. The instance itself counts as failed. */
-  recordIsolatedFailure(instance: PlannedInstance, because: string): void {
+  recordIsolatedFailure(instance: TrackerInput, because: string): void {
     this.#record({ kind: "isolated", instance: toTrackedInstance(instance), because });
   }
 
@@ -244,6 +250,11 @@ export class FailureTracker {
    * @param after the addresses of all resources that must be applied (or, for a deletion, deleted) before this instance
    */
   getSkipReason(instance: PlannedInstance, after: Iterable<string>): string | undefined {
+    return this.getBlockingReason(instance, after) ?? this.#inOtherCircuit(instance);
+  }
+
+  /** Like {@link getSkipReason}, but without the default order of circuits. */
+  getBlockingReason(instance: TrackerInput, after: Iterable<string>): string | undefined {
     const { circuit } = instance.subject;
     const stopped = circuit === undefined ? undefined : this.#stopped.get(circuit);
     if (stopped !== undefined) return stopped;
@@ -255,9 +266,7 @@ export class FailureTracker {
     // All instances of a step start together, so a failed instance only blocks later steps, not its siblings.
     const isLater = onHost?.instance.resource !== instance.resource || this.#closed.has(host ?? "");
     if (onHost !== undefined && isLater) return onHost.because;
-    return (
-      this.#referredTo(instance) ?? this.#before(instance, after)?.because ?? this.#inOtherCircuit(instance)
-    );
+    return this.#referredTo(instance) ?? this.#before(instance, after)?.because;
   }
 
   /**
@@ -280,7 +289,7 @@ export class FailureTracker {
    * If an instance refers to a failed instance, returns the reason for that failure. Handlers disregard failures of
    * steps with `ignore_errors`, because another step may still have notified them.
    */
-  #referredTo({ accesses, subject }: PlannedInstance): string | undefined {
+  #referredTo({ accesses, subject }: TrackerInput): string | undefined {
     const isHandler = subject.role === "handler";
     for (const { resource, of, key } of accesses) {
       if (of !== "one") continue;
@@ -297,7 +306,7 @@ export class FailureTracker {
    * on, only that host is blocked. If it failed elsewhere, such as on a separate database server, or if it
    * runs once for all hosts, the step is blocked on all hosts.
    */
-  #before({ subject }: PlannedInstance, after: Iterable<string>): InstanceFailureRecord | undefined {
+  #before({ subject }: TrackerInput, after: Iterable<string>): InstanceFailureRecord | undefined {
     const { circuit, host } = subject;
     const hosts = circuit === undefined ? undefined : this.#members.get(circuit);
     const countsAll = hosts === undefined || host === undefined || this.#stopAll.has(circuit!);
@@ -317,7 +326,7 @@ function addHost(hostsByCircuit: Map<string, Set<string>>, { circuit, host }: Ci
     hostsByCircuit.set(circuit, (hostsByCircuit.get(circuit) ?? new Set<string>()).add(host));
 }
 
-const toTrackedInstance = (instance: PlannedInstance): TrackedInstance => ({
+const toTrackedInstance = (instance: TrackerInput): TrackedInstance => ({
   resource: instance.resource,
   key: instance.key,
   subject: instance.subject,
@@ -327,13 +336,13 @@ const toTrackedInstance = (instance: PlannedInstance): TrackedInstance => ({
     instance.subject.role === "step" && ["delete", "replace"].includes(getScheduledAction(instance.decision)),
 });
 
-function isAfterAction({ loaded }: PlannedInstance): boolean {
+function isAfterAction({ loaded }: TrackerInput): boolean {
   const origin = loaded?.resource.origin;
   return (origin?.maintenance ?? origin?.procedure?.phase) === "after";
 }
 
 /** Checks whether an instance is a `run_once` step that the plan was going to apply. */
-const runsForAllHosts = ({ loaded, decision, planned }: PlannedInstance): boolean =>
+const runsForAllHosts = ({ loaded, decision, planned }: TrackerInput): boolean =>
   loaded?.resource.origin?.runOnce === true && isApplied({ decision, after: planned });
 
 function hostKey({ subject }: Pick<PlannedInstance, "subject">): string | undefined {

@@ -262,10 +262,13 @@ const unmatchedHost = "no/host";
  *
  * OpenTofu includes every instance of a dependency unless a target narrows it down. Without the dummy target, it would
  * apply the step prematurely on all other hosts.
+ *
+ * @param isExact whether every earlier step gets a dummy target, so that the engine applies only the given instances
  */
 export function withEmptyTargets(
   targets: readonly string[],
   { resources }: LoadedConfiguration,
+  isExact = false,
 ): readonly string[] {
   const targeted = new Set(
     targets.flatMap((target) => parseAddressParts(target) ?? []).map(getResourceAddress),
@@ -274,6 +277,7 @@ export function withEmptyTargets(
   const untargetedSteps = [...targeted].flatMap((address) =>
     (resources.get(address)?.allPredecessors ?? []).filter((earlier) => {
       const { ownKeys, runOnce, circuit, isShared } = originOf(earlier) ?? {};
+      if (isExact) return circuit !== undefined && !isShared && !targeted.has(earlier);
       // A shared handler is also targeted for a removed host, which has no instance of a new step.
       const mayBeEmpty = ownKeys || (originOf(address)?.isShared && !isShared);
       return mayBeEmpty && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);

@@ -26,9 +26,13 @@ import {
   runEngineApply,
   runEnginePlan,
 } from "./run-engine.ts";
-import { applyInStages } from "./staged-apply.ts";
+import { applyInStages, type FailedAttempt } from "./staged-apply.ts";
 
-/** Applies an approved plan one host batch at a time, using OpenTofu or Terraform. */
+/**
+ * Applies an approved plan one host batch at a time, using OpenTofu or Terraform.
+ *
+ * @param attempt a failed apply of the whole plan, which is continued on the other hosts
+ */
 export async function applyRollout(
   session: EngineSession,
   options: ExternalRunOptions,
@@ -36,29 +40,37 @@ export async function applyRollout(
   plan: Plan,
   stages: readonly RolloutStage[],
   findFrozen: FrozenPartFinder | undefined,
+  attempt?: FailedAttempt,
 ): Promise<ApplyOutcome> {
   const { events, mode, refresh, replace = [], signal } = options;
   const { attached, engine, file } = session;
   const { log } = attached;
   const path = file("batch");
   log.approved.register(plan.changes);
-  const unrecorded = plan.changes.some(({ movedFrom }) => movedFrom) && (await recordMoves(session, options));
+  const unrecorded =
+    !attempt && plan.changes.some(({ movedFrom }) => movedFrom) && (await recordMoves(session, options));
   if (unrecorded) return computeApplyOutcome(plan, [], unrecorded);
   const outcome = await applyInStages({
     plan,
     stages,
     events,
     signal,
+    loaded,
+    attempt,
     findFrozen,
     removeFromState: (changes) => removeFromState(session, options, changes),
-    async planStage(targets, sink, handlers = []) {
+    async planStage(targets, sink, stage, isExact) {
       const shouldRefresh = refresh && targets !== undefined;
-      const replaced = replace.filter((address) => targets !== undefined && isTargeted(address, targets));
+      const replaced = replace.filter((address) =>
+        isExact
+          ? stage.changes.some((change) => change.address === address)
+          : targets !== undefined && isTargeted(address, targets),
+      );
       const planOptions = {
         mode,
         refresh: shouldRefresh,
-        replace: [...new Set([...replaced, ...handlers])],
-        targets: targets && withEmptyTargets(targets, loaded),
+        replace: [...new Set([...replaced, ...(stage.replace ?? [])])],
+        targets: targets && withEmptyTargets(targets, loaded, isExact),
       };
       const streamed = await runEnginePlan(engine, path, planOptions, options, withoutReads(sink));
       if (streamed.status !== 0) return { plan: undefined, streamed };

@@ -45,7 +45,7 @@ import { createReadLoginResolver } from "../state/instance-ssh-settings.ts";
 import { warnAboutRemovedHosts } from "../state/removed-hosts.ts";
 import { keepRetainedObjects, withRemovalCauses } from "../state/retained-instances.ts";
 import { applyRollout } from "./apply-rollout.ts";
-import { watchFreezes } from "./frozen-hosts.ts";
+import { type FrozenPartFinder, watchFreezes } from "./frozen-hosts.ts";
 import { saveEnginePlan } from "./plan-file.ts";
 import { closeOnFailure, createRunWithoutPlan, createSinglePassRun } from "./planned-run.ts";
 import { createFinalStage, splitIntoStages } from "./rollout.ts";
@@ -56,6 +56,8 @@ import {
   readPlanJson,
   runEnginePlan,
 } from "./run-engine.ts";
+import type { FailedAttempt } from "./staged-apply.ts";
+import { checkUnreachedHosts } from "./unreached-hosts.ts";
 
 /**
  * Starts a run: writes the generated OpenTofu configuration, starts the provider and runs `plan`. Problems with the
@@ -89,13 +91,12 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
       options,
       known,
       await resolveSelection(session, known, options),
-      session.warnings.filter((one) => planWarnings.has(one.code) || isDroppedAttributeWarning(one)),
+      session.warnings.filter(
+        (one) => one.code === "state-journal-unchecked" || isDroppedAttributeWarning(one),
+      ),
     ),
   );
 }
-
-/** The warnings of the preparation that belong in the plan. */
-const planWarnings = new Set<Diagnostic["code"]>(["state-journal-unchecked", "unordered-circuits"]);
 
 /**
  * @param warnings earlier warnings, such as those about instances that were dropped from `-replace` after a first plan
@@ -169,18 +170,31 @@ async function planInSession(
   if (hasErrors(problems)) return createRunWithoutPlan([...diagnostics, ...problems], session);
   const maintenance = checkMaintenance({ ...plan, ...rollouts }, loaded, drainedByProcedures);
   const shown = { ...plan, ...rollouts, diagnostics: [...plan.diagnostics, ...maintenance] };
-  const run = createSinglePassRun(session, options, file, shown, loaded);
+  const unavailable = checkUnreachedHosts(taken);
+  if (mode === "destroy" && unavailable) return createRunWithoutPlan([...diagnostics, unavailable], session);
+  let findFrozen: FrozenPartFinder | undefined;
+  const resume = (attempt: FailedAttempt) =>
+    applyRollout(session, options, loaded, plan, [], findFrozen, attempt);
+  // The engine cannot restrict a destroy to some hosts.
+  const run = createSinglePassRun(
+    session,
+    options,
+    file,
+    shown,
+    loaded,
+    mode === "normal" ? resume : undefined,
+  );
   return {
     ...run,
     async apply() {
-      const findFrozen = options.includesFrozen ? undefined : watchFreezes(log, taken, loaded, inventory);
+      findFrozen = options.includesFrozen ? undefined : watchFreezes(log, taken, loaded, inventory);
       if (stages.length > 1) return applyRollout(session, options, loaded, plan, stages, findFrozen);
       if (!(await findFrozen?.(taken.changes))) return run.apply();
       // The engine can only leave out a host by planning again with targets.
       return applyRollout(session, options, loaded, plan, [createFinalStage(taken.changes)], findFrozen);
     },
     save: async (path) =>
-      rollouts.rollouts === undefined
+      rollouts.rollouts === undefined && unavailable === undefined
         ? saveEnginePlan(file, path, {
             ...facts,
             log: log.serialise(coverage),
@@ -188,7 +202,7 @@ async function planInSession(
             ...(options.adopts && { adopts: true }),
             workspace: selectedWorkspace(process.env),
           })
-        : [rolloutNotSavableError],
+        : [unavailable ?? rolloutNotSavableError],
   };
 }
 

@@ -6,6 +6,7 @@
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withPendingHandlers } from "../../apply/pending-handlers.ts";
 import { withLateReads } from "../../apply/retry-failed-reads.ts";
+import type { ApplyOutcome } from "../../apply-outcome.ts";
 import type { RunAwaitingApply } from "../../embedded/run.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { Event } from "../../event.ts";
@@ -15,11 +16,13 @@ import { annotateApplyEvents } from "../plan/annotate-apply-events.ts";
 import type { EngineSession } from "../program/engine-session.ts";
 import { computeApplyOutcome } from "./apply-outcome.ts";
 import { type ExternalRunOptions, runEngineApply } from "./run-engine.ts";
+import type { FailedAttempt } from "./staged-apply.ts";
 
 /**
  * Creates a run that applies the whole plan with a single invocation of the engine.
  *
  * @param file the path of the engine's plan file
+ * @param resume continues a failed apply on the other hosts
  */
 export function createSinglePassRun(
   session: EngineSession,
@@ -27,6 +30,7 @@ export function createSinglePassRun(
   file: string,
   plan: Plan,
   loaded: LoadedConfiguration,
+  resume?: (attempt: FailedAttempt) => Promise<ApplyOutcome>,
 ): RunAwaitingApply {
   return {
     plan,
@@ -40,6 +44,7 @@ export function createSinglePassRun(
       session.attached.checkConflictsDuringApply();
       session.attached.log.approved.register(plan.changes);
       const streamed = await runEngineApply(session, file, options, events);
+      if (resume && streamed.status !== 0) return resume({ events: received, result: streamed });
       const outcome = withPendingHandlers(
         withMaintenanceOutcome(computeApplyOutcome(plan, received, streamed), plan),
         plan,

@@ -147,26 +147,14 @@ describe("splitIntoStages", () => {
 describe("findSkipReason", () => {
   const [first, second] = stages(fakePlan(web({ h1: "create", h2: "create" })), circuit("web", "1", "1"))
     .stages as readonly [RolloutStage, RolloutStage];
-  const failures = (...hosts: readonly string[]) => ({
-    failedHosts: new Map([["web", new Set(hosts)]]),
-    stopped: new Map<string, string>(),
-  });
+  const failures = (...hosts: readonly string[]) =>
+    hosts.map((host) => fakeChange("web", "a", host, "create"));
 
   test("skips the next batch if more hosts failed than the rollout allows", () => {
-    expect(
-      findSkipReason(first, first.changes[0]!, { failedHosts: new Map(), stopped: new Map() }),
-    ).toBeUndefined();
+    expect(findSkipReason(first, first.changes[0]!, [])).toBeUndefined();
     expect(findSkipReason(second, second.changes[0]!, failures("h1"))).toBeUndefined();
     expect(findSkipReason(second, second.changes[0]!, failures("h1", "h9"))).toBe(
       "the rollout stopped before batch 2 because 2 hosts failed",
-    );
-  });
-
-  test("skips a dependent circuit if the preceding circuit failed on any host", () => {
-    const change = fakeChange("db", "a", "d1", "create");
-    const last: RolloutStage = { ...first, circuit: undefined };
-    expect(findSkipReason(last, change, failures("h1"))).toBe(
-      "the preceding circuit web did not complete on every host",
     );
   });
 });

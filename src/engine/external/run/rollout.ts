@@ -8,7 +8,7 @@ import { providerSchema } from "../../../core/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
+import { drainsRemovedHost, getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
@@ -25,7 +25,6 @@ import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
 import {
   findHostsDrainedByOthers,
   findPriorityHosts,
-  isApplied,
   isPlannedAsSkipped,
 } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
@@ -49,11 +48,7 @@ export interface RolloutStage {
   readonly changes: readonly PlannedChange[];
   /** The addresses of the shared handlers that must run in this stage, even if their triggers are unchanged. */
   readonly replace?: readonly string[];
-  /** The addresses of the `run_once` instances that this stage applies. Later batches need them to succeed. */
-  readonly runOnce?: readonly string[];
-  /**
-   * Returns the `circuit` blocks that the given block depends on. They must succeed on every host before it can start.
-   */
+  /** Returns the `circuit` blocks that the given block depends on. */
   readonly after: (circuit: string | undefined) => ReadonlySet<string>;
 }
 
@@ -125,9 +120,6 @@ export function splitIntoStages(
     return Array.from({ length: fleet.batches }, (_, batch): RolloutStage => {
       const onHosts = batches.get(batch) ?? [];
       const { notified, replace } = selectBatchHandlers(shared, onHosts, batch === 0, source.configured);
-      const runOnce = onHosts
-        .filter((change) => runsOnce(change) && isApplied(change))
-        .map(({ address }) => address);
       return {
         circuit,
         batch,
@@ -135,7 +127,6 @@ export function splitIntoStages(
         pause: batch === 0 ? 0 : fleet.pause,
         changes: [...onHosts, ...notified],
         ...(replace.length > 0 && { replace }),
-        ...(runOnce.length > 0 && { runOnce }),
         after: before,
       };
     });
@@ -200,36 +191,20 @@ function sortCircuits<T extends { readonly circuit: string }>(
   return [...done];
 }
 
-/** Tracks the failures in earlier host batches, which determine whether later batches are skipped. */
-export interface RolloutProgress {
-  /** The hosts on which a change failed, keyed by the name of the `circuit` block. */
-  readonly failedHosts: ReadonlyMap<string | undefined, ReadonlySet<string | undefined>>;
-  /** Maps the name of each `circuit` block that was stopped early to a message that explains why. */
-  readonly stopped: ReadonlyMap<string | undefined, string>;
-  /** The failed `before` actions of removed hosts. A retry needs the circuits that they depend on to be unchanged. */
-  readonly failedDrains?: readonly PlannedChange[];
-}
-
-/**
- * Returns a message if a change must be skipped because of failures in earlier host batches. Otherwise returns
- * undefined.
- */
+/** Returns a message if a rollout must skip a change because of the changes that have failed in earlier batches. */
 export function findSkipReason(
   { circuit, batch, maxFailures, after }: RolloutStage,
   change: PlannedChange,
-  { failedHosts, stopped, failedDrains = [] }: RolloutProgress,
+  failed: readonly PlannedChange[],
 ): string | undefined {
-  const earlier = circuit === undefined ? undefined : stopped.get(circuit);
-  if (earlier !== undefined) return earlier;
-  const failed = circuit === undefined ? 0 : (failedHosts.get(circuit)?.size ?? 0);
-  if (failed > maxFailures)
-    return `the rollout stopped before batch ${batch + 1} because ${failed === 1 ? "1 host" : `${failed} hosts`} failed`;
-  const drain = failedDrains.find(
-    (one) => change.circuit !== undefined && after(one.circuit).has(change.circuit),
+  const { size } = new Set(failed.filter((one) => one.circuit === circuit).map(({ host }) => host));
+  if (circuit !== undefined && size > maxFailures)
+    return `the rollout stopped before batch ${batch + 1} because ${size === 1 ? "1 host" : `${size} hosts`} failed`;
+  // To retry the `before` action of a removed host, the circuits that it depends on must be unchanged.
+  const drain = failed.find(
+    (one) => drainsRemovedHost(one) && change.circuit !== undefined && after(one.circuit).has(change.circuit),
   );
-  if (drain !== undefined) return `${drain.address} failed`;
-  const before = [...after(change.circuit)].find((other) => failedHosts.has(other) || stopped.has(other));
-  return before === undefined ? undefined : `the preceding circuit ${before} did not complete on every host`;
+  return drain && `${drain.address} failed`;
 }
 
 /** Waits for the configured pause between two host batches. Returns early if the signal is aborted. */
@@ -251,28 +226,28 @@ function findChangedPinnedAttribute(
 }
 
 /**
- * Returns an error if a batch's plan contains an action that the user did not approve, or retries a change that has
- * already failed.
+ * Returns an error if a batch's plan contains an action that the user did not approve, or a change that has failed or
+ * that a failure blocks.
  */
 export function checkAgainstApprovedPlan(
   batch: Plan,
   approved: Plan,
-  failed: ReadonlySet<string>,
+  blocked: Pick<ReadonlySet<string>, "has">,
 ): Diagnostic | undefined {
   const approvedChanges = new Map(approved.changes.map((change) => [change.address, change]));
   for (const change of batch.changes) {
     const { address, decision } = change;
     if (decision.action === "none") continue;
-    if (failed.has(address))
+    if (blocked.has(address))
       return errorDiagnostic(
         "rollout-blocked-by-failure",
         "Rollout blocked by an earlier failure",
-        `${displayName(change)} failed in an earlier batch, and the next batch depends on it, so continuing would retry the failed change. Fix the failure, then apply again.`,
+        `${displayName(change)} has failed or was skipped after a failure, and the engine cannot apply the remaining changes without it. Fix the failure, then apply again.`,
         instanceLocation(change),
       );
     const shown = approvedChanges.get(address);
-    // The old instance of such an action was removed from the state just before the batch was planned.
-    if (decision.action === "create" && shown !== undefined && beginsMaintenance(shown)) continue;
+    // The old instance was removed by a failed apply, or to begin a maintenance.
+    if (decision.action === "create" && shown?.decision.action === "replace") continue;
     // A shared handler runs in several batches, so an earlier batch may already have created it.
     if (change.isShared && shown !== undefined && shown.decision.action !== "none") continue;
     const isSameAction = shown?.decision.action === decision.action;

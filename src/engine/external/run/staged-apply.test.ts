@@ -3,6 +3,8 @@ import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { InstancePlanAction } from "../../../revision/plan-decision.ts";
 import type { Event } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
+import { parseTestConfiguration } from "../../testing/configuration.ts";
+import { loadKnownConfiguration } from "../plan/static-configuration.ts";
 import type { StreamedCommandResult } from "../program/engine-command-runner.ts";
 import { fakeChange, fakePlan } from "../testing/changes.ts";
 import type { RolloutStage } from "./rollout.ts";
@@ -73,6 +75,7 @@ async function runScenario({ plan = fakePlan(all), stages, fails = [], planned, 
     );
   const outcome = await applyInStages({
     plan,
+    loaded: loadKnownConfiguration(parseTestConfiguration(""), []).loaded,
     stages,
     events: (event) => events.push(event),
     signal: stop.signal,

@@ -5,9 +5,9 @@
 
 import { providerSchema } from "../../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
-import { drainsRemovedHost } from "../../../revision/handlers/maintenance-change.ts";
 import type { ApplyOutcome } from "../../apply-outcome.ts";
-import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { type Event, type EventSink, now } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import { toTargetAddresses } from "../plan/targets.ts";
@@ -18,30 +18,33 @@ import {
   beginsMaintenance,
   checkAgainstApprovedPlan,
   checkBatchHosts,
-  findSkipReason,
   isChanging,
   pauseBefore,
-  type RolloutProgress,
   type RolloutStage,
 } from "./rollout.ts";
+import { StageProgress, toSkipEvent, toSubject } from "./stage-progress.ts";
 
 export interface StagedApplyOptions {
   /** The plan that was shown and approved. */
   readonly plan: Plan;
+  readonly loaded: LoadedConfiguration;
   readonly stages: readonly RolloutStage[];
+  /** A failed apply of the whole plan, which is to be continued. */
+  readonly attempt?: FailedAttempt | undefined;
   readonly events: EventSink;
   readonly signal: AbortSignal | undefined;
   /** It is undefined if frozen hosts are included. */
   readonly findFrozen?: FrozenPartFinder | undefined;
   /**
-   * Runs `plan` for one batch of hosts.
+   * Runs `plan` for one stage.
    * @param targets the addresses to pass to `-target`, or undefined to plan all remaining changes without a refresh
-   * @param replace the addresses to pass to `-replace` in addition to the user's
+   * @param isExact whether the engine must not add instances of earlier steps, because some of them have failed
    */
   planStage(
     targets: readonly string[] | undefined,
     events: EventSink,
-    replace?: readonly string[],
+    stage: RolloutStage,
+    isExact: boolean,
   ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamedCommandResult }>;
   /** Removes instances from the state before a batch is planned. Returns an error if that fails. */
   removeFromState(changes: readonly PlannedChange[]): Promise<Diagnostic | undefined>;
@@ -49,126 +52,74 @@ export interface StagedApplyOptions {
   applyStage(plan: Plan, events: EventSink): Promise<StreamedCommandResult>;
 }
 
+export interface FailedAttempt {
+  readonly events: readonly Event[];
+  readonly result: StreamedCommandResult;
+}
+
 /**
- * Plans and applies each batch of hosts in order, and returns the combined outcome. Changes that are blocked by an
- * earlier failure are skipped.
+ * Plans and applies each stage in order, and returns the combined outcome. After a failure, the engine skips the later
+ * steps on all hosts. Another stage then applies those that the failure does not block.
  */
 export async function applyInStages(options: StagedApplyOptions): Promise<ApplyOutcome> {
-  const { plan, stages, signal } = options;
-  const received: Event[] = [];
+  const { plan, attempt, signal } = options;
+  const progress = new StageProgress(plan, options.loaded, attempt?.events);
   const events: EventSink = (event) => {
-    received.push(event);
+    progress.events.push(event);
     options.events(event);
   };
-  const failed = new Set<string>();
-  const failedHosts = new Map<string | undefined, Set<string | undefined>>();
-  const stopped = new Map<string | undefined, string>();
-  const settled = new Set<string>();
-  const drains = plan.changes.filter(drainsRemovedHost);
-  const results: StreamedCommandResult[] = [];
+  const results = attempt ? [attempt.result] : [];
+  const stages = attempt ? [progress.continueAfter(plan.changes)] : [...options.stages];
   let frozen: FrozenPart | undefined;
-  for (const stage of stages) {
-    const failedDrains = drains.filter(({ address }) => failed.has(address));
-    const ready = selectReadyChanges(stage, { failedHosts, stopped, failedDrains }, events);
-    if (stage.circuit !== undefined && ready.length === 0) continue;
+  for (let stage = stages.shift(); stage !== undefined && !signal?.aborted; stage = stages.shift()) {
+    const ready = progress.selectReady(stage, events);
+    if (ready.length === 0 && (stage.circuit !== undefined || progress.hasFailed)) continue;
     await pauseBefore(stage, signal);
     if (signal?.aborted) break;
     frozen = await options.findFrozen?.(ready);
     const remaining = withoutFrozen({ ...stage, changes: ready }, frozen, events);
     if (frozen !== undefined && !remaining.changes.some(isChanging)) continue;
-    const firstEventIndex = received.length;
-    const done = await runStage(options, remaining, { failed, frozen }, events);
+    const done = await runStage(options, remaining, { progress, frozen }, events);
     results.push(...done.results);
-    for (const address of done.settled) settled.add(address);
-    for (const event of received.slice(firstEventIndex)) {
-      if (event.kind !== "apply_errored") continue;
-      failed.add(event.subject.address);
-      const hosts = failedHosts.get(event.subject.circuit) ?? new Set();
-      failedHosts.set(event.subject.circuit, hosts.add(event.subject.host));
-    }
-    const unapplied =
-      done.failed && stage.runOnce?.find((one) => !settled.has(one) && !wasApplied(one, received));
-    if (unapplied) stopped.set(stage.circuit, `${unapplied} did not succeed`);
-    // If this batch failed but none of its resources did, the problem is in the state or the configuration. Stop here,
-    // because later batches would fail as well.
-    if (done.failed && !received.slice(firstEventIndex).some(({ kind }) => kind === "apply_errored")) break;
+    for (const address of done.settled) progress.settled.add(address);
+    // Without a next stage, the loop ends. The problem is then in the state or the configuration, and would recur.
+    if (done.failed) stages.unshift(progress.continueAfter(done.applied ?? [], stage.replace));
   }
-  const isStopped = stopped.size > 0 || signal?.aborted === true || frozen !== undefined;
-  const outcome = combineOutcomes(plan, received, results, settled, isStopped);
+  const isStopped = signal?.aborted === true || frozen !== undefined;
+  const outcome = combineOutcomes(plan, progress.events, results, progress.settled, isStopped);
   return { ...outcome, diagnostics: [...outcome.diagnostics, ...(frozen?.warnings ?? [])] };
 }
 
 /** Removes the changes that a freeze excludes from a stage, and reports them as skipped. */
 function withoutFrozen(stage: RolloutStage, frozen: FrozenPart | undefined, events: EventSink): RolloutStage {
-  if (frozen === undefined) return stage;
-  for (const change of stage.changes.filter(isChanging).filter(frozen.isLeftOut))
-    events({
-      kind: "apply_skipped",
-      subject: toSubject(change),
-      because: "a freeze has excluded it",
-      at: now(),
-    });
-  const changes = stage.changes.filter((change) => !frozen.isLeftOut(change));
+  for (const change of stage.changes.filter(isChanging))
+    if (frozen?.isLeftOut(change)) events(toSkipEvent(change, "a freeze has excluded it"));
+  const changes = stage.changes.filter((change) => !frozen?.isLeftOut(change));
   const replace = stage.replace?.filter((address) => changes.some((change) => change.address === address));
   return { ...stage, changes, ...(replace && { replace }) };
 }
-
-/** Returns the changes that no earlier failure blocks. Reports the others as skipped, and stops their circuits. */
-function selectReadyChanges(
-  stage: RolloutStage,
-  progress: RolloutProgress & { readonly stopped: Map<string | undefined, string> },
-  events: EventSink,
-): readonly PlannedChange[] {
-  const ready: PlannedChange[] = [];
-  for (const change of stage.changes) {
-    const skipReason = findSkipReason(stage, change, progress);
-    if (skipReason === undefined) ready.push(change);
-    else if (isChanging(change))
-      events({ kind: "apply_skipped", subject: toSubject(change), because: skipReason, at: now() });
-    if (skipReason !== undefined) progress.stopped.set(change.circuit, skipReason);
-  }
-  return ready;
-}
-
-const wasApplied = (address: string, events: readonly Event[]): boolean =>
-  events.some(
-    (event) =>
-      event.kind === "apply_complete" && event.action !== "delete" && event.subject.address === address,
-  );
-
-const toSubject = ({
-  address,
-  host,
-  circuit,
-  member,
-  ownKey,
-  sharesStepName,
-}: PlannedChange): EventSubject => ({
-  address,
-  host,
-  circuit,
-  member,
-  ...(ownKey === undefined ? {} : { ownKey }),
-  ...(sharesStepName && { sharesStepName }),
-});
 
 interface RolloutStageResult {
   readonly results: readonly StreamedCommandResult[];
   /** The addresses of the instances that turned out to need no change. */
   readonly settled: readonly string[];
+  /** The changes that the engine has tried to apply. */
+  readonly applied?: readonly PlannedChange[];
   readonly failed: boolean;
 }
 
 async function runStage(
   { plan, removeFromState, planStage, applyStage }: StagedApplyOptions,
   stage: RolloutStage,
-  { failed, frozen }: { readonly failed: ReadonlySet<string>; readonly frozen: FrozenPart | undefined },
+  { progress, frozen }: { readonly progress: StageProgress; readonly frozen: FrozenPart | undefined },
   events: EventSink,
 ): Promise<RolloutStageResult> {
-  const addresses = new Set(
-    [...stage.changes, ...(frozen?.dependencies ?? [])].map(({ address }) => address),
-  );
-  const everything = stage.circuit === undefined && failed.size === 0 && plan.isPartial !== true && !frozen;
+  const isExact = progress.hasFailed;
+  const dependencies = isExact
+    ? progress.listDependencies(stage).filter((change) => !frozen?.isLeftOut(change))
+    : (frozen?.dependencies ?? []);
+  const addresses = new Set([...stage.changes, ...dependencies].map(({ address }) => address));
+  const everything = stage.circuit === undefined && !isExact && plan.isPartial !== true && !frozen;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
   // A target is refreshed but also applied, so the stale values of a lost object must be removed from the state instead.
@@ -193,10 +144,12 @@ async function runStage(
   const { plan: stagePlan, streamed } = await planStage(
     everything ? undefined : targets,
     events,
-    stage.replace,
+    stage,
+    isExact,
   );
   if (stagePlan === undefined) return { results: [streamed], settled: [], failed: true };
-  const problem = checkAgainstApprovedPlan(stagePlan, plan, failed) ?? checkBatchHosts(stagePlan, stage);
+  const problem =
+    checkAgainstApprovedPlan(stagePlan, plan, progress.blocked) ?? checkBatchHosts(stagePlan, stage);
   if (problem !== undefined) {
     events({ kind: "diagnostic", diagnostic: problem, at: now() });
     const refused = { ...streamed, status: 1, diagnostics: [...streamed.diagnostics, problem] };
@@ -207,6 +160,7 @@ async function runStage(
   return {
     results: [streamed, applied],
     settled: settled.map(({ address }) => address),
+    applied: stagePlan.changes,
     failed: applied.status !== 0 || hasErrors(applied.diagnostics),
   };
 }

@@ -1,0 +1,127 @@
+/** @module Tracks which changes of a staged apply are finished, have failed, or are blocked by a failure. */
+
+import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
+import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
+import type { Plan, PlannedChange } from "../../plan.ts";
+import { getResourceAddress } from "../../step-address.ts";
+import { findBlockedChanges } from "./blocked-changes.ts";
+import { createFinalStage, findSkipReason, isChanging, type RolloutStage } from "./rollout.ts";
+
+export class StageProgress {
+  /** The events of all stages so far. */
+  readonly events: Event[];
+  /** The addresses of the instances that turned out to need no change. */
+  readonly settled = new Set<string>();
+  /** The reason for each change that has failed or must be skipped, by address. */
+  readonly blocked = new Map<string, string>();
+  readonly #plan: Plan;
+  readonly #loaded: LoadedConfiguration;
+  readonly #failed: PlannedChange[] = [];
+  readonly #skipped: PlannedChange[] = [];
+  readonly #reported = new Set<string>();
+
+  constructor(plan: Plan, loaded: LoadedConfiguration, events: readonly Event[] = []) {
+    this.#plan = plan;
+    this.#loaded = loaded;
+    this.events = [...events];
+  }
+
+  get hasFailed(): boolean {
+    return this.#failed.length > 0;
+  }
+
+  /**
+   * Records the failures of an apply.
+   *
+   * @param applied the changes that the engine has tried to apply
+   * @param replace see {@link RolloutStage.replace}
+   * @returns the stage that continues the apply, or undefined if the failure cannot be attributed to instances of Conn3x
+   */
+  continueAfter(
+    applied: readonly PlannedChange[],
+    replace: readonly string[] = [],
+  ): RolloutStage | undefined {
+    const errored = new Set(
+      this.events.flatMap((event) => (event.kind === "apply_errored" ? event.subject.address : [])),
+    );
+    const failed = applied.filter(({ address }) => errored.has(address) && !this.blocked.has(address));
+    if (failed.length === 0 || !failed.every(({ type }) => type.startsWith("conn3x_"))) return undefined;
+    this.#failed.push(...failed);
+    for (const { address } of failed) this.blocked.set(address, "it has failed");
+    const pending = this.#selectPending(applied).filter(({ address }) => !errored.has(address));
+    return { ...createFinalStage(pending), replace };
+  }
+
+  /** Returns the changes of a stage that no failure blocks, and reports the others as skipped. */
+  selectReady(stage: RolloutStage, events: EventSink): readonly PlannedChange[] {
+    if (!this.hasFailed) return stage.changes;
+    const pending = new Set(this.#selectPending(stage.changes));
+    for (const change of stage.changes) {
+      const reason = findSkipReason(stage, change, this.#failed);
+      if (reason !== undefined) this.blocked.set(change.address, reason);
+      if (reason !== undefined && isChanging(change)) this.#skipped.push(change);
+    }
+    const unfinished = { failed: this.#failed, skipped: this.#skipped, pending: this.#listOpen() };
+    for (const entry of findBlockedChanges(unfinished, this.#plan.changes, this.#loaded))
+      this.blocked.set(...entry);
+    return stage.changes.filter((change) => {
+      const { address, isShared } = change;
+      const reason = this.blocked.get(address);
+      // A shared handler can run in several batches.
+      if (reason === undefined) return pending.has(change) || isShared;
+      if (pending.has(change) && !this.#reported.has(address)) events(toSkipEvent(change, reason));
+      this.#reported.add(address);
+      return false;
+    });
+  }
+
+  /** Returns the changes of other circuits that must precede a host batch, and that no failure blocks. */
+  listDependencies({ circuit, changes }: RolloutStage): readonly PlannedChange[] {
+    const own = new Set(circuit === undefined ? [] : changes.map(getResourceAddress));
+    const earlier = new Set(
+      [...own].flatMap((one) => this.#loaded.resources.get(one)?.allPredecessors ?? []),
+    );
+    return this.#listOpen().filter(
+      (change) => change.circuit !== circuit && earlier.has(getResourceAddress(change)),
+    );
+  }
+
+  #listOpen(): readonly PlannedChange[] {
+    return this.#selectPending(this.#plan.changes).filter(({ address }) => !this.blocked.has(address));
+  }
+
+  #selectPending(changes: readonly PlannedChange[]): readonly PlannedChange[] {
+    const done = new Set(
+      this.events.flatMap((event) =>
+        event.kind === "apply_complete" ? `${event.action === "delete"} ${event.subject.address}` : [],
+      ),
+    );
+    return changes.filter(
+      ({ address, decision: { action } }) =>
+        action !== "none" && !this.settled.has(address) && !done.has(`${action === "delete"} ${address}`),
+    );
+  }
+}
+
+export const toSkipEvent = (change: PlannedChange, because: string): Event => ({
+  kind: "apply_skipped",
+  subject: toSubject(change),
+  because,
+  at: now(),
+});
+
+export const toSubject = ({
+  address,
+  host,
+  circuit,
+  member,
+  ownKey,
+  sharesStepName,
+}: PlannedChange): EventSubject => ({
+  address,
+  host,
+  circuit,
+  member,
+  ...(ownKey === undefined ? {} : { ownKey }),
+  ...(sharesStepName && { sharesStepName }),
+});
