@@ -4,15 +4,26 @@ import { createSessionPool } from "../src/host/ssh/index.ts";
 import { loadPlugins } from "../src/plugins/load-plugins.ts";
 import { isNull } from "../src/values/value.ts";
 import { withAdoptionWarnings } from "./adapters/adoption-warnings.ts";
+import { withBootWait } from "./adapters/boot-wait.ts";
 import { withDeferredFacts } from "./adapters/deferred-facts.ts";
 import { withoutEditedFileSizes } from "./adapters/edited-content.ts";
+import { createSettingsCheck } from "./adapters/embedded-only-settings.ts";
 import { withEmbeddedRunCheck } from "./adapters/embedded-run-check.ts";
-import { detectApplyPhase, detectDestroy, detectValidation } from "./adapters/engine-command.ts";
-import { withGroupCheck } from "./adapters/group-check.ts";
+import {
+  detectApplyPhase,
+  detectDestroy,
+  detectValidation,
+  isApplyCommand,
+  isApplyingFile,
+} from "./adapters/engine-command.ts";
+import { createGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
+import { withPlanCheck } from "./adapters/plan-check.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
+import { createRolloutCheck } from "./adapters/rollout-check.ts";
 import { withRunWarnings } from "./adapters/run-warnings.ts";
 import { withSideEffectWarnings } from "./adapters/side-effect-warnings.ts";
+import { withUnavailableHostCheck } from "./adapters/unavailable-hosts.ts";
 
 /** The adapters, in the order in which a response from the core passes through them. */
 const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[] = [
@@ -28,12 +39,16 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   withDeferredFacts,
   // The review precedes the warnings, so that a run that it refuses is not announced.
   withPlanReview,
-  withGroupCheck,
+  (provider) => withPlanCheck(provider, isApplyCommand, createGroupCheck),
+  (provider) => withPlanCheck(provider, isApplyingFile, createSettingsCheck),
+  (provider) => withPlanCheck(provider, isApplyingFile, createRolloutCheck),
+  withUnavailableHostCheck,
   withSideEffectWarnings,
   withAdoptionWarnings,
   withRunWarnings,
   // This compares the finished response with the saved plan.
   withLocalFileChecks,
+  (provider) => withBootWait(provider, isApplyingFile),
   // This only affects `configure`, so its position does not matter.
   withEmbeddedRunCheck,
 ];

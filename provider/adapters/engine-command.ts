@@ -2,7 +2,7 @@
  * @module Reads the engine's command line, because the plugin protocol does not report the command. For example, a plan
  * with `-refresh=false` should not connect to unchanged hosts, whereas the plan during an apply must.
  */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { ApplyPhase } from "../../src/core/index.ts";
 import { runProgramSync } from "../../src/platform/process/start.ts";
 
@@ -33,6 +33,12 @@ export function findAppliedPlanFile(): string | undefined {
   const [command, ...operands] = getEngineArguments().filter((word) => /^[^-]/.test(word));
   return command === "apply" ? operands.at(-1) : undefined;
 }
+
+/** Checks whether the engine is running `apply`, which also plans unless it has a plan file. */
+export const isApplyCommand = (): boolean => detectApplyPhase() === "yes";
+
+/** Checks whether the engine is applying a saved plan. */
+export const isApplyingFile = (): boolean => existsSync(findAppliedPlanFile() ?? "");
 
 const findCommand = (args: readonly string[]): string | undefined => args.find((arg) => !arg.startsWith("-"));
 

@@ -139,6 +139,7 @@ export { remoteStateSchema, remoteStateType } from "./declare/opentofu-blocks/re
 // The names that each block accepts, for the language server.
 export { kindByAnsibleModule } from "./declare/ansible-keywords.ts";
 export { blockContents } from "./declare/block-contents.ts";
+export { needsOrder } from "./emit/order-check.ts";
 export { executionKeywords } from "./declare/host-execution-settings.ts";
 export {
   barrierType,

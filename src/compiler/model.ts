@@ -160,6 +160,8 @@ export interface Circuit extends AnalyzerAnnotations {
   readonly hidesHostsFromProvider?: boolean;
   /** Whether `on_unreachable = "skip"` is set, which excludes hosts that are unreachable at the start of a run. */
   readonly skipsUnreachable?: boolean;
+  /** Whether OpenTofu and Terraform may run the circuit at the same time as the other circuits of its hosts. */
+  readonly isConcurrent?: boolean;
 }
 
 /**

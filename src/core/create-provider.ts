@@ -22,12 +22,13 @@ import { isNull, nullValue } from "../values/value.ts";
 import { runFinalChecks } from "./apply/final-checks.ts";
 import { prefetchContent } from "./apply/prefetch-content.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
+import { applyWithRetries } from "./apply/retries.ts";
 import { wouldChangeHost } from "./apply/would-change-host.ts";
 import { createCachedResults } from "./caching/cached-results.ts";
 import { validateOnce } from "./caching/cached-validation.ts";
 import { createWriteGate } from "./change/write-gate.ts";
 import { createKeyedMutex } from "./concurrency.ts";
-import { applyOnCurrentHost, planOnCurrentHost } from "./current-host.ts";
+import { planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
 import { createRestartTracker } from "./handlers/restart-tracker.ts";
@@ -191,7 +192,7 @@ export function createProvider({
     };
     return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
-  const applyAlone = (request: ApplyRequest) => applyOnCurrentHost(context, request);
+  const applyAlone = (request: ApplyRequest) => applyWithRetries(context, request);
   const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {

@@ -22,6 +22,7 @@ export type {
   ProviderSchema,
   ReadRequest,
   ReadResponse,
+  RetryPolicy,
   StepBatchProviderMethods,
   StepBatchListener,
   StepProgress,
@@ -35,6 +36,7 @@ export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers for interpreting provider responses and resource state.
 export { hostChangedError } from "./apply/preflight-check.ts";
+export { invalidDurationError, readRetryPolicy } from "./apply/retries.ts";
 export { failureResponse } from "./apply/apply-response.ts";
 export { describeFreeze, type Freeze } from "../host/shell/freeze-file.ts";
 export { frozenHostWarning } from "./hosts/frozen-host.ts";

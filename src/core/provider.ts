@@ -177,6 +177,10 @@ export interface PlanRequest {
   readonly checksRunConditions?: boolean;
   /** The role of a new instance that `-adopt` may record without running it. Later reads then ignore it (rule L2). */
   readonly recordableAs?: "handler" | "step" | undefined;
+  /** Whether the step's `ignore_errors` may be true. Only compiled files report it. */
+  readonly ignoresErrors?: boolean;
+  /** The name of a `sequential` step. Only compiled files report it. */
+  readonly sequence?: string;
 }
 
 /** An error that only the review of the whole plan can confirm. It is not saved with the plan. */
@@ -237,6 +241,14 @@ export interface ObjectExistsRequest {
   readonly planned: Value;
 }
 
+/** The evaluated `retries` block of a step. */
+export interface RetryPolicy {
+  /** The maximum number of attempts, including the first. */
+  readonly attempts: number;
+  /** The delay between attempts, in milliseconds. */
+  readonly interval: number;
+}
+
 /** A request to apply the planned change of one instance. */
 export interface ApplyRequest {
   readonly type: string;
@@ -273,6 +285,9 @@ export interface ApplyRequest {
    * calls that function before it changes the host, and fails if it yields an error.
    */
   readonly onBegin?: (data: Uint8Array, object: "prior" | "planned") => SaveConfirmation | undefined;
+  readonly retries?: RetryPolicy | undefined;
+  /** Checks whether the engine can still record another attempt. */
+  readonly mayRetry?: () => boolean;
   /** Whether the embedded engine's state can outlive its journal, so that the host must record the change (rule C19). */
   readonly mayLoseJournal?: boolean;
   /**

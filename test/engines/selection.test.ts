@@ -27,7 +27,8 @@ afterAll(() => {
 });
 
 const circuit = (name: string, path: string, hosts = "h1") => `circuit "${name}" {
-  hosts = { ${hosts} = "${hosts}" }
+  hosts      = { ${hosts} = "${hosts}" }
+  concurrent = true
   ssh {
     transport = "local"
   }
@@ -57,15 +58,11 @@ const choices: readonly (readonly string[])[] = [
   ["-circuit=site", "-refresh-only"],
 ];
 
-/** Only an external engine prints this warning. `depends_on` would avoid it, but would also change the selections. */
-const unorderedWarning = /Warning: Circuits on the same host have no order\n\n(?:.+\n)+\n(?:.+\n)+\n/g;
-
 /** Normalizes output for comparison. Lines are sorted because instances may appear in plan order or state order. */
 const inAnyOrder = ({ stdout, ...rest }: Outcome) => ({
   ...rest,
   lines: stdout
     .replace(/"[0-9a-f]{16}"/g, "REVISION")
-    .replace(unorderedWarning, "")
     .split("\n")
     .sort(),
 });

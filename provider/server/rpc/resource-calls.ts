@@ -9,6 +9,7 @@ import { writeOnlySettings } from "../../../src/values/schema/attribute-flags.ts
 import type { BlockSchema } from "../../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../../src/values/value.ts";
 import { toWireDiagnostics, toWirePath } from "../wire/diagnostics.ts";
+import { extractExecutionSettings } from "../wire/execution-settings.ts";
 import { keepUnknownLogin } from "../wire/keep-unknown-login.ts";
 import { toWireType } from "../wire/schemas.ts";
 import { extractSensitiveValues } from "../wire/sensitive-values.ts";
@@ -17,16 +18,22 @@ import { encodeUpgradedState } from "../wire/upgraded-state.ts";
 import { fromKnownWireValue, fromWireValue, toWireResult, toWireValue } from "../wire/values.ts";
 import { dataSourceType, diagnosticsResponse, type RpcContext, resourceType, rpc } from "./rpc.ts";
 
+/** Separates the arguments that only this server reads from the configuration of a resource. */
+function extractArguments(received: Value) {
+  const { config, ...marks } = extractSensitiveValues(received);
+  return { ...marks, ...extractExecutionSettings(config) };
+}
+
 /** Validates a resource's configuration, which may contain unknown values. */
 export const validateResourceConfig = rpc(Provider.method.validateResourceConfig, {
   handle: ({ typeName, config, clientCapabilities }, context) => {
     const type = resourceType(typeName, context);
-    const object = extractSensitiveValues(fromWireValue(config, type)).config;
+    const { config: object, problems: invalid } = extractArguments(fromWireValue(config, type));
     const refused = clientCapabilities?.writeOnlyAttributesAllowed
       ? []
       : rejectWriteOnlySettings(context.provider.schema.resources.get(typeName)!, object);
     const problems = context.provider.validateResourceConfig(typeName, normalizeLogin(object));
-    return diagnosticsResponse([...refused, ...problems]);
+    return diagnosticsResponse([...refused, ...invalid, ...problems]);
   },
   failed: diagnosticsResponse,
 });
@@ -102,12 +109,12 @@ export const planResourceChange = rpc(Provider.method.planResourceChange, {
   handle: async (request, context) => {
     const type = resourceType(request.typeName, context);
     const prior = fromKnownWireValue(request.priorState, type);
-    const { config, ...marks } = extractSensitiveValues(fromWireValue(request.config, type));
+    const { config, problems: _, ...settings } = extractArguments(fromWireValue(request.config, type));
     const plan = await context.provider.planResource({
       type: request.typeName,
       prior,
       config: normalizeLogin(config),
-      ...marks,
+      ...settings,
       priorPrivate: request.priorPrivate,
       // OpenTofu plans each resource separately, so assume that this run may destroy other resources as well.
       mayFollow: true,
@@ -129,13 +136,13 @@ export const applyResourceChange = rpc(Provider.method.applyResourceChange, {
     const type = resourceType(request.typeName, context);
     const prior = fromKnownWireValue(request.priorState, type);
     const planned = fromWireValue(request.plannedState, type);
-    const { config, ...marks } = extractSensitiveValues(fromKnownWireValue(request.config, type));
+    const { config, problems: _, ...settings } = extractArguments(fromKnownWireValue(request.config, type));
     const applied = await context.provider.applyResource({
       type: request.typeName,
       prior,
       planned,
       config: normalizeLogin(config),
-      ...marks,
+      ...settings,
       plannedPrivate: request.plannedPrivate,
     });
     return {

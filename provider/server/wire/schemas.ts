@@ -7,7 +7,7 @@ import type { ProviderFunctionParameter } from "../../../src/host/inventory/prov
 import { providerFunctions } from "../../../src/host/inventory/provider-functions.ts";
 import { jsonText, typeToJson } from "../../../src/values/json/json.ts";
 import { memoize } from "../../../src/values/memoize.ts";
-import { sensitiveValuesName } from "../../../src/values/schema/attribute-flags.ts";
+import { isServerArgument } from "../../../src/values/schema/attribute-flags.ts";
 import type { AttributeSchema, BlockSchema } from "../../../src/values/schema/schema.ts";
 import { dynamicType, type Type } from "../../../src/values/type.ts";
 import {
@@ -123,7 +123,7 @@ function toWireAttribute(
     optional: attribute.optional ?? false,
     computed: attribute.computed ?? false,
     sensitive: attribute.sensitive === true || attribute.concealed === true,
-    writeOnly: attribute.writeOnly !== undefined || name === sensitiveValuesName,
+    writeOnly: attribute.writeOnly !== undefined || isServerArgument(name),
     descriptionKind: StringKind.MARKDOWN,
   };
 }

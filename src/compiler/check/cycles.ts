@@ -5,7 +5,7 @@ import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { displayName } from "../../values/step-name.ts";
 import { collectResourceExpressions } from "../lower/expressions.ts";
 import { visitExpression } from "../lower/rewrite-expression.ts";
-import type { NamedExpression, Resource } from "../model.ts";
+import type { Configuration, ModuleCall, NamedExpression, Resource } from "../model.ts";
 
 /** A dependency of a graph node, with the source range that causes it. */
 interface DependencyEdge {
@@ -113,10 +113,16 @@ function cycleError(
       );
 }
 
-function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpression>): DependencyEdgeMap {
+function buildGraph(
+  resources: readonly Resource[],
+  locals: Iterable<NamedExpression>,
+  modules: Iterable<ModuleCall> = [],
+): DependencyEdgeMap {
+  const calls = [...modules].map((call) => ({ ...call, address: `module.${call.name}` }));
   const parts = new Map<string, readonly Expression[]>();
   for (const resource of resources) parts.set(resource.address, collectResourceExpressions(resource));
   for (const local of locals) parts.set(`local.${local.name}`, [local.expression]);
+  for (const { address, inputs } of calls) parts.set(address, [...inputs.values()]);
   const graph = new Map<string, readonly DependencyEdge[]>();
   for (const [node, expressions] of parts) {
     graph.set(
@@ -124,7 +130,7 @@ function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpres
       expressions.flatMap((expression) => findReferenceEdges(expression, parts)),
     );
   }
-  for (const { address, dependsOn, dependsOnRanges, range } of resources) {
+  for (const { address, dependsOn, dependsOnRanges, range } of [...resources, ...calls]) {
     const ordered = dependsOn
       .filter((to) => parts.has(to))
       .map((to): DependencyEdge => {
@@ -134,6 +140,20 @@ function buildGraph(resources: readonly Resource[], locals: Iterable<NamedExpres
     graph.set(address, [...graph.get(address)!, ...ordered]);
   }
   return graph;
+}
+
+/** Returns a function that lists the direct and indirect dependencies of some resources and module calls, and these. */
+export function listDependencies({
+  resources,
+  locals,
+  modules,
+}: Configuration): (addresses: readonly string[]) => ReadonlySet<string> {
+  const graph = buildGraph(resources, locals.values(), modules.values());
+  return (addresses) => {
+    const found = new Set(addresses);
+    for (const node of found) for (const { to } of graph.get(node) ?? []) found.add(to);
+    return found;
+  };
 }
 
 function findReferenceEdges(

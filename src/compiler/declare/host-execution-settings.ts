@@ -1,6 +1,6 @@
 /**
  * @module Reads the settings that control how changes are rolled out across hosts: `rollout`, `order`, `on_failure`,
- * `on_host_removed` and `on_unreachable`.
+ * `on_host_removed`, `on_unreachable` and `concurrent`.
  */
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
@@ -11,6 +11,7 @@ import { literalString } from "../hosts/literal-expressions.ts";
 import type { Rollout } from "../model.ts";
 import { type BlockBodyContent, readBody, readSingleBlock } from "./body-reader.ts";
 import type { HostExecutionSettings } from "./declaration.ts";
+import { readLiteralFlag } from "./step.ts";
 
 export const rolloutSettings = ["batch", "max_failures", "pause", "first"];
 
@@ -22,7 +23,7 @@ export const executionKeywords = {
   on_unreachable: ["fail", "skip"],
 } as const;
 
-export const fleetAttributes: readonly string[] = Object.keys(executionKeywords);
+export const fleetAttributes: readonly string[] = [...Object.keys(executionKeywords), "concurrent"];
 
 export function declareFleet(
   { attributes, blocks }: BlockBodyContent,
@@ -46,6 +47,7 @@ export function declareFleet(
       "skip" && {
       skipsUnreachable: true,
     }),
+    ...(readLiteralFlag(attributes.get("concurrent"), report) && { isConcurrent: true }),
   };
 }
 

@@ -21,7 +21,9 @@ import { rewriteCircuitSteps } from "../per-host/circuit-steps-references.ts";
 import { barrierType, buildBarrierInput, getBarrierName } from "../removal-barrier.ts";
 import { getSourceType } from "../source/configuration-files.ts";
 import { rewriteConcealedReferences } from "./concealed-references.ts";
+import { buildExecutionSettings } from "./execution-settings.ts";
 import { hoistLoops } from "./hoist-loops.ts";
+import { buildOrderCheck } from "./order-check.ts";
 import { relocateBlock } from "./relocate-block.ts";
 import {
   localsBlock,
@@ -85,6 +87,7 @@ export function listCompiledBlocks(block: Block, configuration: Configuration): 
     ...(isFirstCalled ? buildInterfaceBlocks(configuration) : []),
     localsBlock(hosts, ...inherited, ...forCalls),
     ...(firstLocal === undefined ? [] : [localsBlock(firstLocal, ...otherLocals)]),
+    ...buildOrderCheck(circuit, configuration),
     ...shareLogins(buildMemberBlocks(circuit, configuration), circuit),
     ...circuit.moved.filter((moved) => moved.hosts === undefined).map(movedBlock),
   ].map((compiled) => prepareBlock(compiled, configuration));
@@ -128,26 +131,38 @@ function buildMemberBlocks(circuit: Circuit, configuration: Configuration): read
   const added = new Map(
     configuration.resources.map((one) => [
       one.address,
-      one.origin?.circuit === circuit.name && buildSensitiveValues(one, mayBeSensitive),
+      one.origin?.circuit === circuit.name
+        ? [buildExecutionSettings(one), buildSensitiveValues(one, mayBeSensitive)]
+        : [],
     ]),
   );
   const byAddress = new Map(
     resources.map((one) => {
-      const argument = added.get(one.address);
-      return [one.address, argument ? { ...one, body: withAttribute(one.body, argument) } : one];
+      const items = added.get(one.address)?.filter((item) => item !== undefined) ?? [];
+      const body = items.reduce((own, item) => withAttribute(own, item), one.body);
+      return [one.address, items.length > 0 ? { ...one, body } : one];
     }),
   );
   const { facts, sequence } = circuit;
   const barrier = getBarrierName(circuit);
   const members = (facts === undefined ? sequence : [facts, ...sequence]).map((address) => {
     const [type, name = ""] = address.split(".");
-    const withBarrier = <M extends { readonly dependsOn: readonly string[] }>(member: M): M =>
-      barrier !== undefined && address === sequence[0]
-        ? { ...member, dependsOn: [...member.dependsOn, `${barrierType}.${barrier}`] }
-        : member;
+    const withOrder = <M extends { readonly dependsOn: readonly string[] }>(member: M): M => {
+      const dependsOn = new Set(member.dependsOn);
+      // OpenTofu drops a module without changes from the graph of an apply, together with the order that it conveys.
+      for (const one of dependsOn)
+        for (const earlier of (one.startsWith("module.") && modules.get(one.slice(7))?.dependsOn) || [])
+          dependsOn.add(earlier);
+      if (
+        barrier !== undefined &&
+        (address === sequence[0] || (sequence[0]!.startsWith("module.") && dependsOn.has(sequence[0]!)))
+      )
+        dependsOn.add(`${barrierType}.${barrier}`);
+      return { ...member, dependsOn: [...dependsOn] };
+    };
     return type === "module"
-      ? moduleBlock(withBarrier(modules.get(name)!))
-      : resourceBlock(withBarrier(byAddress.get(address)!));
+      ? moduleBlock(withOrder(modules.get(name)!))
+      : resourceBlock(withOrder(byAddress.get(address)!));
   });
   if (barrier === undefined) return members;
   const build = buildAt(circuit.range);

@@ -24,6 +24,8 @@ export interface CurrentHostSettings {
   readonly addresses?: Expression;
   /** Whether the provider's configuration lists the host names. If not, the entry in `circuit_hosts` is null. */
   readonly listsHosts?: boolean;
+  /** The map for `circuit_rollouts`, if the circuit has a `rollout` block. */
+  readonly rollout?: Expression | undefined;
 }
 
 /** Builds the maps of a circuit. Values that depend on a resource are left out. */
@@ -45,14 +47,35 @@ export function describeCurrentHosts(context: CircuitContext): CurrentHostSettin
   ];
   const listed = buildHostList(circuit.hosts, context);
   const addresses = build.object({ [circuit.name]: listed ?? build.nullValue() });
-  return { files, addresses, listsHosts: listed !== undefined };
+  return { files, addresses, listsHosts: listed !== undefined, rollout: describeRollout(context) };
 }
+
+/** Builds the size of the first batch, and the number of hosts that a percentage refers to. */
+function describeRollout(context: CircuitContext): Expression | undefined {
+  const { circuit, locals } = context;
+  if (circuit.fleet.rollout === undefined) return undefined;
+  const { batch } = circuit.fleet.rollout;
+  const build = buildAt(circuit.nameRange);
+  if (!batch || !isStaticExpression(batch, locals)) return build.object({ [circuit.name]: build.object({}) });
+  const sizes = build.call("flatten", build.tuple([batch]));
+  const hosts = build.path("local", hostsLocalName(circuit.name));
+  const counted = isListed(circuit.hosts!, locals) ? hosts : deriveHostNames(circuit.hosts!, context);
+  return build.object({
+    [circuit.name]: build.object({
+      batch: build.call("try", build.index(sizes, build.number(0)), build.nullValue()),
+      ...(counted && { hosts: build.call("length", counted) }),
+    }),
+  });
+}
+
+/** The second provider configuration serves Conn3x's own functions, such as inventories. */
+const isListed = (hosts: Expression, locals: CircuitContext["locals"]): boolean =>
+  isStaticExpression(hosts, locals, [], (name) => name.startsWith("provider::conn3x::"));
 
 /** Builds a map from the host names to their addresses, or to null if only the names are available to the provider. */
 function buildHostList(hosts: Expression, context: CircuitContext): Expression | undefined {
   const { circuit, locals } = context;
-  // The second provider configuration serves Conn3x's own functions, such as inventories.
-  if (!isStaticExpression(hosts, locals, [], (name) => name.startsWith("provider::conn3x::")))
+  if (!isListed(hosts, locals))
     return circuit.fleet.forgetsRemovedHosts ? deriveHostNames(hosts, context) : undefined;
   const build = buildAt(circuit.nameRange);
   return build.forObject({

@@ -13,6 +13,7 @@ import {
   formatEntryName,
   jumpHostSecrets,
   moduleForgetsMarker,
+  moduleRolloutMarker,
   moduleSecretMarker,
   secretInModuleError,
   secretSettings,
@@ -75,7 +76,7 @@ export interface SshSecretsContext {
   readonly hosts: NormalisedHosts;
   readonly locals: LocalValues;
   readonly isModule: boolean;
-  /** Whether every login must name its circuit and host, because some circuit sets `on_host_removed = "forget"`. */
+  /** Whether every login must name its circuit and host, because of a `rollout` or an `on_host_removed = "forget"`. */
   readonly namesHosts?: boolean;
   /** Checks whether a step or handler takes its whole login, including the secrets, from the host that `run_on` names. */
   readonly usesTargetLogin?: (member: StepOrHandler) => boolean;
@@ -90,9 +91,12 @@ export function planSecrets(context: SshSecretsContext): CircuitSshSecrets {
   const { circuit, isModule } = context;
   checkSecretExpressions(context);
   if (isModule || circuit.isCalled) {
-    const sharedEntry: CircuitSshSecrets["sharedEntry"] = (...login) =>
-      buildModuleEntryName(...login, context);
-    return { entries: [], entry: (_member, ...login) => sharedEntry(...login), sharedEntry };
+    return {
+      entries: [],
+      entry: (_member, ...login) =>
+        buildModuleEntryName(...login, context, circuit.fleet.rollout !== undefined),
+      sharedEntry: (...login) => buildModuleEntryName(...login, context, false),
+    };
   }
   const inCircuit = mayHaveSecrets(circuit.ssh) && !hasPerHostSecrets(circuit.ssh);
   // If the host list is computed from a Conn3x resource, per-host secrets would create a dependency cycle. The provider
@@ -145,10 +149,16 @@ function buildModuleEntryName(
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
   { circuit, report }: SshSecretsContext,
+  hasRollout: boolean,
 ): Expression | undefined {
+  const marker = circuit.fleet.forgetsRemovedHosts ? moduleForgetsMarker : undefined;
   const inheritedEntry =
     sources.host?.inheritedSetting?.("login", build).expression ??
-    (circuit.fleet.forgetsRemovedHosts ? build.string(moduleForgetsMarker) : undefined);
+    (hasRollout
+      ? build.template(`${marker ?? moduleRolloutMarker} ${circuit.name}/`, scope.hostName(build))
+      : marker === undefined
+        ? undefined
+        : build.string(marker));
   const secrets = buildSecretsObject(sources, scope, build, report);
   if (secrets.kind === "object" && secrets.items.length === 0) return inheritedEntry;
   const isUnset = build.equal(build.path("secret"), build.nullValue());

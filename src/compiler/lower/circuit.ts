@@ -102,7 +102,9 @@ export function lowerCircuit(
   const facts = declareFacts(circuit, kinds);
   const listCircuits = () => [...circuits.values()].map((other) => withLoginShapes(other, values));
   const delegation = findDelegationHosts({ circuit, hosts }, listCircuits, values, isModule);
-  const namesHosts = [...circuits.values()].some(({ fleet }) => fleet.forgetsRemovedHosts);
+  const namesHosts =
+    circuit.fleet.rollout !== undefined ||
+    [...circuits.values()].some(({ fleet }) => fleet.forgetsRemovedHosts);
   const secrets = planSecrets({
     namesHosts,
     circuit,

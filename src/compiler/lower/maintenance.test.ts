@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { SourceFile } from "../../diagnostics/source.ts";
 import { kinds } from "../../resources/index.ts";
-import { findEmbeddedOnlyFeatures } from "../source/embedded-engine-warnings.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 import { inCircuit, readMarks } from "../testing/marked-source.ts";
 
@@ -64,15 +63,6 @@ test("rejects a maintenance block in a circuit without hosts", () => {
   expect(compile(`circuit "web" {\n${block(after)}\n}`).diagnostics.map(({ summary }) => summary)).toContain(
     '"maintenance" is not allowed in a circuit without hosts',
   );
-});
-
-test.each([
-  ["rollout {}\n", before, true],
-  ["rollout {}\n", "", false],
-  ["", before, false],
-])("warns that plain OpenTofu drains all hosts at once with %j and %j: %s", (rollout, action, warns) => {
-  const warnings = findEmbeddedOnlyFeatures(compile(inCircuit(rollout + block(action + after))));
-  expect(warnings.some(({ code }) => code === "maintenance-without-rollout")).toBe(warns);
 });
 
 test.each([block(after), "locals {\na = 1\n}"])("still warns about an unused handler next to %j", (other) => {

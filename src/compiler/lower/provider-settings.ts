@@ -54,6 +54,10 @@ export function buildProviderSettings(
     ...(listsHosts
       ? buildMergedMap("circuit_hosts", coversAll ? [...hosts, buildAllCircuits(hosts[0]!)] : hosts)
       : []),
+    ...buildMergedMap(
+      "circuit_rollouts",
+      circuits.flatMap(({ current }) => current.rollout ?? []),
+    ),
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
     ...(isModule ? [] : [...buildMergedMap("circuit_groups", groups), ...buildActionList(declared)]),
     ...(isModule || circuits.some(({ circuit }) => circuit.isCalled)

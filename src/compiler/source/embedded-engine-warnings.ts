@@ -1,12 +1,9 @@
-/**
- * @module Warns about settings, such as `retries`, that only the embedded engine supports. OpenTofu and Terraform
- * decide when each resource is applied, and a provider cannot influence that.
- */
+/** @module Warns about the parts of a configuration that OpenTofu and Terraform reject or do not run. */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { formatAddress, formatModulePath } from "../../values/address.ts";
 import { findUnmarkedDecryptionCalls } from "../emit/decryption-calls.ts";
-import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock, Resource } from "../model.ts";
+import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock } from "../model.ts";
 
 /**
  * Returns warnings for the settings and blocks that do not work when plain OpenTofu or Terraform runs the compiled
@@ -14,17 +11,13 @@ import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock, Resource } fr
  */
 export const findEmbeddedOnlyFeatures = ({
   circuits,
-  resources,
   removed,
   analyzers,
   sources,
   original,
 }: Configuration): readonly Diagnostic[] => [
-  ...circuits.flatMap(checkCircuit),
   ...circuits.filter(({ hidesHostsFromProvider }) => hidesHostsFromProvider).map(hiddenHostsWarning),
-  ...circuits.filter(({ rollout, drainsHosts }) => rollout && drainsHosts).map(simultaneousDrainWarning),
   ...circuits.flatMap(checkHostMoves),
-  ...resources.flatMap(checkStep),
   ...removed.flatMap(checkRemoved),
   ...analyzers.map(analyzerWarning),
   ...findUnmarkedDecryptionCalls({ sources, original }),
@@ -36,31 +29,12 @@ export const findEmbeddedOnlyFeatures = ({
  */
 export const findSettingsIgnoredByExternalEngines = ({
   circuits,
-  resources,
   sources,
   original,
-}: Pick<Configuration, "circuits" | "resources" | "sources" | "original">): readonly Diagnostic[] => [
-  ...circuits.flatMap((circuit) =>
-    checkCircuit({
-      ...circuit,
-      rollout: undefined,
-      skipsUnreachable: false,
-    }),
-  ),
+}: Pick<Configuration, "circuits" | "sources" | "original">): readonly Diagnostic[] => [
   ...circuits.flatMap(checkHostMoves),
-  ...resources.flatMap(checkStep),
   ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
-
-function checkCircuit({ name, range, rollout, order, skipsUnreachable }: Circuit): readonly Diagnostic[] {
-  const settings = [
-    ...(rollout === undefined ? [] : ["rollout"]),
-    ...(order === "host" ? ["order"] : []),
-    ...(skipsUnreachable ? ["on_unreachable"] : []),
-  ];
-  // External engines always stop after a failure, so on_failure = "stop" needs no warning.
-  return warnAboutIgnoredSettings(`Circuit "${name}"`, settings, range);
-}
 
 /**
  * Warns about host renames that OpenTofu cannot apply because the `for_each` keys of a step or module are not literals.
@@ -104,14 +78,6 @@ const hiddenHostsWarning = ({ name, range }: Circuit): Diagnostic =>
     { range },
   );
 
-const simultaneousDrainWarning = ({ name, range }: Circuit): Diagnostic =>
-  warningDiagnostic(
-    "maintenance-without-rollout",
-    "OpenTofu takes all changing hosts out of service at once",
-    `Plain OpenTofu and Terraform run the "before" actions of circuit "${name}" on every changing host before any host returns to service. To change one batch at a time, run "conn3x apply -engine=tofu".`,
-    { range },
-  );
-
 const analyzerWarning = ({ name, range }: AnalyzerBlock): Diagnostic =>
   warningDiagnostic(
     "analyzers-require-embedded-engine",
@@ -119,28 +85,3 @@ const analyzerWarning = ({ name, range }: AnalyzerBlock): Diagnostic =>
     `Plain OpenTofu and Terraform create plans without running analyzer "${name}". To run it, use "conn3x plan -engine=tofu", or check a saved plan with "conn3x lint -plan=FILE".`,
     { range },
   );
-
-function checkStep({ address, origin, range }: Resource): readonly Diagnostic[] {
-  const settings = [
-    ...(origin?.retries === undefined ? [] : ["retries"]),
-    ...(origin?.ignoreErrors === undefined ? [] : ["ignore_errors"]),
-    ...(origin?.isSequential ? ["sequential"] : []),
-  ];
-  return warnAboutIgnoredSettings(address, settings, range);
-}
-
-const warnAboutIgnoredSettings = (
-  subject: string,
-  settings: readonly string[],
-  range: Circuit["range"],
-): readonly Diagnostic[] =>
-  settings.length === 0
-    ? []
-    : [
-        warningDiagnostic(
-          "setting-requires-embedded-engine",
-          `${settings.join(" and ")} ${settings.length === 1 ? "has" : "have"} no effect with OpenTofu`,
-          `${subject} sets ${settings.join(" and ")}, which only the embedded engine supports. Plain OpenTofu and Terraform ignore ${settings.length === 1 ? "this setting" : "these settings"}.`,
-          { range },
-        ),
-      ];

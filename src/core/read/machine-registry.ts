@@ -115,6 +115,7 @@ export function createMachineRegistry(): MachineRegistry {
     identity.then(
       (found) => {
         latest.set(session, found);
+        failed.delete(session);
         setFreeze(session, found.freeze);
       },
       // Do not cache a failure, so that the next call queries the host again.

@@ -1,7 +1,6 @@
 /** @module Creates or updates a single resource instance during an apply. */
 
 import { randomBytes } from "node:crypto";
-import { setTimeout as delay } from "node:timers/promises";
 import { type ApplyRequest, type ApplyResponse, isUndeclaredSecret, runsOnce } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { isIdle, isUpToDate, performedNoOperation } from "../../revision/forecast.ts";
@@ -39,7 +38,7 @@ import { planEarlyUpdate } from "./disabled-instance.ts";
 import { precedesHandler } from "./pending-handlers.ts";
 import { postponeNotifications } from "./postponed-notifications.ts";
 import { findLastingChange } from "./request-restore.ts";
-import { evaluateRetryPolicy, type RetryPolicy } from "./retry-policy.ts";
+import { evaluateRetryPolicy } from "./retry-policy.ts";
 import { recordIdleRevisions, skipUntriggeredHandler } from "./untriggered-handler.ts";
 
 /**
@@ -64,9 +63,9 @@ export async function applyInstance(
   const emitEnd = emitApplyStart(context, instance, updates ? "update" : "create");
   const self = resolveCurrentSelf(context, instance);
   const unmet = failedPreconditions(loaded!, self, context.scopes);
-  const { attempts, problems: errors } =
+  const { policy, problems: errors } =
     unmet.length > 0
-      ? { attempts: undefined, problems: unmet }
+      ? { policy: undefined, problems: unmet }
       : evaluateRetryPolicy(instance, self, context.scopes);
   const final = errors === undefined && (await planFinally(context, instance, self));
   if (final === false || final.kind === "failed") {
@@ -97,14 +96,16 @@ export async function applyInstance(
     failInstance(context, instance, [context.store.problem]);
     return;
   }
-  const { ignoreErrors } = attempts!;
+  const { retries, ignoreErrors } = policy!;
   const request = {
     ...buildApplyRequest(context, instance, plan),
     ...(onWatching && { onWatching }),
+    retries,
+    mayRetry: () => context.store.problem === undefined,
     precedesHandler: () => !ignoreErrors && precedesHandler(context.decided, instance),
     findSharedChange: () => findLastingChange(context, instance),
   };
-  const response = skipResponse ?? (await applyWithRetries(context, request, attempts!));
+  const response = skipResponse ?? (await context.provider.applyResource(request));
   const isSkippedHandler = skipResponse !== undefined;
   handleApplyResponse(
     context,
@@ -271,43 +272,6 @@ function checkPostconditions(
   emitEnd("apply_errored");
   failInstance(context, instance, unmet);
   return false;
-}
-
-/** Sends an apply request to the provider, and retries it according to the step's `retries` block. */
-async function applyWithRetries(
-  context: ApplyContext,
-  first: ApplyRequest,
-  { count, interval }: RetryPolicy,
-): Promise<ApplyResponse> {
-  const { provider, signal, store } = context;
-  let request = first;
-  let mayBeComplete: true | undefined;
-  let isHostUntouched = true;
-  for (let attempt = 1; ; attempt++) {
-    const { type, prior, config, onBegin } = request;
-    let { plannedPrivate } = request;
-    const trackPrivate: ApplyRequest["onBegin"] = (seen, object) => {
-      plannedPrivate = seen;
-      return onBegin?.(seen, object);
-    };
-    const latest = await provider.applyResource(onBegin ? { ...request, onBegin: trackPrivate } : request);
-    mayBeComplete ??= latest.mayBeComplete;
-    isHostUntouched &&= latest.isHostUntouched === true;
-    const response = { ...latest, isHostUntouched, ...(mayBeComplete && { mayBeComplete }) };
-    if (!hasErrors(response.diagnostics) || attempt >= count) return response;
-    await delay(interval, undefined, { signal }).catch(() => undefined);
-    if (signal?.aborted || store.problem !== undefined) return response;
-    if (!isNull(prior)) {
-      // The private data records whether the failed attempt changed the host, in which case handlers must run.
-      request = { ...request, plannedPrivate: response.private };
-      continue;
-    }
-    // Before retrying a create, plan it again with the provider's private data from the failed attempt. Otherwise a
-    // half-created resource would be mistaken for one that already existed on the host.
-    const replanned = await provider.planResource({ type, prior, config, priorPrivate: plannedPrivate });
-    if (hasErrors(replanned.diagnostics)) continue;
-    request = { ...request, planned: replanned.planned, plannedPrivate: replanned.private };
-  }
 }
 
 export function buildApplyRequest(

@@ -76,8 +76,8 @@ function findSuppliers(
 
 async function prefetch(context: ApplyContext, instance: PlannedInstance, followsChanges: boolean) {
   const { provider, failureTracker, scopes, signal } = context;
-  const { count = 1, interval } =
-    evaluateRetryPolicy(instance, instance.self, scopes, "passed").attempts ?? {};
+  const { attempts = 1, interval } =
+    evaluateRetryPolicy(instance, instance.self, scopes, "passed").policy?.retries ?? {};
   const isBlocked = () =>
     failureTracker.isFailedOrSkipped(instance) ||
     (getStopReason(context) ?? failureTracker.getSkipReason(instance, [])) !== undefined;
@@ -85,7 +85,7 @@ async function prefetch(context: ApplyContext, instance: PlannedInstance, follow
   for (let attempt = 1; !isBlocked(); attempt++) {
     const { diagnostics = [] } = (await provider.prefetch?.(request, followsChanges)) ?? {};
     if (!hasErrors(diagnostics) || getStopReason(context) !== undefined) return;
-    if (attempt >= count) {
+    if (attempt >= attempts) {
       failInstance(context, instance, withoutSecrets(diagnostics, instance.planned, instance.marks));
       failureTracker.blockHost(instance, `${instance.subject.address} failed`);
       return;

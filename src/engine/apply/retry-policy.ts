@@ -1,31 +1,22 @@
-/** @module Evaluates a step's `retries` and `ignore_errors` settings into a retry policy. */
+/** @module Evaluates a step's `retries` and `ignore_errors` settings. */
+import { type RetryPolicy, readRetryPolicy } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
-import type { BigFloat } from "../../values/big-float.ts";
 import { isWhollyKnown } from "../../values/nested-values.ts";
-import type { Value } from "../../values/value.ts";
-import { invalidDurationError, parseDurationValue } from "../evaluate/hosts/host-schedule.ts";
+import { isNull, stringValue, type Value } from "../../values/value.ts";
 import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 
-export interface RetryPolicy {
-  /** The maximum number of attempts, including the first. */
-  readonly count: number;
-  /** The delay between attempts, in milliseconds. */
-  readonly interval: number;
+export interface FailurePolicy {
+  readonly retries?: RetryPolicy | undefined;
   readonly ignoreErrors: boolean;
 }
 
-export type RetryPolicyOrErrors =
-  | { readonly attempts: RetryPolicy; readonly problems?: undefined }
-  | { readonly attempts?: undefined; readonly problems: readonly Diagnostic[] };
-
-const singleAttempt: RetryPolicy = { count: 1, interval: 0, ignoreErrors: false };
-
-/** The default values for the settings of a `retries` block. */
-const retryDefaults = { count: 3, interval: 5000 };
+export type FailurePolicyOrErrors =
+  | { readonly policy: FailurePolicy; readonly problems?: undefined }
+  | { readonly policy?: undefined; readonly problems: readonly Diagnostic[] };
 
 /**
  * Evaluates the `retries` and `ignore_errors` settings of a resource instance.
@@ -37,58 +28,32 @@ export function evaluateRetryPolicy(
   self: InstanceBindings,
   scopes: ScopeFactory,
   unknown: "error" | "passed" = "error",
-): RetryPolicyOrErrors {
+): FailurePolicyOrErrors {
   const { retries, ignoreErrors } = loaded?.resource.origin ?? {};
-  if (retries === undefined && ignoreErrors === undefined) return { attempts: singleAttempt };
   const problems: Diagnostic[] = [];
-  const read = <T>(
-    expression: Expression | undefined,
-    fallback: T,
-    parse: (value: Value) => T | undefined,
-    createError: (range: Expression) => Diagnostic,
-  ): T => {
-    if (expression === undefined) return fallback;
+  const read = (expression: Expression | undefined): Value | undefined => {
+    if (expression === undefined) return undefined;
     const { value, diagnostics } = evaluate(expression, scopes.scope(self, undefined, loaded?.module));
     problems.push(...diagnostics);
-    if (value.data === null || (unknown === "passed" && !isWhollyKnown(value))) return fallback;
-    const parsed = diagnostics.length > 0 ? fallback : parse(value);
-    if (parsed === undefined) problems.push(createError(expression));
-    return parsed ?? fallback;
+    if (diagnostics.length > 0 || isNull(value)) return undefined;
+    // No setting accepts an empty string.
+    return isWhollyKnown(value) ? value : unknown === "error" ? stringValue("") : undefined;
   };
-  const { count, interval } = retries === undefined ? singleAttempt : retryDefaults;
-  const attempts: RetryPolicy = {
-    count: read(retries?.attempts, count, parseAttemptCount, invalidAttemptsError),
-    interval: read(retries?.interval, interval, parseDurationValue, invalidDurationError),
-    ignoreErrors: read(
-      ignoreErrors,
-      false,
-      ({ data }) => (typeof data === "boolean" ? data : undefined),
-      invalidIgnoreErrorsError,
-    ),
-  };
-  return problems.length > 0 ? { problems } : { attempts };
+  const policy =
+    retries &&
+    readRetryPolicy(
+      (name) => read(retries[name]),
+      (name, error) => problems.push({ ...error, range: retries[name]! }),
+    );
+  const ignores = read(ignoreErrors)?.data ?? false;
+  if (typeof ignores !== "boolean") problems.push(invalidIgnoreErrorsError(ignoreErrors!));
+  return problems.length > 0 ? { problems } : { policy: { retries: policy, ignoreErrors: ignores === true } };
 }
-
-function parseAttemptCount({ data }: Value): number | undefined {
-  const number =
-    typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
-  return number !== undefined && Number.isInteger(number) && number >= 1 ? number : undefined;
-}
-
-const invalidAttemptsError = (range: Expression): Diagnostic =>
-  errorDiagnostic(
-    "invalid-retry-attempts",
-    "Invalid number of attempts",
-    'The setting "attempts" must be a whole number of at least 1.',
-    { range },
-  );
 
 const invalidIgnoreErrorsError = (range: Expression): Diagnostic =>
   errorDiagnostic(
     "invalid-boolean",
     'Invalid value for "ignore_errors"',
     'The setting "ignore_errors" must be true or false, and its value must be known by the time the step runs.',
-    {
-      range,
-    },
+    { range },
   );

@@ -41,7 +41,8 @@ export function createForgottenHostCheck(
   forgets: Value | undefined,
 ): ForgottenHostCheck {
   const [listed, forgetting] = [circuitHosts && toPlain(circuitHosts), forgets && toPlain(forgets)];
-  const isInModule = (ssh: Value | undefined) => getStringAt(ssh, at("login")) === moduleForgetsMarker;
+  const isInModule = (ssh: Value | undefined) =>
+    getStringAt(ssh, at("login"))?.startsWith(moduleForgetsMarker);
   if (listed === undefined || !isPlainObject(listed) || !Array.isArray(forgetting))
     return (ssh) => (isInModule(ssh) ? "unlisted" : "no");
   const addresses = listAddresses(listed);

@@ -54,9 +54,11 @@ export {
   findCircuitLogin,
   getLoginName,
   hasUnknownSecret,
+  isModuleLogin,
   missingEntryAdvice,
+  moduleRolloutMarker,
 } from "./login-secrets-lookup.ts";
-export { entryMember, entryNameSegments, formatEntryName } from "./login-secrets-map-key.ts";
+export { entryMember, entryNameSegments, formatEntryName, parseEntryName } from "./login-secrets-map-key.ts";
 export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.ts";
 
 // Merging of SSH settings, and identification of the host that they connect to.

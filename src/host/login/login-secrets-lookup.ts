@@ -65,8 +65,15 @@ export function missingEntryAdvice(logins: Value | undefined, ssh: Value | undef
 /** Returns the `circuit_logins` key of an `ssh` block, if it has one. */
 export function getLoginName(ssh: Value | undefined): string | undefined {
   const name = getStringAt(ssh, at("login"));
-  return name === moduleForgetsMarker ? undefined : name;
+  return name === undefined || isModuleLogin(name) ? undefined : name;
 }
+
+/** In a child module's circuit with a `rollout`, `ssh.login` is this or {@link moduleForgetsMarker}, and then `CIRCUIT/HOST`. */
+export const moduleRolloutMarker = "(rollout in a module)";
+
+/** Checks whether an `ssh.login` only describes a circuit in a child module, and is therefore not the key of an entry. */
+export const isModuleLogin = (name: string): boolean =>
+  name.startsWith(moduleForgetsMarker) || name.startsWith(moduleRolloutMarker);
 
 function findEntry(name: string, logins: Value | undefined): Value | undefined {
   const entries = logins && getEntries(logins);

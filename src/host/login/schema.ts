@@ -349,6 +349,16 @@ export const providerBlock: BlockSchema = {
       description:
         "The addresses of hosts that no longer exist, each optionally followed by `:PORT`. If Conn3x cannot connect to such a host, destroying an instance only removes it from the state. The environment variable `CONN3X_FORGET_HOSTS` adds a comma-separated list of addresses.",
     }),
+    ignore_rollouts: bool({
+      optional: true,
+      description:
+        "Whether plain OpenTofu and Terraform may change all hosts of a circuit with a `rollout` block at once. By default, their plan fails if it would change more hosts than the first batch has. `conn3x apply` always follows the rollout.",
+    }),
+    circuit_rollouts: ofType(mapOf(mapOf(stringType)), {
+      optional: true,
+      description:
+        "The size of the first `batch` and the number of `hosts` of each circuit that has a `rollout` block. Conn3x generates this map when it compiles circuits.",
+    }),
     circuit_files: ofType(mapOf(mapOf(stringType)), {
       optional: true,
       description:

@@ -3,7 +3,7 @@
  * common `state` and `on_remove` settings.
  */
 import { sshBlock } from "../../host/login/index.ts";
-import { sensitiveValuesName } from "../../values/schema/attribute-flags.ts";
+import { executionName, sensitiveValuesName } from "../../values/schema/attribute-flags.ts";
 import {
   type AttributeSchema,
   type BlockSchema,
@@ -104,6 +104,13 @@ export function buildHostResourceSchema(
         hostEffect: false,
         description:
           "The sensitive parts of each setting as JSON, because OpenTofu and Terraform do not report them to a provider. It is write-only. Conn3x sets it when it compiles a circuit.",
+      }),
+      [executionName]: ofType(mapOf(stringType), {
+        optional: true,
+        internal: true,
+        hostEffect: false,
+        description:
+          "The step's `retries`, `ignore_errors` and `sequential`. It is write-only. Conn3x sets it when it compiles a circuit.",
       }),
       id: string({ computed: true, description: "The identifier of the object on its host." }),
       revision: string({

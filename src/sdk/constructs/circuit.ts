@@ -61,6 +61,8 @@ export interface CircuitProps extends CommonCircuitBlockOptions {
   on_remove?: Input<"delete" | "keep">;
   /** Whether to fail (the default) or skip a host in `hosts` if it is unreachable. */
   on_unreachable?: "fail" | "skip";
+  /** Whether OpenTofu and Terraform may run this circuit at the same time as the other circuits of its hosts. */
+  concurrent?: boolean;
   /**
    * The history of renamed steps, handlers, modules and hosts, oldest first. Each entry works like a `moved` block, for
    * example `{ from: "step.old", to: "step.new" }`.

@@ -168,3 +168,10 @@ export const isManagedPath = (attribute: AttributeSchema | undefined): boolean =
 
 /** The write-only argument that lists the sensitive parts of each setting. Only the provider's server reads it. */
 export const sensitiveValuesName = "sensitive_values";
+
+/** The write-only argument with a step's `retries`, `ignore_errors` and `sequential`. Only the provider's server reads it. */
+export const executionName = "execution";
+
+/** Checks whether an attribute is one of the write-only arguments that never reach the core. */
+export const isServerArgument = (name: string): boolean =>
+  name === sensitiveValuesName || name === executionName;

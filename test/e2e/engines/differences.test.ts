@@ -77,32 +77,6 @@ ${steps}
       await succeed("destroy");
     });
 
-    test("warns about settings that only the embedded engine supports, and ignores them", async () => {
-      write(`
-  order = "host"
-  step "fails" {
-    command {
-      run = "echo tried >>/srv/tried; false"
-    }
-    ignore_errors = true
-    retries {
-      attempts = 2
-      interval = "1s"
-    }
-  }
-${file("after")}`);
-      const applied = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);
-      expect(applied.status).toBe(1);
-      expect(applied.output).toContain("order has no effect with OpenTofu");
-      expect(applied.output).toContain("retries and ignore_errors have no effect with OpenTofu");
-      expect(await lab.hosts[0]!.must("cat /srv/tried; rm /srv/tried")).toBe("tried\n");
-      const ours = await conn3x(directory, "apply", "-auto-approve");
-      expect(ours.output).not.toContain("no effect");
-      expect(ours.status, ours.output).toBe(0);
-      expect(await lab.hosts[0]!.must("cat /srv/tried /srv/after; rm /srv/tried")).toBe("tried\ntried\nx");
-      expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
-    });
-
     test("a saved plan of conn3x -engine keeps an object that another address now manages", async () => {
       write(file("old", "shared"));
       const made = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine.program}`);

@@ -312,7 +312,7 @@ ${body}
     write("true again", "2");
     expect(await project.run(0, "plan", "-limit=web2")).toContain("runs once");
     const [engine] = findEngines();
-    expect(await project.run(0, "plan", `-engine=${engine!.program}`)).toContain("have no order");
+    expect(await project.run(1, "plan", `-engine=${engine!.program}`)).toContain("have no order");
   });
 
   test("deleting the results of find settles, and git waits for its owner", async () => {

@@ -47,11 +47,7 @@ test.each([
 
 test("orders the circuits of the production example for OpenTofu", async () => {
   const { stdout, stderr } = await program.run(["compile", "-check"], { cwd: join(copies, "production") });
-  // Both warnings concern plain OpenTofu, and not `-engine`.
-  expect((stdout + stderr).match(/(?<=^Warning: ).*/gm)).toEqual([
-    "rollout has no effect with OpenTofu",
-    "OpenTofu takes all changing hosts out of service at once",
-  ]);
+  expect(stdout + stderr).not.toMatch(/^(Warning|Error): /m);
 });
 
 test("rejects the placeholders for keys in the production runbook", async () => {

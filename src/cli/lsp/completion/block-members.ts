@@ -94,7 +94,7 @@ const selectSshSettings = (names: readonly string[]): readonly Entry[] =>
 
 const condition = { isRepeatable: true, listMembers: () => describeBody(blockContents.condition) };
 const flags =
-  "run_once sequential ignore_errors expose restore_on_failure sensitive nullable idempotent create_before_destroy prevent_destroy destroy";
+  "concurrent run_once sequential ignore_errors expose restore_on_failure sensitive nullable idempotent create_before_destroy prevent_destroy destroy";
 
 /** The names that have the same meaning in every body. */
 const sharedDetails: Details = {

@@ -1,6 +1,6 @@
 /** @module Renders a schema in the format of `tfplugindocs`, which readers know from other providers. */
 import { sshBlock } from "../../../host/login/index.ts";
-import { sensitiveValuesName } from "../../../values/schema/attribute-flags.ts";
+import { isServerArgument } from "../../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../../values/schema/schema.ts";
 import type { Type } from "../../../values/type.ts";
 import { code } from "../markdown.ts";
@@ -76,7 +76,7 @@ function describeAttribute(name: string, attribute: AttributeSchema): string {
   const traits = [
     formatType(attribute.type),
     ...(attribute.sensitive || attribute.concealed ? ["Sensitive"] : []),
-    ...(attribute.writeOnly === undefined && name !== sensitiveValuesName ? [] : ["Write-only"]),
+    ...(attribute.writeOnly === undefined && !isServerArgument(name) ? [] : ["Write-only"]),
   ];
   const replacement =
     attribute.identity && isConfigurable(attribute) ? " Changing it forces replacement." : "";

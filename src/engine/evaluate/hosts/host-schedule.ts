@@ -3,11 +3,13 @@
  * hosts.
  */
 import type { Circuit } from "../../../compiler/index.ts";
+import { invalidDurationError } from "../../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
 import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
 import type { BigFloat } from "../../../values/big-float.ts";
+import { parseDurationValue } from "../../../values/duration.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { assignBatches, parseHostCount } from "../../../values/host-batches.ts";
 import { containsAnyMark } from "../../../values/marks.ts";
@@ -217,7 +219,7 @@ class RolloutSettingReader {
     const value = this.#evaluate(expression);
     if (value === undefined) return 0;
     const duration = parseDurationValue(value);
-    if (duration === undefined) this.#problems.report(invalidDurationError(expression));
+    if (duration === undefined) this.#problems.report({ ...invalidDurationError, range: expression });
     return duration ?? 0;
   }
 
@@ -255,23 +257,3 @@ const isPattern = (item: unknown): item is string =>
 const patternsHint =
   'The value must be a list of host names, group names or patterns, such as ["canary", "web[1-3]"]. The prefixes ! and & are not allowed here.';
 const amountHint = 'The value must be a number of hosts, or a percentage such as "25%".';
-const durationHint = 'The value must be a duration such as "500ms", "30s", "5m" or "1h".';
-
-const millisecondsPerUnit = { "": 1000, ms: 1, s: 1000, m: 60_000, h: 3_600_000 } as const;
-
-/**
- * Parses a duration such as `"500ms"`, `"30s"`, `"5m"` or `"1h"`. A plain number means seconds.
- *
- * @returns the duration in milliseconds, or undefined if the value is not a valid duration
- */
-export function parseDurationValue({ data }: Value): number | undefined {
-  const text = typeof data === "string" ? data : (data as BigFloat | null)?.toNumber?.().toString();
-  const [, number, unit] = /^(\d+(?:\.\d+)?)(ms|s|m|h|)$/.exec(text ?? "") ?? [];
-  return number === undefined
-    ? undefined
-    : Number(number) * millisecondsPerUnit[unit as keyof typeof millisecondsPerUnit];
-}
-
-/** Returns the error for a value that is not a valid duration. */
-export const invalidDurationError = (range: Expression): Diagnostic =>
-  errorDiagnostic("invalid-duration", "Invalid duration", durationHint, { range });

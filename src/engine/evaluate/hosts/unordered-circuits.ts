@@ -1,30 +1,37 @@
-/** @module Warns about circuits whose order only the embedded engine enforces (rule X13). */
+/** @module Refuses circuits whose order only the embedded engine would enforce (rule X13). */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { needsOrder } from "../../../compiler/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { suggestDependency } from "../circuit-order.ts";
 import type { LoadedConfiguration } from "../load-configuration.ts";
 import { listCircuitSequences } from "./circuit-sequences.ts";
 
-/** Returns a warning for each block that does not depend on the circuit that precedes it on one of its hosts. */
+/** Returns an error for each block that does not depend on the circuit that precedes it on one of its hosts. */
 export function checkUnorderedCircuits(loaded: LoadedConfiguration): readonly Diagnostic[] {
   const { ranks, dependencies } = loaded.circuitOrder;
   const missing = listCircuitSequences(loaded)
-    .map((names) => names.filter((name) => loaded.circuits.get(name)!.circuit.sequence.length > 0))
+    .map((names) => names.filter((name) => needsOrder(loaded.circuits.get(name)!.circuit)))
     .flatMap((names) =>
       names.slice(1).flatMap((name, i) => {
         const previous = names[i]!;
-        const isOrdered = ranks.get(name) === ranks.get(previous) || dependencies.get(name)!.has(previous);
-        return (isOrdered ? undefined : suggestDependency(loaded, name, previous)) ?? [];
+        if (ranks.get(name) === ranks.get(previous) || dependencies.get(name)!.has(previous)) return [];
+        const { range } = loaded.circuits.get(name)!.circuit;
+        const suggestion = suggestDependency(loaded, name, previous);
+        return { block: `circuit "${name}"`, range, reference: previous, ...suggestion, suggestion };
       }),
     );
   return [...groupBy(missing, ({ range }) => range)].map(([range, entries]) => {
+    const { block, suggestion } = entries[0]!;
     const references = [...new Set(entries.map(({ reference }) => reference))];
-    return warningDiagnostic(
+    const advice = suggestion
+      ? `Add depends_on = [${references.join(", ")}] to ${block}.`
+      : "A module cannot depend on this circuit, so declare both circuits in the same module and add depends_on.";
+    return errorDiagnostic(
       "unordered-circuits",
       "Circuits on the same host have no order",
-      `The embedded engine runs ${entries[0]!.block} after ${formatNameList(references)} on the hosts that they share, but OpenTofu and Terraform run them at the same time. Add depends_on = [${references.join(", ")}] to ${entries[0]!.block}.`,
+      `The embedded engine runs ${block} after ${formatNameList(references)} on the hosts that they share, but OpenTofu and Terraform would run them at the same time. ${advice} If the order does not matter, set concurrent = true in either circuit.`,
       { range },
     );
   });

@@ -32,6 +32,8 @@ export class ApprovedChanges {
   onProgress: ((matches: readonly PlannedChange[], progress: StepProgress) => void) | undefined;
   /** Returns the error with which a change fails before it reaches the provider. */
   findRefusal: ((change: PlannedChange, provider: Provider) => Promise<Diagnostic | undefined>) | undefined;
+  /** Whether the changes create a resource of another provider, which may be a machine. */
+  createsOtherResources = false;
   readonly #byType = new Map<string, Record<"stored" | "created", PlannedObjectIndex<PlannedChange>>>();
   /** The decisions to adopt an object, by address. They outlast the plan of a host batch that no longer finds it. */
   readonly #adopting = new Map<string, Decision>();
@@ -69,9 +71,11 @@ export class ApprovedChanges {
     for (const { address, decision } of pending)
       if (plansAdoption(decision)) this.#adopting.set(address, decision);
     this.#byType.clear();
+    this.createsOtherResources = false;
     for (const [type, group] of groupBy(pending, (change) => change.type)) {
       const stored = group.filter(({ before }) => !isNull(before));
       const created = group.filter(({ decision: { action } }) => action === "create" || action === "replace");
+      this.createsOtherResources ||= created.length > 0 && !type.startsWith("conn3x_");
       this.#byType.set(type, {
         stored: indexPlannedObjects(stored, ({ before }) => unmarkDeep(before).value),
         created: indexPlannedObjects(created, ({ after }) => unmarkDeep(after).value),

@@ -3,11 +3,14 @@
  * connections open between commands, and lets Conn3x see why the provider planned each change.
  */
 
+import { withBootWait } from "../../../../provider/adapters/boot-wait.ts";
+import { createSettingsCheck } from "../../../../provider/adapters/embedded-only-settings.ts";
 import {
   checkEmbeddedLock,
   withConfigureDiagnostics,
 } from "../../../../provider/adapters/embedded-run-check.ts";
 import { withLocalFileChecks } from "../../../../provider/adapters/local-file-changes.ts";
+import { withPlanCheck } from "../../../../provider/adapters/plan-check.ts";
 import { withConflictChecks } from "../../../../provider/adapters/plan-review.ts";
 import { reattachVariable } from "../../../../provider/server/handshake.ts";
 import { createLog } from "../../../../provider/server/log.ts";
@@ -116,7 +119,13 @@ export async function attachProvider(
       engine: "attached",
       getApplyPhase: () => (appliedPlanFile === undefined ? "no" : "yes"),
     });
-    const checked = withLocalFileChecks(created, () => appliedPlanFile);
+    const isApplying = () => appliedPlanFile !== undefined;
+    const waiting = withBootWait(
+      withPlanCheck(created, isApplying, createSettingsCheck),
+      isApplying,
+      () => log.approved.createsOtherResources,
+    );
+    const checked = withLocalFileChecks(waiting, () => appliedPlanFile);
     const provider = withConflictChecks(checked, () => applyView);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };

@@ -1,0 +1,60 @@
+/** @module Gives a machine that the same run has created time to accept SSH, as the provisioners of OpenTofu do. */
+import { setTimeout as delay } from "node:timers/promises";
+import type { Provider } from "../../src/core/index.ts";
+import { getSshBlock } from "../../src/host/login/index.ts";
+import { raw } from "../../src/host/shell/script.ts";
+import { HostError, type ReadOnlySession } from "../../src/host/ssh/index.ts";
+import { memoize } from "../../src/values/memoize.ts";
+import { getFields } from "../../src/values/nested-values.ts";
+import { isNull, type Value } from "../../src/values/value.ts";
+
+const bootTimeoutMs = 300_000;
+
+/**
+ * Wraps a provider so that a new instance waits for a host that has not responded yet. A login with its own
+ * `connect_timeout` or `retries` does not wait.
+ *
+ * @param isApplying whether the engine is known to be applying before it requests a change. A plan must not wait.
+ * @param mayCreateMachines whether the run may create a machine
+ */
+export function withBootWait(
+  provider: Provider,
+  isApplying: () => boolean,
+  mayCreateMachines: () => boolean = () => true,
+): Provider {
+  const stopping = new AbortController();
+  let hasApplied = false;
+  const poll = memoize(async (session: ReadOnlySession): Promise<void> => {
+    const { defaulted, retries } = session.login;
+    if (retries !== undefined || !defaulted?.includes("connectTimeout")) return;
+    const deadline = Date.now() + bootTimeoutMs;
+    while (session.access.current() === undefined && !stopping.signal.aborted && Date.now() < deadline) {
+      const error = await session.query(raw(":"), { purpose: "wait for SSH" }).catch((found) => found);
+      if (!(error instanceof HostError && error.code === "unreachable")) return;
+      // The session would otherwise repeat the failure without connecting.
+      await session.reset();
+      await delay(1000, undefined, { signal: stopping.signal }).catch(() => undefined);
+    }
+  });
+  const wait = async (type: string, config: Value, prior?: Value): Promise<void> => {
+    const isNew = (prior === undefined || isNull(prior)) && getFields(config)?.get("when")?.data !== false;
+    const login = getSshBlock(config);
+    if (!isNew || login === undefined || !(hasApplied || isApplying()) || !mayCreateMachines()) return;
+    const session = provider.findSession?.({ type, current: config, private: new Uint8Array(), login });
+    if (session !== undefined) await poll(session);
+  };
+  return {
+    ...provider,
+    readData: (request) => wait(request.type, request.config).then(() => provider.readData(request)),
+    planResource: (request) =>
+      wait(request.type, request.config, request.prior).then(() => provider.planResource(request)),
+    applyResource(request) {
+      hasApplied = true;
+      return wait(request.type, request.config, request.prior).then(() => provider.applyResource(request));
+    },
+    stop() {
+      stopping.abort();
+      provider.stop();
+    },
+  };
+}

@@ -1,0 +1,54 @@
+/**
+ * @module Refuses a plan that would change more hosts of a `rollout` than its first batch has, because OpenTofu and
+ * Terraform change all hosts at once. The `login` of an instance names its circuit and its host.
+ */
+import { isDelegated } from "../../src/core/index.ts";
+import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
+import { isModuleLogin, parseEntryName } from "../../src/host/login/index.ts";
+import { parseHostCount } from "../../src/values/host-batches.ts";
+import { getFields, getStringAt } from "../../src/values/nested-values.ts";
+import { at } from "../../src/values/path.ts";
+import { isNull, type Value } from "../../src/values/value.ts";
+import { detectDestroy } from "./engine-command.ts";
+import type { PlanCheck } from "./plan-check.ts";
+
+/** The instances of one circuit that have been planned so far. */
+interface PlannedCircuit {
+  readonly configured: Set<string>;
+  readonly changing: Set<string>;
+  /** The changing hosts that are still configured. The removal of a host is like a destroy, so it does not count. */
+  readonly counted: Set<string>;
+  isStored?: true;
+}
+
+export function createRolloutCheck(config: Value): PlanCheck {
+  if (getFields(config)?.get("ignore_rollouts")?.data === true || detectDestroy()) return () => undefined;
+  const circuits = new Map<string, PlannedCircuit>();
+  return ({ ssh, object, prior, planned, changesHost }) => {
+    const { circuit: name, host, member } = parseEntryName(getStringAt(ssh, at("login")) ?? "");
+    const size = host === undefined ? undefined : findBatchSize(config, name);
+    // A delegated step without an entry of its own has the login of its target.
+    if (host === undefined || size === undefined || (isDelegated(object) && member === undefined)) return;
+    const circuit = circuits.get(name) ?? { configured: new Set(), changing: new Set(), counted: new Set() };
+    circuits.set(name, circuit);
+    if (!isNull(prior)) circuit.isStored = true;
+    if (!isNull(planned)) circuit.configured.add(host);
+    if (changesHost) circuit.changing.add(host);
+    if (circuit.configured.has(host) && circuit.changing.has(host)) circuit.counted.add(host);
+    if (!circuit.isStored || circuit.counted.size <= size) return;
+    return errorDiagnostic(
+      "rollout-requires-conn3x",
+      "Plan would ignore a rollout",
+      `Circuit "${name.split(" ").at(-1)}" starts its rollout with ${size === 1 ? "1 host" : `${size} hosts`}, but OpenTofu and Terraform would change more hosts at once, including ${[...circuit.counted].sort().join(", ")}. To change one batch at a time, run "conn3x apply -engine=tofu" or "conn3x apply -engine=terraform". To accept that all hosts change at once, set ignore_rollouts = true in the provider "conn3x" block.`,
+    );
+  };
+}
+
+/** Returns the size of a circuit's first batch, or undefined if it has no rollout. A size that is not known counts as 1. */
+function findBatchSize(config: Value, circuit: string): number | undefined {
+  if (isModuleLogin(circuit)) return 1;
+  const rollouts = getFields(config)?.get("circuit_rollouts");
+  const rollout = rollouts && getFields(rollouts)?.get(circuit);
+  const read = (name: string) => getFields(rollout!)?.get(name)?.data;
+  return rollout && (parseHostCount(String(read("batch")), Number(read("hosts")) || 0, 1) ?? 1);
+}

@@ -1,0 +1,81 @@
+/** @module Repeats a failed create or update, as the `retries` block of its step requests. */
+import { setTimeout as delay } from "node:timers/promises";
+import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
+import type { BigFloat } from "../../values/big-float.ts";
+import { durationHint, parseDurationValue } from "../../values/duration.ts";
+import { isNull, isUnknown, type Value } from "../../values/value.ts";
+import { applyOnCurrentHost, planOnCurrentHost } from "../current-host.ts";
+import type { ApplyRequest, ApplyResponse, RetryPolicy } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+
+/**
+ * Reads the values of a `retries` block. A setting that is omitted, null or unknown has its default.
+ *
+ * @param report receives the error about an invalid setting
+ */
+export function readRetryPolicy(
+  get: (name: keyof RetryPolicy) => Value | undefined,
+  report: (name: keyof RetryPolicy, error: Diagnostic) => void,
+): RetryPolicy {
+  const read = (name: keyof RetryPolicy, parse: (value: Value) => number | undefined, error: Diagnostic) => {
+    const value = get(name);
+    if (value === undefined || isNull(value) || isUnknown(value)) return undefined;
+    return parse(value) ?? void report(name, error);
+  };
+  return {
+    attempts: read("attempts", parseAttemptCount, invalidAttemptsError) ?? 3,
+    interval: read("interval", parseDurationValue, invalidDurationError) ?? 5000,
+  };
+}
+
+function parseAttemptCount({ data }: Value): number | undefined {
+  const number =
+    typeof data === "string" ? Number(data || Number.NaN) : (data as BigFloat | null)?.toNumber?.();
+  return number !== undefined && Number.isInteger(number) && number >= 1 ? number : undefined;
+}
+
+const invalidAttemptsError = errorDiagnostic(
+  "invalid-retry-attempts",
+  "Invalid number of attempts",
+  'The setting "attempts" must be a whole number of at least 1.',
+);
+
+export const invalidDurationError = errorDiagnostic("invalid-duration", "Invalid duration", durationHint);
+
+/** Applies a request until it succeeds, its attempts are used up, or the run is interrupted. */
+export async function applyWithRetries(
+  context: ProviderContext,
+  first: ApplyRequest,
+): Promise<ApplyResponse> {
+  const { retries, type, prior, config, onBegin } = first;
+  if (retries === undefined) return applyOnCurrentHost(context, first);
+  let request = first;
+  let mayBeComplete: true | undefined;
+  let isHostUntouched = true;
+  for (let attempt = 1; ; attempt++) {
+    let { plannedPrivate } = request;
+    const latest = await applyOnCurrentHost(context, {
+      ...request,
+      onBegin(seen, object) {
+        plannedPrivate = seen;
+        return onBegin?.(seen, object);
+      },
+    });
+    mayBeComplete ??= latest.mayBeComplete;
+    isHostUntouched &&= latest.isHostUntouched === true;
+    const response = { ...latest, isHostUntouched, ...(mayBeComplete && { mayBeComplete }) };
+    if (!hasErrors(response.diagnostics) || attempt >= retries.attempts) return response;
+    await delay(retries.interval, undefined, { signal: context.stopping }).catch(() => undefined);
+    if (context.stopping.aborted || first.mayRetry?.() === false) return response;
+    if (!isNull(prior)) {
+      // The private data records whether the failed attempt changed the host, in which case handlers must run.
+      request = { ...request, plannedPrivate: response.private };
+      continue;
+    }
+    // A create is planned again with the private data of the failed attempt. Otherwise a half-created object would be
+    // mistaken for one that already existed.
+    const replanned = await planOnCurrentHost(context, { type, prior, config, priorPrivate: plannedPrivate });
+    if (hasErrors(replanned.diagnostics)) continue;
+    request = { ...request, planned: replanned.planned, plannedPrivate: replanned.private };
+  }
+}
