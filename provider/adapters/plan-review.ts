@@ -4,6 +4,7 @@
  */
 import {
   type Change,
+  createObstacleCheck,
   createRepeatedRunCheck,
   describeDataLoss,
   describeObject,
@@ -35,6 +36,7 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
   const checkRepeatedRun = createRepeatedRunCheck();
+  const checkObstacle = createObstacleCheck();
   const checkKeptObject = createKeptObjectCheck();
   const namesFromReads = new Map<string, RealNames>();
   const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
@@ -77,6 +79,7 @@ export function withPlanReview(provider: Provider): Provider {
         isApplying && code === "authority-stays-trusted" ? false : !isDeposed || severity === "error",
       ),
       ...(isApplying ? [] : checkRepeatedRun(change)),
+      ...(isApplying ? [] : checkObstacle(change)),
       ...checkWeakening(change),
       ...checkKeptObject(request, response.decision),
     ];

@@ -6,6 +6,7 @@ import { credentialSettings } from "../values/schema/credential-settings.ts";
 import { isNull } from "../values/value.ts";
 import { applyResource } from "./apply/apply-resource.ts";
 import { deletedResponse, prependDiagnostics } from "./apply/apply-response.ts";
+import { listStoredClaims } from "./claims/list-claims.ts";
 import { readWithConfiguration } from "./credentials/read-with-configuration.ts";
 import { warnAboutAddressChange } from "./host-lifecycle/address-change.ts";
 import { checkRemoval } from "./host-lifecycle/check-removal.ts";
@@ -130,7 +131,13 @@ export async function applyOnCurrentHost(
   // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
   const session = findSession(context, login ?? getSshBlock(prior));
   if (session !== undefined) context.machines.forget(session);
-  return context.engine === "standalone" ? withGoneHostAdvice(response) : response;
+  if (context.engine !== "standalone") return response;
+  const { withdrawn } = context.walk;
+  withdrawn
+    .set(session, withdrawn.get(session) ?? [])
+    .get(session)!
+    .push(...listStoredClaims(type, prior));
+  return withGoneHostAdvice(response);
 }
 
 /** Records in the private data that the stored object must be left alone when its instance is destroyed. */

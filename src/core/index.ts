@@ -78,6 +78,7 @@ export { withDeliveredFiles } from "./review/delivered-files.ts";
 export { findMentionedObject } from "./claims/find-mentioned-object.ts";
 export { listStoredClaims } from "./claims/list-claims.ts";
 export { managesObject } from "./claims/manages-object.ts";
+export { createObstacleCheck } from "./handlers/find-run-evidence.ts";
 export { meetsHandlerNeed } from "./handlers/meets-handler-need.ts";
 export { getRestoreName, listRestoringHandlers } from "./restore/index.ts";
 export { findUsedObjects } from "./claims/used-objects.ts";

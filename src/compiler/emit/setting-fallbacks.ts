@@ -25,6 +25,7 @@ const unguardedNames = [
   "removal_scopes",
   "restored_by",
   "sensitive_values",
+  "execution",
 ];
 
 /** Returns the body of a resource. In a step with a condition, each setting that can fail is null if the step is skipped. */

@@ -3,6 +3,7 @@
 import { getSshBlock } from "../../host/login/index.ts";
 import { ownObject } from "../../model/created-keys.ts";
 import { includesKey } from "../../model/key.ts";
+import { isWithdrawn } from "../../model/needs.ts";
 import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
@@ -22,7 +23,13 @@ import { restoreCredentials, undeletableError } from "../credentials/restore-cre
 import { isDeclaredGone } from "../host-lifecycle/forget-gone-host.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
-import { getSession, InstanceFailure, type ProviderContext, toDiagnostic } from "../provider-context.ts";
+import {
+  findSession,
+  getSession,
+  InstanceFailure,
+  type ProviderContext,
+  toDiagnostic,
+} from "../provider-context.ts";
 import {
   abandonHandler,
   finishHandler,
@@ -165,8 +172,16 @@ async function hasObstacle(
   { decision, planned }: ApplyRequest,
 ): Promise<boolean> {
   const { need, isCertain = false } = decision?.runEvidence?.obstacle ?? {};
+  // Plain OpenTofu and Terraform send no decision, but have already deleted the steps that are withdrawn.
+  const withdrawn = context.walk.withdrawn.get(findSession(context, getSshBlock(planned)));
   const check =
-    need === undefined ? undefined : kind.needs!(toConfigRequest(kind, plainObject(planned)))[need]?.check;
+    need === undefined && withdrawn === undefined
+      ? undefined
+      : kind
+          .needs?.(toConfigRequest(kind, plainObject(planned)))
+          .find((one, index) =>
+            withdrawn ? one.check && isWithdrawn([], withdrawn, one.claims) : index === need,
+          )?.check;
   return check ? reportsProblem(context, getSshBlock(planned), check) : isCertain;
 }
 

@@ -1,5 +1,6 @@
 /** @module Finds the handlers whose needs the configuration does not meet, such as the restart of a stopped unit (rule 5). */
 
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Claim } from "../../model/claim.ts";
 import type { Step } from "../../model/host-model.ts";
 import { isContradicted, isWithdrawn } from "../../model/needs.ts";
@@ -11,6 +12,7 @@ import {
   withDefaults,
 } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
+import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { isRequested } from "../../revision/plan-decision.ts";
 import { hasLiveCondition } from "../../revision/skipped-instances.ts";
@@ -81,6 +83,34 @@ export function findRunEvidence<C extends Change>(
     }
   }
   return found;
+}
+
+/**
+ * Returns a function to call for each change that the provider plans in a direct run. It refuses a handler whose service
+ * an earlier step keeps stopped, because the apply does not see that step and would start the service.
+ */
+export function createObstacleCheck(): (change: Change) => readonly Diagnostic[] {
+  const declared = new Map<string | undefined, Change[]>();
+  return (change) => {
+    if (isNull(change.after)) return [];
+    const host = findHost(change.type, change.after);
+    const earlier = declared.get(host) ?? [];
+    declared.set(host, earlier);
+    earlier.push(change);
+    if (
+      host === undefined ||
+      listNeeds(change).length === 0 ||
+      decideHandlerRun(change).outcome === "skipped"
+    )
+      return [];
+    const known = describeHost(earlier, []);
+    const steps = known.steps.map((step) => ({ ...step, isChanging: false }));
+    const { reason, isCertain } = findUnmetNeed(change, { ...known, steps })?.obstacle ?? {};
+    const detail = `Conn3x would skip this handler on ${host}, because ${reason}, but OpenTofu and Terraform would run it. Add a "when" condition to the handler that is false on this host, or run "conn3x apply" with -engine.`;
+    return isCertain
+      ? [errorDiagnostic("handler-contradicts-step", "Handler would start a stopped service", detail)]
+      : [];
+  };
 }
 
 function findUnmetNeed(handler: Change, host: HostSteps): RunEvidence | undefined {

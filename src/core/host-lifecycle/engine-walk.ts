@@ -4,6 +4,7 @@
  * state that the plan has found to be outdated.
  */
 
+import type { Claim } from "../../model/claim.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import type { Value } from "../../values/value.ts";
 import { valueKey } from "../../values/value-lookup-key.ts";
@@ -24,6 +25,8 @@ export class EngineWalk {
   readonly id = generateRevision();
   /** The skipped instances that follow the destroys so far: the hashes of their attributes, by the list of names. */
   readonly successors = new Map<string, Set<string>>();
+  /** The claims of the steps that a direct run has deleted so far, by session. */
+  readonly withdrawn = new Map<unknown, Claim[]>();
   readonly removals = new RemovalEvidence();
   #getApplyPhase: (() => ApplyPhase) | undefined;
   readonly #corrections = new Map<string, PriorCorrection>();

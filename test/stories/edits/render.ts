@@ -98,7 +98,7 @@ export function renderFiles(
     const { name, service, action } = handler;
     return renderBlock(`handler "${name}"`, [
       caller?.members.some((member) => findHandler(caller, member)?.handler === handler) && "expose = true",
-      // Plain OpenTofu does not skip the handler of a missing service (C20), so its users disable the handler too.
+      // Plain OpenTofu only skips the handler of a missing service in the apply that removes the service (C20).
       engine === "plain" && !isDisabled && !exists(service) && "when = false",
       renderBlock("service", renderSettings({ name: service, action })),
     ]);
