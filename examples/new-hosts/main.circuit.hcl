@@ -9,13 +9,11 @@ circuit "web" {
   # When a machine is replaced, its new host_id makes the plan configure it again.
   hosts = { for name, machine in terraform_data.machine : name => { address = machine.output, host_id = machine.id } }
 
-  # A new machine has an unknown host key and takes some time to boot.
+  # A new machine has an unknown host key. Conn3x waits until it accepts SSH.
   ssh {
     user              = var.user
     become            = true
     host_key_checking = "accept-new"
-    connect_timeout   = 300
-    retries           = 100
   }
 
   step "booted" {

@@ -67,7 +67,7 @@ describeLab("docs/guides/opentofu-in-ci.md", () => {
       ]);
       return { status, output: stdout + stderr };
     };
-    const [prepare, start, pullRequest, plan, apply, drift, ...untested] = listBlocks("sh");
+    const [prepare, start, pullRequest, plan, apply, rollout, drift, ...untested] = listBlocks("sh");
     expect(untested).toEqual([]);
     const job = (script: string) =>
       shell(`cd "$(mktemp -d -p ~)"; git clone -q ~/repository .\n${start}${script}`);
@@ -83,6 +83,8 @@ describeLab("docs/guides/opentofu-in-ci.md", () => {
     expect(await job(drift!)).toEqual(endsWith(0, "No changes"));
     await host.must("echo edited >/etc/motd");
     expect(await job(drift!)).toEqual(endsWith(2, "1 to change"));
+    expect(await job(rollout!)).toEqual(endsWith(0, "Apply complete"));
+    expect(await host.must("cat /etc/motd")).toBe("This host is managed by Conn3x.\n");
     await host.must("rm /home/deploy/.ssh/authorized_keys");
     expect(await job(drift!)).toEqual(endsWith(1, "Host refused the login"));
   });

@@ -46,7 +46,6 @@ ${login}
     notify = [handler.once]
   }
   step "bad" {
-    ignore_errors = true
     command {
       run = "${command}"
     }
@@ -107,7 +106,7 @@ for (const { name, version, program } of findEngines()) {
       try {
         expect(await ran(first)).toEqual(["a h1", "a h2", "good h1", "good h2", "once h1"]);
         expect(await ran(equivalentSettings)).toEqual([]);
-        // External engines do not support ignore_errors, so the handlers wait until the failed step succeeds.
+        // The handlers wait until the failed step succeeds.
         expect(await ran(edited, 1)).toEqual([]);
         expect(await host.must("cat /srv/notified/good-h1 /srv/notified/good-h2")).toBe("yy");
         expect(await ran({ ...edited, command: "true", when: false })).toEqual([

@@ -68,15 +68,15 @@ describe.each(readdirSync(fixtures).sort())("circuit %s", (name) => {
   });
 });
 
-/** Removes the logins and the sensitive values, which only compiled files have in this form. */
+/** Removes the logins, the order checks and the write-only arguments, which only compiled files have in this form. */
 const withoutLogins = (configuration: Configuration): Configuration => ({
   ...configuration,
-  locals: new Map([...configuration.locals].filter(([name]) => !/^conn3x_.+_ssh$/.test(name))),
+  locals: new Map([...configuration.locals].filter(([name]) => !/^conn3x_.+_(ssh|_order)$/.test(name))),
   resources: configuration.resources.map(({ body, ...resource }) => ({
     ...resource,
     body: {
       ...body,
-      items: body.items.filter((item) => !/^(ssh|sensitive_values)$/.test(getItemName(item))),
+      items: body.items.filter((item) => !/^(ssh|sensitive_values|execution)$/.test(getItemName(item))),
     },
   })),
 });
