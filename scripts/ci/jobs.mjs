@@ -21,12 +21,13 @@ const oldestTofuFiles = findTestFiles(
   ),
 );
 
-/** Terraform and OpenTofu share the protocol, so Terraform only repeats functions, data sources, identities and the installation. */
+/** Terraform and OpenTofu share the protocol, so Terraform only repeats functions, data sources, identities, the installation and some edits. */
 const terraformFiles = findTestFiles([
   "test/engines/inventories",
   "test/engines/registry/install",
   "test/e2e/engines/data-sources",
   "test/e2e/engines/resource-identity",
+  "test/e2e/stories/compared-edits",
 ]);
 
 const contractFiles = findTestFiles(tiers.lab).filter((file) =>

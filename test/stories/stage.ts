@@ -15,7 +15,10 @@ export interface Stage {
   /** Brings the host into the initial state of a theme. */
   enter(theme: Theme): Promise<void>;
   snapshot(): Promise<Snapshot>;
-  /** Returns whether OpenSSH's client can log in and use sudo, and sshd would survive a restart (G5). */
+  /**
+   * Returns whether OpenSSH's client can log in and use sudo, and sshd would survive a restart (G5). It writes
+   * `known_hosts` to the working directory.
+   */
   canLogIn(): Promise<boolean>;
   /** Stops the inspector and releases the theme's disks. */
   close(): void;
@@ -27,14 +30,13 @@ export interface Stage {
  */
 const speedUpLogins = `echo SSHD_OPTS=-r >/etc/default/ssh; sed -i /pam_motd/d /etc/pam.d/sshd; systemctl restart ssh`;
 
-/** Creates a stage on a clean host. It writes `known_hosts` to the working directory. Close it after use. */
+/** Creates a stage on a clean host. Close it after use. */
 export function createStage(host: LabHost, keyFile: string): Stage {
   const inspector = startInspector(host);
   let current: Theme | undefined;
   let initial: Snapshot | undefined;
   const diskReleases: (() => void)[] = [];
   const snapshot = () => takeSnapshot(host, inspector, current?.probe);
-  writeFileSync("known_hosts", `${host.address} ${host.hostKey}\n`);
 
   function releaseDisks(): void {
     for (const release of diskReleases.splice(0)) release();
@@ -71,6 +73,7 @@ export function createStage(host: LabHost, keyFile: string): Stage {
   }
 
   async function canLogIn(): Promise<boolean> {
+    writeFileSync("known_hosts", `${host.address} ${host.hostKey}\n`);
     const options = [
       "BatchMode=yes",
       "IdentityAgent=none",

@@ -1,6 +1,7 @@
 /** @module Applies a bad commit to a working service, reverts or fixes it, and judges the host after both applies. */
 import { setTimeout } from "node:timers/promises";
 import type { Engine } from "../edits/engines.ts";
+import { renderLogin } from "../edits/render.ts";
 import { openWorkspace } from "../edits/workspace.ts";
 import { compareSnapshots } from "../oracle/snapshot.ts";
 import type { Stage } from "../stage.ts";
@@ -55,7 +56,7 @@ export async function playCommit(
 
   function apply(title: string, deployment: Deployment, interrupt?: AbortSignal) {
     workspace.log(`\n=== ${title}`);
-    workspace.write(renderFiles(deployment, tlsFiles, stage));
+    workspace.write(renderFiles(deployment, tlsFiles, renderLogin(stage)));
     return workspace.run(["apply", "-auto-approve"], interrupt);
   }
 
@@ -88,7 +89,7 @@ export async function playCommit(
   async function applyToFreshHost(deployment: Deployment) {
     await stage.enter(badCommitsTheme);
     const fresh = openWorkspace(engine);
-    fresh.write(renderFiles(deployment, await readTlsFiles(host), stage));
+    fresh.write(renderFiles(deployment, await readTlsFiles(host), renderLogin(stage)));
     const result = await fresh.run(["apply", "-auto-approve"]);
     if (result.status !== 0) report("failed setup", `on a fresh host: ${summarize(result)}`);
     return stage.snapshot();

@@ -1,6 +1,5 @@
 /** @module Renders a deployment as circuit files. */
-import { renderBlock, renderLogin, renderSettings } from "../edits/render.ts";
-import type { Stage } from "../stage.ts";
+import { renderBlock, renderSettings } from "../edits/render.ts";
 import { type Deployment, type File, findService, type Member, type Service } from "./deployment.ts";
 import { interruptMarker, renderHealthCheck } from "./services.ts";
 
@@ -49,11 +48,12 @@ WantedBy=multi-user.target
 /**
  * Returns the contents of the deployment's files by their paths.
  * @param tlsFiles the result of `readTlsFiles`
+ * @param settings the lines that the circuit starts with
  */
 export function renderFiles(
   deployment: Deployment,
   tlsFiles: Readonly<Record<string, string>>,
-  stage: Stage,
+  settings: readonly string[],
 ): Readonly<Record<string, string>> {
   const files: Record<string, string> = {};
   const service = findService(deployment);
@@ -144,10 +144,7 @@ export function renderFiles(
     }
   }
 
-  const header = [
-    ...renderLogin(stage),
-    'allow_findings = { "security/plain-secret" = "The keys are disposable." }',
-  ];
+  const header = [...settings, 'allow_findings = { "security/plain-secret" = "The keys are disposable." }'];
   const members = deployment.map((member) => renderMember(member, mainHandler));
   return {
     ...files,

@@ -28,6 +28,21 @@ const probedPaths = new RegExp(
   `^/etc/(passwd|group|g?shadow|sub[ug]id)$|^/var/lib/(dpkg|apt)/|^/usr/share/${packageName}`,
 );
 
+/** Omits the paths that the probe covers, and replaces the numbers that the host has assigned to groups by their names. */
+export function normalizeSnapshot(snapshot: Snapshot): Snapshot {
+  const entries = Object.entries(snapshot).filter(([key]) => !probedPaths.test(key));
+  const groups = new Map(
+    entries.flatMap(([key, id]) => (key.startsWith("group:") ? [[id.trim(), key.slice(6)]] : [])),
+  );
+  const nameGroup = (id: string) => groups.get(id) ?? id;
+  return Object.fromEntries(
+    entries.map(([key, value]) => [
+      key,
+      key.startsWith("group:") ? nameGroup(value.trim()) : value.replace(/(?<=^\d+ \d+:)\d+/, nameGroup),
+    ]),
+  );
+}
+
 /**
  * Compares a snapshot with that of a fresh host.
  * @param history all configurations that were applied to the host, ending with the current one
@@ -38,23 +53,14 @@ export function judgeHost(snapshot: Snapshot, history: readonly Configuration[])
     .flatMap((configuration) => expand(configuration).steps)
     .filter((step) => step.isKept && step.isEnabled)
     .flatMap((step) => Object.keys(describeObjects(step)));
-  const groups = new Map(
-    Object.entries(snapshot).flatMap(([key, id]) =>
-      key.startsWith("group:") ? [[id.trim(), key.slice(6)]] : [],
-    ),
-  );
-  const nameGroup = (id: string) => groups.get(id) ?? id;
-  const read = (key: string) =>
-    key.startsWith("group:")
-      ? snapshot[key] && nameGroup(snapshot[key].trim())
-      : snapshot[key]?.replace(/(?<=^\d+ \d+:)\d+/, nameGroup);
+  const actual = normalizeSnapshot(snapshot);
   const show = (value: string | undefined) => (value === undefined ? "absent" : JSON.stringify(value));
-  return Object.keys({ ...expected, ...snapshot })
-    .filter((key) => !probedPaths.test(key) && (key in expected || !kept.includes(key)))
-    .filter((key) => read(key) !== expected[key])
+  return Object.keys({ ...expected, ...actual })
+    .filter((key) => key in expected || !kept.includes(key))
+    .filter((key) => actual[key] !== expected[key])
     .map((key) => ({
       verdict: "wrong host",
-      detail: `${key} is ${show(read(key))}, not ${show(expected[key])}`,
+      detail: `${key} is ${show(actual[key])}, not ${show(expected[key])}`,
     }));
 }
 

@@ -1,5 +1,6 @@
 /** @module Writes the `moved` blocks that plain OpenTofu needs, because it cannot pass an object to another step. */
 import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { type Configuration, expand } from "./configuration.ts";
 import { renderBlock } from "./render.ts";
 
@@ -10,29 +11,45 @@ interface StoredResource {
   readonly instances: readonly { readonly index_key?: string }[];
 }
 
-function listStoredAddresses(): readonly string[] {
-  if (!existsSync("terraform.tfstate")) return [];
-  const resources: StoredResource[] = JSON.parse(readFileSync("terraform.tfstate", "utf8")).resources;
+function listStoredAddresses(stateFile: string): readonly string[] {
+  if (!existsSync(stateFile)) return [];
+  const resources: StoredResource[] = JSON.parse(readFileSync(stateFile, "utf8")).resources;
   return resources.flatMap(({ module, type, name, instances }) =>
     instances.map(({ index_key }) => `${module ? `${module}.` : ""}${type}.${name}["${index_key}"]`),
   );
 }
 
-function listAddresses(configuration: Configuration): readonly { object: string; address: string }[] {
+function listAddresses(
+  configuration: Configuration,
+  hosts: readonly string[],
+): readonly { object: string; address: string }[] {
   const { steps, handlers } = expand(configuration);
-  return [...steps, ...handlers.map(({ id, service, address }) => ({ object: `${id} ${service}`, address }))];
+  const all = [
+    ...steps,
+    ...handlers.map(({ id, service, address }) => ({ object: `${id} ${service}`, address })),
+  ];
+  return hosts.flatMap((host) =>
+    all.map(({ object, address }) => ({
+      object: `${host} ${object}`,
+      address: address.replace('["web1', `["${host}`),
+    })),
+  );
 }
 
 /**
- * Returns a block for each instance that the state in the working directory has at an earlier address. The state
+ * Returns a block for each instance that the state in `directory` has at an earlier address. The state
  * decides, because a failed apply may or may not have recorded its moves.
  * @param history all configurations that were applied, ending with the one to apply now
  */
-export function renderMovedBlocks(history: readonly Configuration[]): string {
-  const stored = listStoredAddresses();
-  const current = listAddresses(history.at(-1)!);
+export function renderMovedBlocks(
+  history: readonly Configuration[],
+  directory: string,
+  hosts: readonly string[],
+): string {
+  const stored = listStoredAddresses(join(directory, "terraform.tfstate"));
+  const current = listAddresses(history.at(-1)!, hosts);
   const orphans = history
-    .flatMap(listAddresses)
+    .flatMap((configuration) => listAddresses(configuration, hosts))
     .filter(({ address }) => stored.includes(address) && !current.some((other) => other.address === address));
   const moved = new Set<string>();
   return current

@@ -24,11 +24,17 @@ export function renderBlock(header: string, lines: readonly unknown[]): string {
 export const renderSettings = (settings: object): readonly string[] =>
   Object.entries(settings).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
 
-/** Returns the settings of a circuit that runs on the stage's host. */
-export const renderLogin = ({ host, keyFile }: Stage): readonly string[] => [
-  `hosts = { web1 = { address = "${host.address}", host_key = "${host.hostKey}" } }`,
-  `ssh = { user = "deploy", private_key_file = "${keyFile}", agent = false, become = true }`,
-];
+/** Returns the settings of a circuit that runs on the hosts of the stages. */
+export function renderLogin(...stages: readonly Stage[]): readonly string[] {
+  const hosts = stages.map(
+    ({ host }) => `${host.name} = { address = "${host.address}", host_key = "${host.hostKey}" }`,
+  );
+  const key = `private_key_file = "${stages[0]!.keyFile}"`;
+  return [
+    `hosts = { ${hosts.join(", ")} }`,
+    `ssh = { user = "deploy", ${key}, agent = false, become = true, connect_timeout = 4 }`,
+  ];
+}
 
 function getSettings({ kind, service, version, mode, ...step }: Step): object {
   const removal = step.isKept ? {} : { on_remove: "delete" };
@@ -62,11 +68,14 @@ interface Context {
   readonly caller?: Circuit;
 }
 
-/** Returns the contents of the configuration's files by their paths. */
+/**
+ * Returns the contents of the configuration's files by their paths.
+ * @param settings the lines that each circuit with hosts starts with
+ */
 export function renderFiles(
   configuration: Configuration,
   engine: EngineName,
-  stage: Stage,
+  settings: readonly string[],
 ): Readonly<Record<string, string>> {
   const files: Record<string, string> = {};
   const units = expand(configuration).steps.filter((step) => step.kind === "systemd_unit" && step.isEnabled);
@@ -126,7 +135,7 @@ export function renderFiles(
   const { circuits, hasDependsOn } = configuration;
   for (const [index, circuit] of circuits.entries()) {
     const header = [
-      ...renderLogin(stage),
+      ...settings,
       index > 0 && (hasDependsOn || engine !== "embedded") && `depends_on = [circuit.${circuits[0]!.id}]`,
     ];
     files[`${circuit.id}.circuit.hcl`] = renderCircuit(circuit, header, {});

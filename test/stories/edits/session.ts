@@ -7,7 +7,7 @@ import { describeService } from "./fresh-host.ts";
 import type { Apply, Round } from "./generate.ts";
 import { type Finding, judgeHost, judgeService, verdicts } from "./judge.ts";
 import { renderMovedBlocks } from "./moved-blocks.ts";
-import { renderFiles } from "./render.ts";
+import { renderFiles, renderLogin } from "./render.ts";
 import { faultScripts, readServices, servicesTheme } from "./services.ts";
 import { openWorkspace } from "./workspace.ts";
 
@@ -27,9 +27,9 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
 
   function write(configuration: Configuration): void {
     history.push(configuration);
-    const moved = engine.name === "plain" && renderMovedBlocks(history);
+    const moved = engine.name === "plain" && renderMovedBlocks(history, ".", [host.name]);
     workspace.write({
-      ...renderFiles(configuration, engine.name, stage),
+      ...renderFiles(configuration, engine.name, renderLogin(stage)),
       ...(moved && { "moved.tf": moved }),
     });
   }

@@ -1,6 +1,6 @@
-/** @module Writes configurations to the working directory, runs an engine there, and keeps a transcript. */
+/** @module Writes configurations to a directory, runs an engine there, and keeps a transcript. */
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { createPatch } from "diff";
 import type { Engine } from "./engines.ts";
 
@@ -13,34 +13,41 @@ export interface Workspace extends Pick<Engine, "run"> {
   transcript(): string;
 }
 
-/** Deletes the configuration and the state from the working directory, and starts a transcript. */
-export function openWorkspace(engine: Engine): Workspace {
+/** Starts a transcript for a directory that has no configuration yet. */
+export function openFiles(directory: string): Omit<Workspace, "run"> {
   const transcript: string[] = [];
   let files: Readonly<Record<string, string>> = {};
-  for (const name of readdirSync("."))
-    if (name !== "known_hosts" && name !== "engine.tfrc") rmSync(name, { recursive: true });
-
   return {
     write(next) {
       for (const path of Object.keys({ ...files, ...next })) {
         const text = next[path];
         if (text === files[path]) continue;
         transcript.push(createPatch(path, files[path] ?? "", text ?? "").replace(/^.*\n.*\n/, ""));
+        const file = join(directory, path);
         if (text === undefined)
-          rmSync(path.startsWith("modules/") ? dirname(path) : path, { recursive: true });
+          rmSync(path.startsWith("modules/") ? dirname(file) : file, { recursive: true });
         else {
-          mkdirSync(dirname(path), { recursive: true });
-          writeFileSync(path, text);
+          mkdirSync(dirname(file), { recursive: true });
+          writeFileSync(file, text);
         }
       }
       files = next;
     },
-    async run(args, interrupt) {
-      const result = await engine.run([...args, "-no-color"], interrupt);
-      transcript.push(`$ ${args.join(" ")}\n${result.output}[exit ${result.status}]`);
-      return result;
-    },
     log: (...lines) => void transcript.push(...lines),
     transcript: () => `${transcript.join("\n")}\n`,
+  };
+}
+
+/** Deletes the configuration and the state from the working directory, and starts a transcript. */
+export function openWorkspace(engine: Engine): Workspace {
+  for (const name of readdirSync(".")) if (name !== "engine.tfrc") rmSync(name, { recursive: true });
+  const files = openFiles(".");
+  return {
+    ...files,
+    async run(args, interrupt) {
+      const result = await engine.run([...args, "-no-color"], interrupt);
+      files.log(`$ ${args.join(" ")}\n${result.output}[exit ${result.status}]`);
+      return result;
+    },
   };
 }
