@@ -8,6 +8,7 @@ import { unmarkDeep } from "../../../values/marks.ts";
 import { isNull } from "../../../values/value.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { findHostMoves } from "../../plan/moves/host-moves.ts";
+import { collectMovedBlocks, findRenamedKey } from "../../plan/stored/moved-blocks.ts";
 import type { Plan } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import type { EngineSession } from "../program/engine-session.ts";
@@ -25,19 +26,27 @@ export function declareHostMoves(
   loaded: LoadedConfiguration,
 ): { readonly session: EngineSession; readonly addresses: readonly string[] } | undefined {
   if (!fullPlan.changes.some(({ decision }) => decision.action === "delete")) return undefined;
-  const stored = groupBy(
-    fullPlan.changes.filter(({ before }) => !isNull(before)),
-    getResourceAddress,
-  );
+  // The compiled files lack the blocks of hosts whose instance keys are computed.
+  const blocks = collectMovedBlocks(loaded.configuration).filter(({ hosts }) => hosts !== undefined);
+  const stored = fullPlan.changes
+    .filter(({ before }) => !isNull(before))
+    .map((change) => {
+      const from = { resource: getResourceAddress(change), key: change.key };
+      const key = change.decision.action === "delete" ? findRenamedKey(blocks, from) : from.key;
+      return { change, from, to: { key } };
+    });
   const resources = new Map(
-    [...stored].map(([resource, all]) => [
+    [...groupBy(stored, ({ from }) => from.resource)].map(([resource, all]) => [
       resource,
-      { instances: new Map(all.map((one) => [one.key, one])) },
+      { instances: new Map(all.map((one) => [one.to.key, one])) },
     ]),
   );
-  const moves = findHostMoves(loaded, resources, ({ before }) => unmarkDeep(before).value)
+  const taken = new Set(stored.map(({ change }) => change.address));
+  for (const { from, to } of findHostMoves(loaded, resources, (one) => unmarkDeep(one.change.before).value))
+    resources.get(from.resource)!.instances.get(from.key)!.to.key = to.key;
+  const moves = stored
     .map(({ from, to }) => [from.key, to.key].map((key) => instanceAddress(from.resource, key)))
-    .filter(([, to]) => targets === undefined || targets.includes(to!));
+    .filter(([, to]) => !taken.has(to!) && targets?.includes(to!) !== false);
   if (moves.length === 0) return undefined;
   const path = join(loaded.configuration.directory, "conn3x_renamed_hosts.tf");
   const remove = (): void => rmSync(path, { force: true });

@@ -12,6 +12,7 @@ import { getEarlyScopes } from "../../evaluate/names/early-scopes.ts";
 import { getInstanceSubject } from "../../evaluate/resources/instance-identity.ts";
 import type { MutableState } from "../../state/state.ts";
 import { parseHostKey } from "../../step-address.ts";
+import { createLoginLookup } from "../ssh-settings-lookup.ts";
 import type { MovedInstance } from "../stored/moved-blocks.ts";
 
 /** Returns the result of {@link findHostMoves} for a state, whose `moved` blocks must have been applied. */
@@ -75,6 +76,7 @@ function groupHostsByMachine(
   circuit: string,
 ): ReadonlyMap<string | undefined, readonly string[]> {
   const scopes = getEarlyScopes(loaded.evalContext);
+  const logins = createLoginLookup(loaded);
   const hosts = getFields(evaluateCircuitHosts(loaded, circuit, scopes) ?? objectValue(new Map()));
   const steps = [...loaded.resources.values()].filter(
     ({ resource: { origin } }) => origin?.circuit === circuit && origin.runOn === undefined,
@@ -88,6 +90,8 @@ function groupHostsByMachine(
       const machine = ssh && identifyMachine(objectValue(new Map([["ssh", unmarkDeep(ssh).value]])));
       if (machine !== undefined) return machine;
     }
-    return undefined;
+    // The steps of a module receive their hosts in another form.
+    const ssh = logins.forHost(circuit, name);
+    return ssh && identifyMachine(objectValue(new Map([["ssh", ssh]])));
   });
 }

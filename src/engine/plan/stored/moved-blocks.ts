@@ -226,6 +226,17 @@ const canMatchResource = (
 export const isMovedFrom = (block: DeclaredMovedBlock, address: InstanceAddress): boolean =>
   canMatchResource(block, address) && newAddress(block, address) !== undefined;
 
+/** Returns the key that an instance has after the blocks that rename hosts, which are in the order of the renames. */
+export function findRenamedKey(
+  blocks: readonly DeclaredMovedBlock[],
+  { resource, key }: MovedInstance["from"],
+): InstanceKey {
+  return blocks.reduce(
+    (address, block) => (isMovedFrom(block, address) ? newAddress(block, address)! : address),
+    { ...parseAddress(resource)!, key } as InstanceAddress,
+  ).key;
+}
+
 /** Checks whether an address matches the `to` of a `moved` block. */
 export const isMovedTo = (
   { from, to, hosts, ...block }: DeclaredMovedBlock,
