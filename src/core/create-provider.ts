@@ -31,10 +31,15 @@ import { createKeyedMutex } from "./concurrency.ts";
 import { planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
+import {
+  recordConfigured,
+  recordSuperseded,
+  refreshWithLateRemovals,
+  withLateRemovals,
+} from "./handlers/late-removals.ts";
 import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
-import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
@@ -241,7 +246,7 @@ export function createProvider({
     async readResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
-      const response = await refreshInstance(context, request);
+      const response = await refreshWithLateRemovals(context, request);
       return maskSecrets(
         withFreezeWarning(context, response, request.current, request.login),
         requestSecrets,
@@ -265,6 +270,7 @@ export function createProvider({
         ...secrets.register(schema, request.config, request.sensitivePaths),
         ...secrets.register(schema, request.prior),
       ];
+      if (!isNull(request.config)) recordConfigured(context, request.prior);
       const unmasked = withFreezeWarning(context, await planOnCurrentHost(context, request), request.config);
       secrets.register(schema, unmasked.planned, [], true);
       const planned = maskSecrets(unmasked, requestSecrets);
@@ -302,10 +308,10 @@ export function createProvider({
       return findExistingObject(context, getKind(request.type), request);
     },
     listDeliveredFiles: (type, planned) => listDeliveredFiles(context, getKind(type), planned),
-    async applyResource(request) {
+    applyResource: withLateRemovals(context, async (request) => {
       const { prepared, finish } = prepareApply(request);
       return finish(await apply(prepared));
-    },
+    }),
     async restoreFiles(request, change) {
       const { finish } = prepareApply(request);
       const handler = recordHandler(context, getKind(request.type), request);
@@ -331,6 +337,7 @@ export function createProvider({
           : undefined;
       },
       apply(requests, { begin, ended }) {
+        for (const request of requests) recordSuperseded(context, request);
         const applies = requests.map(prepareApply);
         return applyStepBatch(
           context,

@@ -18,17 +18,6 @@ const cases = findEngines().flatMap((engine) =>
   ).map(([first, second]) => ({ engine, name: engine.name, first, second })),
 );
 
-test.each(findEngines())("$name: warns if create_before_destroy postpones a removal", async (engine) => {
-  const workspace = open(engine, {});
-  const apply = applyWith(program, engine, workspace, "driven");
-  const file = (name: string, more = "") =>
-    `step "${name}" {\n${more}\nfile {\npath = "${workspace.directory}/${name}"\ncontent = "x"\n}\nnotify = [handler.load]\n}\n`;
-  const circuit = (steps: string) =>
-    `circuit "c" {\nhosts = { h = "h" }\nssh {\ntransport = "local"\n}\n${steps}${file("code", "lifecycle {\ncreate_before_destroy = true\n}")}handler "load" {\ncommand {\nrun = "true"\n}\n}\n}\n`;
-  expect(await apply(circuit(file("site")))).not.toContain("Warning");
-  expect(await apply(circuit(""))).toContain("Handler will run before a removal");
-});
-
 test.each(cases)(
   "$name: $first apply, then $second removal",
   { timeout: 300_000 },

@@ -4,10 +4,9 @@
  * if that step were removed before the handler runs.
  */
 import type { ApplyResponse } from "../../core/index.ts";
-import { markAsPending } from "../../revision/handlers/markers.ts";
-import { getPath, setPath } from "../../values/nested-values.ts";
+import { markAsNotified } from "../../revision/handlers/markers.ts";
+import { getPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { boolValue, isNull } from "../../values/value.ts";
 import { getRevision, getSeenRevisions } from "../plan/idle-revisions.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { type ApplyContext, storeInstance } from "./apply-context.ts";
@@ -30,9 +29,6 @@ export function postponeNotifications(
 
 function postpone(context: ApplyContext, handler: PlannedInstance): void {
   const { object, marks, stored, private: data } = handler.existing!;
-  // A skipped handler does not run when it loses its last step (see `runsInPlace`).
-  const state = setPath(markAsPending(object), at("skipped"), (skipped) =>
-    isNull(skipped) ? skipped : boolValue(false),
-  );
+  const state = markAsNotified(object);
   storeInstance(context, handler, { state, private: data, diagnostics: [] }, marks, stored.tainted);
 }

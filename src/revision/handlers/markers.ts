@@ -11,7 +11,7 @@
 import { isEntries } from "../../values/compact-entries.ts";
 import { isElements, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
-import { stringValue, tupleValue, type Value } from "../../values/value.ts";
+import { boolValue, isNull, stringValue, tupleValue, type Value } from "../../values/value.ts";
 import { listTriggers } from "./triggers.ts";
 
 /** An entry of `triggers` that no step ever has, so that every engine finds a removed trigger in its next plan. */
@@ -27,11 +27,22 @@ export const isMarkedAsPending = (handler: Value): boolean => listTriggers(handl
 
 /** Returns a stored handler that runs in the next apply, even if the revisions of its steps do not change. */
 export const markAsPending = (handler: Value): Value =>
-  isMarkedAsPending(handler)
-    ? handler
-    : setPath(handler, at("triggers"), ({ data }) =>
-        tupleValue([...(isElements(data) ? data : []), stringValue(pendingTrigger)]),
-      );
+  isMarkedAsPending(handler) ? handler : addTriggers(handler, [pendingTrigger]);
+
+/**
+ * Returns a pending handler that runs even if it was skipped and then loses its last step (see `runsInPlace`).
+ *
+ * @param revisions the revisions to add to its triggers
+ */
+export const markAsNotified = (handler: Value, revisions: readonly string[] = []): Value =>
+  setPath(addTriggers(markAsPending(handler), revisions), at("skipped"), (skipped) =>
+    isNull(skipped) ? skipped : boolValue(false),
+  );
+
+const addTriggers = (handler: Value, added: readonly string[]): Value =>
+  setPath(handler, at("triggers"), ({ data }) =>
+    tupleValue([...(isElements(data) ? data : []), ...added.map((one) => stringValue(one))]),
+  );
 
 /** Converts a random revision to one that stands for no change on the host. */
 export const toOnboardedRevision = (revision: string): string =>

@@ -24,7 +24,6 @@ import { narrowPlan, type Plan } from "../../plan.ts";
 import { pluginChecksums } from "../../saved/saved-plan.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
 import { declareHostMoves } from "../plan/declare-host-moves.ts";
-import { warnAboutLateRemovals } from "../plan/late-removals.ts";
 import { mergeErrorsAcrossHosts, withLocatedErrors } from "../plan/located-errors.ts";
 import { loadEngineInventory } from "../plan/resolve-host-groups.ts";
 import {
@@ -254,7 +253,6 @@ async function checkAndNarrowPlan(
       diagnostics: [
         ...plan.diagnostics,
         ...emptied,
-        ...warnAboutLateRemovals(plan, loaded),
         ...runOnceWarnings(plan, loaded, { ...options, isExternal: true }),
       ],
     },

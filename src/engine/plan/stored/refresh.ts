@@ -291,7 +291,8 @@ function readInstance(
   const { provider, events, loaded, ends, isFinal } = options;
   const { subject, type, before, login } = unread;
   const id = getEventId(type, before, unread.marks);
-  const isEnding = ends === true || !loaded.resources.has(unread.resource);
+  const isEnding =
+    ends === true || unread.stored.deposed !== undefined || !loaded.resources.has(unread.resource);
   events({ kind: "refresh_start", subject, id, at: now() });
   const reading = provider.readResource({
     type: type.name,

@@ -1,0 +1,145 @@
+/**
+ * @module Runs a handler again if an object that notifies it is deleted after the handler has run (rule C28). Engines use
+ * that order for a step with `create_before_destroy`, and for all steps that precede it.
+ */
+
+import { setImmediate } from "node:timers/promises";
+import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
+import { markAsNotified, skippedRevision } from "../../revision/handlers/markers.ts";
+import { listTriggers } from "../../revision/handlers/triggers.ts";
+import { isRevision } from "../../revision/revision.ts";
+import { isStringArray } from "../../values/json/json-tree.ts";
+import { memoize } from "../../values/memoize.ts";
+import { isNull } from "../../values/value.ts";
+import { failureResponse, prependDiagnostics } from "../apply/apply-response.ts";
+import { findHost } from "../forecast/instance-transition.ts";
+import type { EngineWalk } from "../host-lifecycle/engine-walk.ts";
+import { refreshInstance } from "../host-lifecycle/refresh-instance.ts";
+import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
+import { identifyAction } from "../objects/work-identity.ts";
+import { getOwnerRevision } from "../ownership/host-owners.ts";
+import type { ApplyRequest, ApplyResponse, ReadRequest, ReadResponse } from "../provider.ts";
+import type { ProviderContext } from "../provider-context.ts";
+import { decodePrivateField, encodePrivateField } from "../stored/private-data.ts";
+
+type Apply = (request: ApplyRequest) => Promise<ApplyResponse>;
+
+/** A handler that has been applied, and that a later deletion may notify. */
+interface AppliedHandler {
+  readonly request: ApplyRequest;
+  /** The number of such deletions that are in progress. They share one run. */
+  deletions: number;
+  isNotified: boolean;
+}
+
+const getRecords = memoize((_: EngineWalk) => ({
+  /** The revisions that a refresh has found in the state, and that no configured instance has. */
+  ending: new Set<unknown>(),
+  /** The revisions that the apply has updated or deleted. */
+  superseded: new Set<unknown>(),
+  /** The triggers of the handlers that the apply has deleted in order to replace them, by action. */
+  replaced: new Map<unknown, readonly string[]>(),
+  /** The handlers by each revision that they await. A handler whose old triggers are unknown is listed by its host. */
+  applied: new Map<unknown, AppliedHandler[]>(),
+}));
+
+/** Records that a stored instance is still in the configuration. */
+export const recordConfigured = ({ walk }: ProviderContext, prior: ApplyRequest["prior"]): void =>
+  void getRecords(walk).ending.delete(getOwnerRevision(prior));
+
+/** Records that an instance is updated or deleted, so that later handlers do not await its revision. */
+export const recordSuperseded = ({ walk }: ProviderContext, { prior }: ApplyRequest): void =>
+  void getRecords(walk).superseded.add(getOwnerRevision(prior));
+
+/**
+ * Refreshes an instance. A handler becomes pending if an object that it awaits is still in the state, because the last
+ * apply then ended before the deletion or before the handler's second run.
+ */
+export function refreshWithLateRemovals(
+  context: ProviderContext,
+  request: ReadRequest,
+): Promise<ReadResponse> {
+  // Only the embedded engine reports whether the instance is about to be deleted.
+  if (request.isEnding || context.engine !== "embedded")
+    getRecords(context.walk).ending.add(getOwnerRevision(request.current));
+  const awaited = decodePrivateField(request.private)?.awaited ?? null;
+  const reading = refreshInstance(context, request);
+  return isStringArray(awaited) ? markIfOutstanding(context, awaited, reading) : reading;
+}
+
+async function markIfOutstanding(
+  { walk, engine }: ProviderContext,
+  awaited: readonly string[],
+  reading: Promise<ReadResponse>,
+): Promise<ReadResponse> {
+  const { ending } = getRecords(walk);
+  const listOutstanding = () => awaited.filter((revision) => ending.has(revision));
+  // The embedded engine starts all reads in one tick. Other engines may not have planned a configured instance yet.
+  await setImmediate();
+  if (engine !== "embedded" && listOutstanding().length > 0) await walk.removals.waitForOtherPlans();
+  const [response, outstanding] = [await reading, listOutstanding()];
+  return outstanding.length > 0
+    ? { ...response, state: markAsNotified(response.state, outstanding) }
+    : response;
+}
+
+/** Wraps the function that applies an instance, so that a deletion repeats the handlers that it follows. */
+export const withLateRemovals =
+  (context: ProviderContext, apply: Apply): Apply =>
+  (request) => {
+    if (context.kinds.get(request.type)?.role === "action") return applyAndRecord(context, apply, request);
+    recordSuperseded(context, request);
+    return isNull(request.planned) ? deleteAndNotify(context, apply, request) : apply(request);
+  };
+
+/** A handler awaits the revisions that have left its triggers without being updated or deleted, and stores them. */
+async function applyAndRecord(
+  { walk, kinds }: ProviderContext,
+  apply: Apply,
+  request: ApplyRequest,
+): Promise<ApplyResponse> {
+  const { type, prior, planned } = request;
+  const { superseded, replaced, applied } = getRecords(walk);
+  const object = isNull(planned) ? prior : planned;
+  if (getMaintenancePhase(object) !== undefined) return apply(request);
+  const action = identifyAction({ name: type, schema: kinds.get(type)!.schema }, object);
+  const stored = listTriggers(prior);
+  if (isNull(planned)) replaced.set(action, [...(replaced.get(action) ?? []), ...stored]);
+  const current = new Set([skippedRevision, ...listTriggers(planned)]);
+  const awaited = (isNull(prior) ? replaced.get(action) : stored)?.filter(
+    (revision) => isRevision(revision) && !current.has(revision) && !superseded.has(revision),
+  );
+  const response = await apply(request);
+  if (isNull(planned) || hasErrors(response.diagnostics)) return response;
+  const handler = { request, deletions: 0, isNotified: false };
+  for (const key of new Set(awaited ?? [findHost(type, planned)]))
+    applied.set(key, [...(applied.get(key) ?? []), handler]);
+  // The steps of a handler with `run_on` may be applied in other shards, whose changes this provider does not see.
+  if (!awaited?.length || isDelegated(planned)) return response;
+  const json = { ...decodePrivateField(response.private), awaited: [...new Set(awaited)] };
+  return { ...response, private: encodePrivateField(json) };
+}
+
+/** If a handler fails, the instance stays in the state, so that the next refresh makes the handler pending. */
+async function deleteAndNotify(
+  { walk, writes, locks }: ProviderContext,
+  apply: Apply,
+  request: ApplyRequest,
+): Promise<ApplyResponse> {
+  const host = findHost(request.type, request.prior) ?? "";
+  const { applied } = getRecords(walk);
+  const handlers = [getOwnerRevision(request.prior), host].flatMap((key) => applied.get(key) ?? []);
+  const changes = writes.changeCount(host);
+  for (const handler of handlers) handler.deletions++;
+  let response = await apply(request);
+  for (const handler of handlers) handler.isNotified ||= writes.changeCount(host) !== changes;
+  for (const handler of handlers.filter((one) => --one.deletions === 0 && one.isNotified)) {
+    handler.isNotified = false;
+    const again = { ...handler.request, onProgress: request.onProgress ?? (() => undefined) };
+    const { diagnostics } = await locks.withLock(`late removal ${host}`, () => apply(again));
+    if (hasErrors(diagnostics)) return { ...failureResponse(request, diagnostics[0]!), diagnostics };
+    response = prependDiagnostics(diagnostics, response);
+  }
+  return response;
+}
