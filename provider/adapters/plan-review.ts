@@ -4,6 +4,7 @@
  */
 import {
   type Change,
+  createHostChangeCheck,
   createObstacleCheck,
   createRepeatedRunCheck,
   describeDataLoss,
@@ -37,6 +38,7 @@ export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
   const checkRepeatedRun = createRepeatedRunCheck();
   const checkObstacle = createObstacleCheck();
+  let checkHostChange: ReturnType<typeof createHostChangeCheck> = () => [];
   const checkKeptObject = createKeptObjectCheck();
   const namesFromReads = new Map<string, RealNames>();
   const findNames = (type: string, object: Value) => namesFromReads.get(hostObjectKey(type, object));
@@ -57,6 +59,7 @@ export function withPlanReview(provider: Provider): Provider {
   const configure: Provider["configure"] = (config) => {
     // OpenTofu configures the provider again for the apply, in which it plans the same instances a second time.
     [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
+    checkHostChange = createHostChangeCheck(config);
     return provider.configure(config);
   };
   const observed = { ...provider, readResource, configure };
@@ -78,8 +81,8 @@ export function withPlanReview(provider: Provider): Provider {
       ...hazards.filter(({ severity, code }) =>
         isApplying && code === "authority-stays-trusted" ? false : !isDeposed || severity === "error",
       ),
-      ...(isApplying ? [] : checkRepeatedRun(change)),
       ...(isApplying ? [] : checkObstacle(change)),
+      ...(isApplying ? [] : [...checkRepeatedRun(change), ...checkHostChange(change)]),
       ...checkWeakening(change),
       ...checkKeptObject(request, response.decision),
     ];

@@ -66,7 +66,8 @@ export function readProviderSettings(
   };
 }
 
-function listStrings(setting: Value | undefined): readonly string[] {
+/** Returns the known strings of a list setting. */
+export function listStrings(setting: Value | undefined): readonly string[] {
   const items = setting && toPlain(setting);
   return Array.isArray(items) ? items.filter((item) => typeof item === "string") : [];
 }

@@ -9,4 +9,5 @@ export const generatedSettings = [
   "restored_by",
   "restore_name",
   "loop_lock",
+  "step_address",
 ];

@@ -160,18 +160,16 @@ for (const { title, options } of runners) {
         ).toEqual(["module", "module", "a", "module", "root", "module"]);
     });
 
-    test("keeps a run_once step on its host, or warns that it moves", async () => {
+    test("keeps a run_once step on its host, or refuses to move it", async () => {
       const circuit = (hosts: string) =>
         `circuit "web" {\nhosts = { ${hosts} }\nssh { transport = "local" }\n${write("once", '"1"', "run_once = true")}\n${write("all", "step.once.content")}\n}`;
       const workspace = open(engines[0]!, { "main.circuit.hcl": circuit('b = "b"') });
       await run(workspace, 0, "apply");
       workspace.write("main.circuit.hcl", circuit('a = "a", b = "b"'));
-      const output = (await run(workspace, 0, "apply", "-limit=a")).replace(/[\s│]+/g, " ");
       const isExternal = options.length > 0;
-      expect(existsSync(join(workspace.directory, "a.once"))).toBe(isExternal);
-      expect(/"once" will run again, on a instead of b.*only the embedded engine/.test(output)).toBe(
-        isExternal,
-      );
+      const output = (await run(workspace, isExternal ? 1 : 0, "apply", "-limit=a")).replace(/[\s│]+/g, " ");
+      expect(existsSync(join(workspace.directory, "a.once"))).toBe(false);
+      expect(output.includes('"once" would run again, on a instead of b')).toBe(isExternal);
     });
 
     test("reads the results of other hosts, also in a run that excludes them", async () => {

@@ -257,6 +257,7 @@ export const diagnosticCodes: readonly string[] = [
   "host-in-maintenance",
   "host-key-changed",
   "host-key-unknown",
+  "host-move-incomplete",
   "host-move-requires-embedded-engine",
   "host-not-yet-known",
   "host-object-removal-failed",

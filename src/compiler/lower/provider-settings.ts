@@ -13,6 +13,7 @@ import type { Configuration, Resource } from "../model.ts";
 import type { CircuitCompileResult } from "./circuit.ts";
 import { buildCredentialMaps } from "./credentials/step-credentials.ts";
 import { buildSecretSettings } from "./secret-settings.ts";
+import { buildHostChangeSettings } from "./step-addresses.ts";
 import { buildAt } from "./syntax-builder.ts";
 
 /**
@@ -33,10 +34,17 @@ export function buildProviderSettings(
   const forgetting = circuits.filter(
     ({ circuit, current }) => circuit.forgetsRemovedHosts && current.addresses,
   );
+  const hostChanges = isModule
+    ? []
+    : buildHostChangeSettings(
+        circuits.map(({ circuit }) => circuit),
+        declared,
+      );
   // A circuit without steps has no instances from which the provider could learn its hosts.
   const listsHosts =
     hosts.length > 0 &&
     (forgetting.length > 0 ||
+      hostChanges.length > 0 ||
       hasRevocableAccess(declared, kinds) ||
       circuits.some(({ circuit }) => !circuit.isCalled && circuit.sequence.length === 0));
   const groups = circuits.flatMap(({ circuit: { name, groupUsage } }) =>
@@ -58,6 +66,7 @@ export function buildProviderSettings(
       "circuit_rollouts",
       circuits.flatMap(({ current }) => current.rollout ?? []),
     ),
+    ...hostChanges,
     ...(forgetting.length === 0 ? [] : [buildForgettingCircuits(forgetting)]),
     ...(isModule ? [] : [...buildMergedMap("circuit_groups", groups), ...buildActionList(declared)]),
     ...(isModule || circuits.some(({ circuit }) => circuit.isCalled)

@@ -45,6 +45,7 @@ import {
   createSharedHandlerScope,
   isSharedHandler,
 } from "./shared-handler.ts";
+import { buildStepAddress } from "./step-addresses.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { buildAt } from "./syntax-builder.ts";
 import { buildConditionArguments, buildHandlerTriggers } from "./triggers.ts";
@@ -79,6 +80,7 @@ const misplacedAdvice = {
   removal_scopes: 'Remove this setting. Conn3x sets it automatically if the circuit has "on_remove".',
   loop_lock:
     'Remove this setting. To let the instances of the step overlap, set "sequential = false" in the step.',
+  step_address: "Remove this setting. Conn3x sets it automatically.",
   ...restoreAdvice,
   id: "Conn3x computes this attribute. Remove it.",
   revision: "Conn3x computes this attribute. Remove it.",
@@ -136,6 +138,7 @@ export function lowerStep(
     buildDisableInPlace(step, circuit),
     buildRestoredBy(step, context),
     buildLoopLock(step, circuit),
+    buildStepAddress(step, scope),
   ].reduce(
     (extended, argument) => (argument === undefined ? extended : withAttribute(extended, argument)),
     resolved,

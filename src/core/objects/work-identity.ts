@@ -5,7 +5,8 @@ import { kinds } from "../../resources/index.ts";
 import { generatedSettings } from "../../revision/generated-settings.ts";
 import { getMaintenancePhase } from "../../revision/handlers/maintenance-action.ts";
 import { isSkipped } from "../../revision/skipped-instances.ts";
-import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
+import { getFields, getStringAt, isWhollyKnown } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
 import { toPlain } from "../../values/plain-data.ts";
 import { getRecordedResults } from "../../values/schema/attribute-flags.ts";
 import { attributeEntries, type ResourceSchema } from "../../values/schema/schema.ts";
@@ -29,9 +30,10 @@ const derivedSettings: ReadonlySet<string> = new Set([
  * Returns a string that is equal for steps of one type that declare the same object on the same machine.
  *
  * @param step a stored, configured or planned step
+ * @param endpoint replaces the step's own address and port
  * @returns undefined if an identifying setting is unknown
  */
-export function identifyObject(type: NamedSchema, step: Value): string | undefined {
+export function identifyObject(type: NamedSchema, step: Value, endpoint?: string): string | undefined {
   const names = type.schema.attributes.id?.reveals;
   // A configuration may lack the value of a computed setting, which a stored object has.
   const identifying = attributeEntries(type.schema).filter(
@@ -39,7 +41,7 @@ export function identifyObject(type: NamedSchema, step: Value): string | undefin
   );
   return names === undefined && identifying.length === 0
     ? undefined
-    : formatSettings(type, step, identifying);
+    : formatSettings(type, step, identifying, endpoint);
 }
 
 /**
@@ -75,6 +77,12 @@ export function identifyMachine(object: Value | undefined): string | undefined {
   if (route === undefined) return undefined;
   const ids = ["host_id", "host_key"].flatMap((name) => getFields(ssh!)?.get(name) ?? []);
   return ids.every(isWhollyKnown) ? JSON.stringify([route, ...ids.map(toPlain)]) : undefined;
+}
+
+/** Splits the `step_address` of an object into its names and its `for_each` keys. Both are undefined if it has none. */
+export function parseStepAddress(object: Value): { readonly step?: string; readonly keys?: string } {
+  const [path, keys] = [getStringAt(object, at("step_address")), /\[.*?\](?=\/|$)/gs];
+  return path === undefined ? {} : { step: path.replace(keys, ""), keys: path.match(keys)?.join("") ?? "" };
 }
 
 const listActionSettings = (schema: ResourceSchema): ReturnType<typeof attributeEntries> =>

@@ -31,12 +31,21 @@ test.each([
   ["command", { run: "migrate" }, ["error"]],
   ["reboot", {}, ["error"]],
   ["ansible", { playbook: "site.yml" }, ["error"]],
-  ["command", { run: "migrate", loop_lock: "web/migrate" }, ["warning"]],
+  ["command", { run: "migrate", loop_lock: "web/migrate" }, ["error"]],
   ["command", { run: "migrate", creates: "/done" }, []],
   ["command", { run: "migrate", only_if: "false", ran: false }, []],
   ["http_request", { url: "http://localhost/flag" }, []],
 ])("reports an equal %s with %j as %j", (kind, settings, expected) => {
   expect(replace(kind, settings)).toEqual(expected);
+});
+
+test.each([
+  ["web/migrate[v2]", []],
+  ["web/upgrade[v1]", ["error"]],
+  ["web/app[blog]/app/migrate[v1]", []],
+])("reports a command that moves from web/migrate[v1] to %s as %j", (path, expected) => {
+  const settings = { run: "migrate", loop_lock: "web/migrate", step_address: "web/migrate[v1]" };
+  expect(replace("command", settings, { ...settings, step_address: path })).toEqual(expected);
 });
 
 test("accepts another command or another machine", () => {

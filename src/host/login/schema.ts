@@ -374,6 +374,16 @@ export const providerBlock: BlockSchema = {
       description:
         'The names of the circuits that set `on_host_removed = "forget"`. Conn3x generates this list when it compiles circuits.',
     }),
+    circuit_run_once: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The `run_once` steps and modules that must stay on their host. Conn3x generates this list when it compiles circuits.",
+    }),
+    circuit_renamed_hosts: ofType(listOf(stringType), {
+      optional: true,
+      description:
+        "The renamed hosts whose instances the compiled `moved` blocks may not cover. Conn3x generates this list when it compiles circuits.",
+    }),
     circuit_groups: ofType(mapOf(mapOf(listOf(stringType))), {
       optional: true,
       description:

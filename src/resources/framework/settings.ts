@@ -92,6 +92,12 @@ export function buildHostResourceSchema(
         description:
           "The steps for which this instance shows that they are still configured, starting with its own step. Conn3x sets it when it compiles a module with `on_remove`.",
       }),
+      step_address: string({
+        optional: true,
+        hostEffect: false,
+        description:
+          "The circuit, module calls, name and keys of the step, with which a plan of OpenTofu or Terraform recognises a repeated run. Conn3x sets it when it compiles a `run_once` step, a loop or a module.",
+      }),
       restored_by: stringList({
         optional: true,
         hostEffect: false,

@@ -8,7 +8,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { findEngines, withTitles } from "../../engines/engine.ts";
-import { findPlannedAction } from "../../engines/json.ts";
 import { openWorkspace } from "../../engines/workspace.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { until } from "../../support/lab/run.ts";
@@ -107,7 +106,7 @@ ${steps}
       expect((await conn3x(directory, "destroy", "-auto-approve")).status).toBe(0);
     });
 
-    test("cannot move all instances of a renamed host or remove a single instance", async () => {
+    test("refuses an incomplete move of a renamed host, and the removal of a single instance", async () => {
       const keyed = `
   step "keyed" {
     for_each = toset([for key in ["k"] : key])
@@ -122,17 +121,14 @@ ${steps}
       expect(made.status, made.output).toBe(0);
       const moved = "  moved {\n    from = host.web2\n    to   = host.web3\n  }\n";
       write(keyed + moved, "web3");
-      const compiled = await conn3x(directory, "compile");
-      expect(compiled.output).toContain("OpenTofu cannot move all instances of a renamed host");
-      const ours = await conn3x(directory, "plan", `-engine=${engine.program}`);
-      expect(ours.output).toContain("OpenTofu cannot move all instances of a renamed host");
+      await conn3x(directory, "compile");
+      const ours = await conn3x(directory, "plan", "-format=resources", `-engine=${engine.program}`);
+      expect(ours.output).toContain("0 to create, 0 to update, 0 to replace");
       expect((await conn3x(directory, "plan", "-format=resources")).output).toContain(
         "0 to create, 0 to update, 0 to replace",
       );
       const { plan } = openWorkspace({ engine, directory, files: {}, provider });
-      const planned = (await plan()).plan;
-      expect(findPlannedAction(planned, 'conn3x_file.web__keyed["web2/k"]')).toBe("delete");
-      expect(findPlannedAction(planned, 'conn3x_file.web__keyed["web3/k"]')).toBe("create");
+      expect((await plan()).stderr).toContain("Cannot move all instances of a renamed host");
 
       write(`${keyed}}\nremoved {\n  from = conn3x_file.web__gone["web2"]\n`);
       const embedded = await conn3x(directory, "plan");

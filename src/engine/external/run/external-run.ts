@@ -245,17 +245,13 @@ async function checkAndNarrowPlan(
   const failures = [...mergeErrorsAcrossHosts(errors), ...checkRenamedRuns(whole.changes, removals, loaded)];
   if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
-  const emptied = checkEmptiedCircuits(plan, loaded);
-  if (hasErrors(emptied)) return { refusals: emptied };
+  const found = [
+    ...checkEmptiedCircuits(plan, loaded),
+    ...runOnceWarnings(plan, loaded, { ...options, isExternal: true }),
+  ];
+  if (hasErrors(found)) return { refusals: found };
   return {
-    plan: {
-      ...plan,
-      diagnostics: [
-        ...plan.diagnostics,
-        ...emptied,
-        ...runOnceWarnings(plan, loaded, { ...options, isExternal: true }),
-      ],
-    },
+    plan: { ...plan, diagnostics: [...plan.diagnostics, ...found] },
     taken: { ...whole, changes: whole.changes.slice(0, fullPlan.changes.length) },
   };
 }

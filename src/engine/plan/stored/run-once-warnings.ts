@@ -4,7 +4,7 @@
  * warns if a step runs again because it moves to another host.
  */
 
-import { type Diagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { evaluate } from "../../../lang/eval/evaluate.ts";
 import { findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
@@ -119,7 +119,7 @@ function isUpToDate(
   });
 }
 
-/** Returns one warning for the steps of a circuit that leave the same host. */
+/** Reports the steps of a circuit that leave the same host. That is an error if the embedded engine would keep them. */
 function warnAboutMoves(
   { changes, leftOut = [] }: Plan,
   steps: readonly LoadedResource[],
@@ -140,17 +140,30 @@ function warnAboutMoves(
   return [...groupBy(moves, ({ circuit, from }) => `${circuit} ${from}`).values()].map((group) => {
     const { circuit, from, to, range } = group[0]!;
     const block = findOrderingBlock(loaded, circuit);
+    const [members, isListed] = [
+      group.map(({ member }) => `"${member}"`).join(", "),
+      isHostListed(loaded, { circuit, host: from }),
+    ];
+    const pin =
+      block === "rollout"
+        ? `set first = ["${from}"] in the circuit's rollout block`
+        : `add a rollout block with first = ["${from}"] and batch = "100%" to the circuit`;
+    if (isExternal && isListed && !block)
+      return errorDiagnostic(
+        "run-once-host-changed",
+        "Step with run_once would move to another host",
+        `${members} would run again, on ${to} instead of ${from}, because OpenTofu and Terraform always use the first host of the circuit. To stay on ${from}, ${pin}, or apply without -engine. To move, name ${to} in that block instead.`,
+        { range },
+      );
     const cause = block
       ? `A circuit with a ${block} block runs such steps on its first host, so that they precede the changes on all other hosts.`
-      : isExternal
-        ? "OpenTofu and Terraform always run such steps on the first host, because only the embedded engine can take the host from the state."
-        : `The run_once steps of a circuit share one host, and an earlier one is stored on ${to}.`;
-    const advice = isHostListed(loaded, { circuit, host: from })
-      ? `${cause} To stay on ${from}, set first = ["${from}"] in the circuit's rollout block${block === "rollout" ? "" : ", which you have to add"}.`
+      : `The run_once steps of a circuit share one host, and an earlier one is stored on ${to}.`;
+    const advice = isListed
+      ? `${cause} To stay on ${from}, ${pin}.`
       : `${from} is no longer a host of circuit "${circuit}". If it has been renamed, add a moved block for the host.`;
     return warningDiagnostic(
       "run-once-host-changed",
-      `${group.map(({ member }) => `"${member}"`).join(", ")} will run again, on ${to} instead of ${from}`,
+      `${members} will run again, on ${to} instead of ${from}`,
       `The new results of run_once replace the old ones on all hosts. ${advice}`,
       { range },
     );
