@@ -258,7 +258,6 @@ export const diagnosticCodes: readonly string[] = [
   "host-key-changed",
   "host-key-unknown",
   "host-move-incomplete",
-  "host-move-requires-embedded-engine",
   "host-not-yet-known",
   "host-object-removal-failed",
   "host-output-too-large",

@@ -1,7 +1,6 @@
 /** @module Warns about the parts of a configuration that OpenTofu and Terraform reject or do not run. */
 
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatAddress, formatModulePath } from "../../values/address.ts";
 import { findUnmarkedDecryptionCalls } from "../emit/decryption-calls.ts";
 import type { AnalyzerBlock, Circuit, Configuration, RemovedBlock } from "../model.ts";
 
@@ -17,7 +16,6 @@ export const findEmbeddedOnlyFeatures = ({
   original,
 }: Configuration): readonly Diagnostic[] => [
   ...circuits.filter(({ hidesHostsFromProvider }) => hidesHostsFromProvider).map(hiddenHostsWarning),
-  ...circuits.flatMap(checkHostMoves),
   ...removed.flatMap(checkRemoved),
   ...analyzers.map(analyzerWarning),
   ...findUnmarkedDecryptionCalls({ sources, original }),
@@ -27,34 +25,9 @@ export const findEmbeddedOnlyFeatures = ({
  * Returns warnings for the settings that have no effect when `conn3x -engine` runs OpenTofu or Terraform. Rollouts and
  * the handling of removed or unreachable hosts need no warning, because Conn3x implements them in that mode too.
  */
-export const findSettingsIgnoredByExternalEngines = ({
-  circuits,
-  sources,
-  original,
-}: Pick<Configuration, "circuits" | "sources" | "original">): readonly Diagnostic[] => [
-  ...circuits.flatMap(checkHostMoves),
-  ...findUnmarkedDecryptionCalls({ sources, original }),
-];
-
-/**
- * Warns about host renames that OpenTofu cannot apply because the `for_each` keys of a step or module are not literals.
- */
-const checkHostMoves = ({ moved }: Circuit): readonly Diagnostic[] =>
-  moved.flatMap(({ from, hosts, range }) => {
-    if (hosts === undefined) return [];
-    const { modules, resource } = from;
-    const subject = resource === undefined ? formatModulePath(from) : formatAddress({ modules, ...resource });
-    const instance =
-      resource === undefined
-        ? `${subject}["KEY"].TYPE.NAME["${hosts.from}"]`
-        : `${subject}["${hosts.from}/KEY"]`;
-    return warningDiagnostic(
-      "host-move-requires-embedded-engine",
-      "OpenTofu cannot move all instances of a renamed host",
-      `The instance keys of ${subject} on ${hosts.from} are not known until its for_each is evaluated, so plain OpenTofu and Terraform would destroy and recreate these instances. Add a moved block for each instance, with from = ${instance}.`,
-      { range },
-    );
-  });
+export const findSettingsIgnoredByExternalEngines = (
+  configuration: Pick<Configuration, "sources" | "original">,
+): readonly Diagnostic[] => findUnmarkedDecryptionCalls(configuration);
 
 function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
