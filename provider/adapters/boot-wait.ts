@@ -1,9 +1,8 @@
 /** @module Gives a machine that the same run has created time to accept SSH, as the provisioners of OpenTofu do. */
 import { setTimeout as delay } from "node:timers/promises";
-import type { Provider } from "../../src/core/index.ts";
+import { isUnreachable, type Provider } from "../../src/core/index.ts";
 import { getSshBlock } from "../../src/host/login/index.ts";
-import { raw } from "../../src/host/shell/script.ts";
-import { HostError, type ReadOnlySession } from "../../src/host/ssh/index.ts";
+import type { ReadOnlySession } from "../../src/host/ssh/index.ts";
 import { memoize } from "../../src/values/memoize.ts";
 import { getFields } from "../../src/values/nested-values.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
@@ -29,8 +28,7 @@ export function withBootWait(
     if (retries !== undefined || !defaulted?.includes("connectTimeout")) return;
     const deadline = Date.now() + bootTimeoutMs;
     while (session.access.current() === undefined && !stopping.signal.aborted && Date.now() < deadline) {
-      const error = await session.query(raw(":"), { purpose: "wait for SSH" }).catch((found) => found);
-      if (!(error instanceof HostError && error.code === "unreachable")) return;
+      if (!(await isUnreachable(session))) return;
       // The session would otherwise repeat the failure without connecting.
       await session.reset();
       await delay(1000, undefined, { signal: stopping.signal }).catch(() => undefined);

@@ -44,11 +44,12 @@ export function createRolloutCheck(config: Value): PlanCheck {
   };
 }
 
-/** Returns the size of a circuit's first batch, or undefined if it has no rollout. A size that is not known counts as 1. */
+/** Returns the size of a circuit's first batch, or undefined if it has only one batch. A size that is not known counts as 1. */
 function findBatchSize(config: Value, circuit: string): number | undefined {
   if (isModuleLogin(circuit)) return 1;
   const rollouts = getFields(config)?.get("circuit_rollouts");
   const rollout = rollouts && getFields(rollouts)?.get(circuit);
   const read = (name: string) => getFields(rollout!)?.get(name)?.data;
-  return rollout && (parseHostCount(String(read("batch")), Number(read("hosts")) || 0, 1) ?? 1);
+  if (rollout === undefined || read("batch") === "100%") return undefined;
+  return parseHostCount(String(read("batch")), Number(read("hosts")) || 0, 1) ?? 1;
 }

@@ -9,8 +9,6 @@ import {
   hiddenFromLog,
   type ReadOnlySession,
   type RequestLogOptions,
-  type SessionPool,
-  type SshLoginSettings,
 } from "../../host/ssh/index.ts";
 import type { CommandResponse, Probe } from "../../resources/framework/operation.ts";
 import { queryUrl } from "./query-url.ts";
@@ -67,9 +65,9 @@ export const logOptions = (hidesOutput: boolean, purpose: string): RequestLogOpt
  * Tests the SSH connection and returns true if the host is unreachable. Authentication and host key errors do not count
  * as unreachable.
  */
-export async function isUnreachable(sessions: SessionPool, login: SshLoginSettings): Promise<boolean> {
+export async function isUnreachable(session: ReadOnlySession): Promise<boolean> {
   try {
-    await sessions.session(login).query(raw(":"), { purpose: "check whether the host is reachable" });
+    await session.query(raw(":"), { purpose: "check whether the host is reachable" });
     return false;
   } catch (error) {
     if (error instanceof HostError) return error.code === "unreachable";

@@ -397,7 +397,7 @@ async function findSkippedHosts(
   const skipped = [...byName].map(async ([host, entries]) => {
     if (!entries.every(({ isOptional }) => isOptional)) return [];
     const unreachable = await window.run(host, () =>
-      Promise.all(entries.map(({ login }) => isUnreachable(sessions, login))),
+      Promise.all(entries.map(({ login }) => isUnreachable(sessions.session(login)))),
     );
     return unreachable.includes(false) ? [] : [host];
   });

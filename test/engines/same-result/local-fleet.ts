@@ -6,7 +6,7 @@ import { applyWith, type Runner } from "../apply-with.ts";
 import type { Engine } from "../engine.ts";
 import type { Workspace } from "../workspace.ts";
 
-export const names = ["h1", "h2", "h3"];
+const names = ["h1", "h2", "h3"];
 
 /** The `hosts` argument and the `ssh` block of a circuit. */
 export const login = `hosts = { h1 = "h1", h2 = "h2", h3 = "h3" }\nssh { transport = "local" }`;
