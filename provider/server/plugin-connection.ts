@@ -66,7 +66,12 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
     "grpc.enable_channelz": 0,
   });
   addProviderService(server, (call, request) => handleRpc(call, request, open, { log, faults }));
-  const services = addPluginServices(server, onShutdown);
+  let confirming: Promise<void> | undefined;
+  const services = addPluginServices(server, () => {
+    // An engine that is killed sends no shutdown request.
+    confirming = context?.then(({ provider }) => provider.confirmApply?.()).catch(() => undefined);
+    onShutdown();
+  });
   const injector = server.createConnectionInjector(ServerCredentials.createInsecure());
   injector.injectConnection(socket);
 
@@ -77,6 +82,7 @@ export function openConnection(socket: Socket, options: PluginConnectionOptions)
     provider?.stop();
     await shutDown(server, socket);
     socket.destroy();
+    await confirming;
     await provider?.close();
   };
   return {

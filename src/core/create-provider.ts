@@ -47,6 +47,7 @@ import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
 import { recordPeer } from "./objects/object-peers.ts";
+import { deleteSavedOrigins } from "./ownership/origin-records.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
@@ -198,6 +199,8 @@ export function createProvider({
     return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
   const applyAlone = (request: ApplyRequest) => applyWithRetries(context, request);
+  const track = <T>(request: Promise<T>): Promise<T> =>
+    engine === "embedded" ? request : context.walk.removals.track(request);
   const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone);
   const ephemeral = createEphemeralResourceProvider(secrets, stopping.signal);
   return {
@@ -246,7 +249,7 @@ export function createProvider({
     async readResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
-      const response = await refreshWithLateRemovals(context, request);
+      const response = await track(refreshWithLateRemovals(context, request));
       return maskSecrets(
         withFreezeWarning(context, response, request.current, request.login),
         requestSecrets,
@@ -271,7 +274,9 @@ export function createProvider({
         ...secrets.register(schema, request.prior),
       ];
       if (!isNull(request.config)) recordConfigured(context, request.prior);
-      const unmasked = withFreezeWarning(context, await planOnCurrentHost(context, request), request.config);
+      const planning = planOnCurrentHost(context, request);
+      const checked = await (isNull(request.config) ? planning : track(planning));
+      const unmasked = withFreezeWarning(context, checked, request.config);
       secrets.register(schema, unmasked.planned, [], true);
       const planned = maskSecrets(unmasked, requestSecrets);
       const besides = planned.decision.besides?.map(secrets.createTextMask(requestSecrets));
@@ -354,6 +359,8 @@ export function createProvider({
       const requestSecrets = ssh === undefined || login === undefined ? [] : secrets.register(ssh, login);
       return maskSecrets(await importResource(context, type, id, login, configured), requestSecrets);
     },
+    waitForOtherPlans: () => context.walk.removals.waitUnlessCrowded(),
+    confirmApply: () => deleteSavedOrigins(context),
     stop() {
       stopping.abort();
     },

@@ -161,6 +161,8 @@ export interface PlanRequest {
   readonly forgets?: boolean;
   /** See `Ownership.keepsAccess`. If it is omitted from a destroy, the provider infers it from the other requests. */
   readonly keepsAccess?: boolean | undefined;
+  /** The keys that a destroy under plain OpenTofu or Terraform must keep. See {@link ApplyRequest.kept}. */
+  readonly kept?: readonly Key[] | undefined;
   /**
    * Whether more destroys may be planned after this one, so that the list of removals is incomplete. Defaults to false.
    */
@@ -536,6 +538,10 @@ export interface Provider {
     /** Masks all known secrets, and their single lines. */
     maskText(text: string): string;
   };
+  /** Waits until an external engine has planned the instances that do not depend on a waiting destroy, if that is cheap. */
+  waitForOtherPlans?(): Promise<void>;
+  /** Reports that an external engine has finished its apply and saves the state. It never fails. */
+  confirmApply?(): Promise<void>;
   /** Signals running calls to stop at the next safe point, and prevents new changes from starting. */
   stop(): void;
   /** Closes all connections. */

@@ -78,24 +78,36 @@ export const listMissingKeys = (claims: readonly Claim[]): readonly Key[] =>
     .filter(({ exists, role }) => exists === false && role !== "needs" && role !== "forbids")
     .map(getConfiguredKey);
 
+/** Returns the names by which other steps find the created keys of a step. */
+export function listCreatedNames(claims: readonly Claim[], created: readonly Key[]): readonly string[] {
+  const listed = new Set(
+    created.filter((key) => key.length > 0).map((key) => serializeKey(getObjectKey(key))),
+  );
+  return [
+    ...listed,
+    ...claims.filter((claim) => listed.has(serializeKey(getConfiguredKey(claim)))).flatMap(listNames),
+    ...(includesKey(created, ownObject)
+      ? [
+          ...listObjectNames(claims),
+          ...claims.filter(isRecursive).map(({ key, value }) => nameEverythingBelow(key, value)),
+        ]
+      : []),
+  ];
+}
+
 /** The keys that Conn3x has created on one host, for any step. */
 export class CreatedKeys {
   readonly #names = new Set<string>();
+  readonly #has: (name: string) => boolean;
+
+  /** @param has looks up a name from {@link listCreatedNames} in another place than the added lists */
+  constructor(has?: (name: string) => boolean) {
+    this.#has = has ?? ((name) => this.#names.has(name));
+  }
 
   /** Adds the list that a step has stored. */
   add(claims: readonly Claim[], created: readonly Key[]): void {
-    const listed = new Set(created.map((key) => serializeKey(getObjectKey(key))));
-    for (const name of [
-      ...listed,
-      ...claims.filter((claim) => listed.has(serializeKey(getConfiguredKey(claim)))).flatMap(listNames),
-      ...(includesKey(created, ownObject)
-        ? [
-            ...listObjectNames(claims),
-            ...claims.filter(isRecursive).map(({ key, value }) => nameEverythingBelow(key, value)),
-          ]
-        : []),
-    ])
-      this.#names.add(name);
+    for (const name of listCreatedNames(claims, created)) this.#names.add(name);
   }
 
   /** Forgets a deleted object, because an object that later appears in its place has another origin. */
@@ -105,7 +117,7 @@ export class CreatedKeys {
 
   /** Checks whether Conn3x created the key of a claim, or an entry with the same text. */
   has(claim: Claim): boolean {
-    return listNames(claim).some((name) => this.#names.has(name));
+    return listNames(claim).some(this.#has);
   }
 
   /** Checks whether Conn3x created a step's object: by that name, as part of a recursive claim, or part by part. */
@@ -114,7 +126,7 @@ export class CreatedKeys {
       identifies ? nameEverythingBelow(key.slice(0, -1), value) : [],
     );
     return (
-      [...listObjectNames(claims), ...asParts].some((name) => this.#names.has(name)) ||
+      [...listObjectNames(claims), ...asParts].some(this.#has) ||
       claims.filter(isRecursive).some((whole) => {
         const parts = claims.filter(({ key, exists }) => exists && containsKey(whole.key, key));
         return parts.length > 0 && parts.every((part) => this.has(part));

@@ -41,6 +41,7 @@ import { findClaimingPackage, releaseClaimedFile } from "../ownership/claiming-p
 import { releaseDirectories, removeUnusedDirectories } from "../ownership/created-directories.ts";
 import { getRemovalOwnership, isWrittenByAnother } from "../ownership/get-ownership.ts";
 import { withHandOver } from "../ownership/hand-over.ts";
+import { handOverKeptKeys } from "../ownership/origin-records.ts";
 import { getHostRecord, listClaimsOnHost, recordGone } from "../ownership/step-scope.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { findSession, getSession, type ProviderContext } from "../provider-context.ts";
@@ -67,8 +68,12 @@ export async function removeStep(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   if (wasSkipped(getFields(request.prior))) return deletedResponse(request);
-  if (includesKey(request.kept ?? [], ownObject)) return { ...deletedResponse(request), kept: true };
   const planned = decodePrivate(kind.schema, request.plannedPrivate);
+  if (includesKey(request.kept ?? [], ownObject)) {
+    if (context.engine !== "embedded" && !request.isRecreated)
+      await handOverKeptKeys(context, kind, request, { ...planned, kept: [ownObject] });
+    return { ...deletedResponse(request), kept: true };
+  }
   const data = request.keepsAccess ? { ...planned, keepsAccess: true } : planned;
   const response = withoutIgnoredErrors(
     context,
@@ -80,6 +85,7 @@ export async function removeStep(
   const isEvidence = data.unsettled === true && !isNull(request.planned);
   if (hasErrors(response.diagnostics) || isEvidence) return response;
   await removeChangeRecords(context, request, data);
+  await handOverKeptKeys(context, kind, request, data);
   return prependDiagnostics(await discardOrphanedFiles(context, request), response);
 }
 

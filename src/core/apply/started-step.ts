@@ -23,7 +23,7 @@ export interface StartedStep extends DecodedStep {
 }
 
 /**
- * Reads a step's object before the apply. For a create that is journaled, it also finds the missing directories.
+ * Reads a step's object before the apply. For a create that is journaled or recorded on the host, it also finds the missing directories.
  * @throws HostError if the host cannot be queried
  */
 export async function startStep(step: DecodedStep): Promise<StartedStep> {
@@ -35,7 +35,9 @@ export async function startStep(step: DecodedStep): Promise<StartedStep> {
     step.isCreate && !plansAdoption(request.decision) && session.createdDirectories !== undefined;
   const [found, directories, machine] = await Promise.all([
     reading,
-    mayCreateDirectories && request.onBegin ? predictDirectories(step, reading) : undefined,
+    mayCreateDirectories && (request.onBegin || context.engine !== "embedded")
+      ? predictDirectories(step, reading)
+      : undefined,
     context.machines.getId(session),
   ]);
   return { ...step, found, machine, changeCount, directories, recreate: false };

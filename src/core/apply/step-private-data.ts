@@ -12,6 +12,7 @@ import { isNull, type Value } from "../../values/value.ts";
 import { findIgnoredContent } from "../guards/kind-safeguards.ts";
 import { takeReportedDirectories } from "../ownership/created-directories.ts";
 import { listCreatedKeys } from "../ownership/list-created-keys.ts";
+import { deleteOnceSaved, findRecordedOrigins, recordOrigins } from "../ownership/origin-records.ts";
 import { recordInstance } from "../ownership/step-scope.ts";
 import type { SaveConfirmation } from "../provider.ts";
 import { encodePlanned, updatePrivate } from "../stored/planned-private-data.ts";
@@ -52,6 +53,7 @@ export function recordResult(
     ...planned,
     created: subtractKeys(keys, listOwnDirectories(keys).map(inheritedDirectoryKey)),
   };
+  deleteOnceSaved(work, findRecordedOrigins(work, work.listClaims).ids);
   recordInstance(work, { prior: work.request.prior, planned: state, data, stage });
   return data;
 }
@@ -75,7 +77,8 @@ export const toUnsettledPrivate = (
 
 /**
  * Passes updated crash recovery data to the `onBegin` callback before the host is changed. This is only needed if the
- * planned data is out of date, for example because an earlier step has since created the object.
+ * planned data is out of date, for example because an earlier step has since created the object. An external engine
+ * has no journal, so the step's change record then includes the created keys.
  *
  * @returns the result of the callback, if it was called
  */
@@ -83,7 +86,11 @@ export function reportBegin(work: StartedStep): SaveConfirmation | undefined {
   const { kind, request } = work;
   const { schema } = kind;
   const { onBegin, plannedPrivate, prior } = request;
-  if (onBegin === undefined || !("on_remove" in schema.attributes)) return undefined;
+  if (!("on_remove" in schema.attributes)) return undefined;
+  if (work.context.engine !== "embedded")
+    work.changeRecord.recordOrigins = () =>
+      recordOrigins(work, [...listCreatedKeys(work), ...(work.directories ?? [])]);
+  if (onBegin === undefined) return undefined;
   const { created, machine } = buildPrivateData(work);
   const current = uniqueKeys([...created, ...(work.directories ?? [])]);
   if (isNull(prior)) {

@@ -7,7 +7,7 @@
  * also reaches the other steps that declare the same object with the same settings.
  */
 import { deleteChangeRecords, writeChangeRecord } from "../../host/shell/change-records.ts";
-import type { Script } from "../../host/shell/script.ts";
+import { lines, type Script } from "../../host/shell/script.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { attributeEntries, isObservable } from "../../values/schema/schema.ts";
 import { isNull, objectValue, type Value } from "../../values/value.ts";
@@ -48,6 +48,8 @@ function hashSettings({ kind, request }: RecordedStep): string {
 export class ChangeRecord {
   /** The name of the record, once the step has begun to change the host. */
   name: string | undefined;
+  /** Returns the script that records the keys that the step is about to create, if it has to. */
+  recordOrigins: (() => Script | undefined) | undefined;
   readonly #step: RecordedStep;
   readonly #isNeeded: boolean;
 
@@ -68,7 +70,9 @@ export class ChangeRecord {
     const [key] = mayBeRepair ? [settings] : listRecordKeys(request.prior, undefined);
     if (key === undefined) return undefined;
     this.name = `${key}.${settings}.${context.walk.id}`;
-    return writeChangeRecord(this.name, [key, ...listAllKeys(request.prior, data.changeRecords)]);
+    const record = writeChangeRecord(this.name, [key, ...listAllKeys(request.prior, data.changeRecords)]);
+    const origins = this.recordOrigins?.();
+    return origins === undefined ? record : lines([record, origins]);
   }
 
   /**

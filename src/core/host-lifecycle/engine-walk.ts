@@ -4,6 +4,7 @@
  * state that the plan has found to be outdated.
  */
 
+import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { Claim } from "../../model/claim.ts";
 import { generateRevision } from "../../revision/revision.ts";
 import type { Value } from "../../values/value.ts";
@@ -27,6 +28,8 @@ export class EngineWalk {
   readonly successors = new Map<string, Set<string>>();
   /** The claims of the steps that a direct run has deleted so far, by session. */
   readonly withdrawn = new Map<unknown, Claim[]>();
+  /** The keys of the records to delete from each host once the engine has finished the apply. */
+  readonly savedRecords = new Map<ReadOnlySession, Set<string>>();
   readonly removals = new RemovalEvidence();
   #getApplyPhase: (() => ApplyPhase) | undefined;
   readonly #corrections = new Map<string, PriorCorrection>();

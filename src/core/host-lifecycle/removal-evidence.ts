@@ -13,6 +13,8 @@ import { RemovalScopes } from "../objects/removal-scopes.ts";
 export const isDelegated = (stored: Value): boolean => getFields(stored)?.get("delegated")?.data === true;
 
 const quietMilliseconds = 1500;
+/** Each waiting destroy occupies one of the engine's ten parallel operations. */
+const maxOptionalWaits = 5;
 
 /** The requests of one plan or apply of an external engine. */
 export class RemovalEvidence {
@@ -25,10 +27,20 @@ export class RemovalEvidence {
   readonly #created = new Set<string>();
   #quiet: Promise<void> | undefined;
   #quietTimer: NodeJS.Timeout | undefined;
+  #pendingRequests = 0;
+  readonly #optionalWaits: (() => void)[] = [];
+
+  /** Keeps the destroys waiting during a refresh, or during the plan of a configured instance. */
+  track<T>(request: Promise<T>): Promise<T> {
+    this.#pendingRequests++;
+    return request.finally(() => {
+      this.#pendingRequests--;
+      this.#quietTimer?.refresh();
+    });
+  }
 
   /** Records an instance that is in the configuration. `prior` is null if the instance is new. */
   recordPlanned(prior: Value, planned: Value): void {
-    this.#quietTimer?.refresh();
     const [stored, configured] = [getSshBlock(prior), getSshBlock(planned)];
     const [from, to] = [getHostIdentity(stored), getHostIdentity(configured)];
     // A circuit's host keeps its name at a new address. Any other instance may have moved to another host.
@@ -50,11 +62,21 @@ export class RemovalEvidence {
   waitForOtherPlans(): Promise<void> {
     this.#quiet ??= new Promise((resolve) => {
       this.#quietTimer = setTimeout(() => {
+        if (this.#pendingRequests > 0) return;
         this.#quietTimer = undefined;
         resolve();
       }, quietMilliseconds);
     });
     return this.#quiet;
+  }
+
+  /** Waits like {@link waitForOtherPlans}, but ends all such waits once they would slow down the rest of the plan. */
+  waitUnlessCrowded(): Promise<void> {
+    return new Promise((resolve) => {
+      void this.waitForOtherPlans().then(resolve);
+      if (this.#optionalWaits.push(resolve) > maxOptionalWaits)
+        for (const end of this.#optionalWaits.slice(-maxOptionalWaits - 1)) end();
+    });
   }
 
   /** Checks whether a configured instance has been planned on the host of a stored object. */

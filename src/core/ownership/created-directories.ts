@@ -45,7 +45,8 @@ import { getHostRecord, getOwners, listClaimsOnHost } from "./step-scope.ts";
 export const selectPathClaims = (claims: readonly Claim[]): readonly Claim[] =>
   claims.filter(({ key, role }) => isPathKey(key) && role !== "forbids" && role !== "delivers");
 
-const listPathsAndParents = (claims: readonly Claim[]): readonly string[] =>
+/** Returns the paths that a step uses, and all directories above them. */
+export const listPathsAndParents = (claims: readonly Claim[]): readonly string[] =>
   selectPathClaims(claims).flatMap(({ key }) => withAncestors(getKeyPath(key)!));
 
 /** Returns the file type that a step requires at a path, if any. */

@@ -21,6 +21,7 @@ import { decodePrivate } from "../stored/private-data.ts";
 import { findParentCreators } from "./created-directories.ts";
 import { findTwins } from "./get-ownership.ts";
 import { getOwnerRevision } from "./host-owners.ts";
+import { findRecordedOrigins } from "./origin-records.ts";
 import { getOwners, listClaimsOnHost, type StepScope } from "./step-scope.ts";
 
 /** Returns the key of the records for the instance with a revision. The revision itself is the key of its own changes. */
@@ -83,9 +84,11 @@ async function writeRecords({ session }: StepScope, names: readonly string[]): P
 export function withInheritedKeys(scope: StepScope, stored: Value, bytes: Uint8Array): Uint8Array {
   const { context, session, kind } = scope;
   const records = context.machines.getChangeRecords(session);
-  const names = records.size === 0 ? undefined : records.get(getRecordKey(getOwnerRevision(stored)));
+  if (records.size === 0) return bytes;
+  const names = records.get(getRecordKey(getOwnerRevision(stored))) ?? [];
+  const origins = findRecordedOrigins(scope, () => listClaimsOnHost(scope, stored));
   const { created, changeRecords: known } = decodePrivate(kind.schema, bytes);
-  if (names === undefined || known === undefined) return bytes;
+  if (names.length + origins.ids.length === 0 || known === undefined) return bytes;
   const directories = listDirectories(created).map(inheritedDirectoryKey);
   const inherited = [
     ownObject,
@@ -94,8 +97,8 @@ export function withInheritedKeys(scope: StepScope, stored: Value, bytes: Uint8A
   ].filter((key) => names.some((name) => name.split(".")[1] === computeShortHash(serializeKey(key))));
   const taken = listDirectories(inherited.filter((key) => directories.includes(key))).map(directoryKey);
   return updatePrivate(kind.schema, bytes, {
-    created: uniqueKeys([...subtractKeys(created, taken), ...inherited]),
+    created: uniqueKeys([...subtractKeys(created, taken), ...inherited, ...origins.keys]),
     // The records share their key, so one name is enough to delete all of them.
-    changeRecords: { ...known, names: [...new Set([...known.names, names[0]!])] },
+    changeRecords: { ...known, names: [...new Set([...known.names, ...names.slice(0, 1), ...origins.ids])] },
   });
 }

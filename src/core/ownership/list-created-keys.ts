@@ -31,6 +31,7 @@ import { plainObject } from "../terraform-value-conversion.ts";
 import { findParentCreators, inheritDirectories, selectPathClaims } from "./created-directories.ts";
 import { findTwins, getUpdateOwnership, leavesPriorObject } from "./get-ownership.ts";
 import { getOwnerRevision } from "./host-owners.ts";
+import { findRecordedOrigins } from "./origin-records.ts";
 import { getHostRecord, getOwners, listClaimsOnHost } from "./step-scope.ts";
 
 /**
@@ -44,6 +45,7 @@ export function listCreatedKeys(work: StartedStep): readonly Key[] {
   if (work.recreate)
     return [...(exists ? [] : [ownObject]), ...uniqueKeys(listMissingKeys(work.listClaims(facts, !exists)))];
 
+  const recorded = findRecordedOrigins(work, () => work.listClaims(facts, true)).keys;
   const isNew = work.isCreate || startsNewObject(work, found);
   // A kind may adopt something that it would not have created, such as a link that has replaced its directory.
   const inherits =
@@ -51,7 +53,7 @@ export function listCreatedKeys(work: StartedStep): readonly Key[] {
     exists &&
     facts !== undefined &&
     countsAsExisting(kind, found, desired, true) &&
-    inheritsObject(work, work.listClaims(facts, true));
+    (includesKey(recorded, ownObject) || inheritsObject(work, work.listClaims(facts, true)));
   const isOwn = isNew ? !exists || inherits || continuesOwnObject(work) : createdObject(data);
   const claims = work.listClaims(facts, isOwn);
   const directories = data.created.filter(isDirectoryKey);
@@ -65,12 +67,13 @@ export function listCreatedKeys(work: StartedStep): readonly Key[] {
     ...released.filter((key) => includesKey(handedOver, key)).map(handedOverKey),
     ...listMissingKeys(claims),
     ...inheritKeys(work, claims, isOwn),
+    ...subtractKeys(recorded, [ownObject]),
     ...directories,
     ...inheritDirectories(work, claims, inherits),
   ]);
 }
 
-/** OpenTofu and Terraform on their own cannot keep an object for another step, so only its creator may delete it. */
+/** Under OpenTofu and Terraform on their own, an object stays with its creator until that instance is destroyed. */
 function inheritsObject(work: DecodedStep, claims: readonly Claim[]): boolean {
   if (listRemovalMarkers(work, work.request.planned).length > 0) return true;
   if (claims.some(({ key }) => getHostRecord(work).successors.has(key[0]!))) return true;

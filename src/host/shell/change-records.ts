@@ -7,6 +7,9 @@ import library from "./private-directories.sh";
 import { printRestoreMarkers } from "./restore/restore-markers.ts";
 import { raw, type Script, script } from "./script.ts";
 
+/** Ends the name of a record that states that Conn3x has created an object. */
+export const originSuffix = ".created";
+
 /** Wraps a script so that it cannot fail, print errors or change its shell. */
 const withDirectories = (body: Script): Script => script`(
 ${raw(library)}
@@ -22,7 +25,7 @@ ${printRestoreMarkers}`,
 
 /** Returns the names of the records in the output of {@link listChangeRecords}. Other lines are ignored. */
 export const parseChangeRecords = (output: string): readonly string[] =>
-  output.match(/(?<=^change )[\da-f]{16}(?:\.[\da-f]{16}){2}$/gm) ?? [];
+  output.match(/(?<=^change )[\da-f]{16}(?:\.[\da-f]{16}){2}(?:\.created)?$/gm) ?? [];
 
 /**
  * Deletes the records that contain one of the keys, except those of `keptRun`. They are marked by their size, because the
@@ -38,14 +41,18 @@ for d in $c3x_private_dirs; do
   [ -z "$m" ] || find "$d" -type f -size +0 -delete
 done`;
 
-/** Returns a script that creates a record, and then deletes the records of other runs with the given keys. */
-export const writeChangeRecord = (name: string, replacedKeys: readonly string[]): Script =>
+/** Returns a script that creates records, and then runs `next` if that has succeeded. */
+export const writeRecords = (names: readonly string[], next: Script = raw(":")): Script =>
   withDirectories(script`umask 077
 [ -n "$c3x_private_dirs" ] || c3x_private_dirs=$(mktemp -d /var/tmp/conn3x-changes.XXXXXX) || exit
 for d in $c3x_private_dirs; do break; done
 [ -d "$d" ] || mkdir "$d"
-true >"$d"/${name} || exit
-${deleteByKey(replacedKeys, name.split(".")[2]!)}`);
+for f in ${names}; do true >"$d/$f" || exit; done
+${next}`);
+
+/** Returns a script that creates a record, and then deletes the records of other runs with the given keys. */
+export const writeChangeRecord = (name: string, replacedKeys: readonly string[]): Script =>
+  writeRecords([name], deleteByKey(replacedKeys, name.split(".")[2]!));
 
 /** Returns a script that deletes the records with the given keys, and their directory if it is then empty. */
 export const deleteChangeRecords = (keys: readonly string[]): Script =>

@@ -53,7 +53,7 @@ export interface AttachedProvider {
    *
    * @param planFile the path of the engine's plan file
    */
-  whileApplying<T>(planFile: string, work: () => Promise<T>): Promise<T>;
+  whileApplying<T extends { readonly status: number }>(planFile: string, work: () => Promise<T>): Promise<T>;
   /** Stops serving the provider. The SSH sessions stay open. */
   close(): Promise<void>;
 }
@@ -112,6 +112,7 @@ export async function attachProvider(
   const plannedChanges = createPlannedChanges();
   let applyView: PartialView | undefined;
   let appliedPlanFile: string | undefined;
+  const applying: Provider[] = [];
   const open = (): Provider => {
     const created = createProvider({
       sessions: shared,
@@ -126,6 +127,7 @@ export async function attachProvider(
       () => log.approved.createsOtherResources,
     );
     const checked = withLocalFileChecks(waiting, () => appliedPlanFile);
+    if (appliedPlanFile !== undefined) applying.push(created);
     const provider = withConflictChecks(checked, () => applyView);
     return imports === undefined ? provider : withImportLogins(provider, imports);
   };
@@ -175,8 +177,12 @@ export async function attachProvider(
       async whileApplying(planFile, work) {
         appliedPlanFile = planFile;
         try {
-          return await work();
+          const result = await work();
+          // A higher status means that the engine has crashed or was killed.
+          if (result.status <= 1) await Promise.all(applying.map((provider) => provider.confirmApply?.()));
+          return result;
         } finally {
+          applying.length = 0;
           appliedPlanFile = undefined;
         }
       },

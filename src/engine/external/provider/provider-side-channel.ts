@@ -254,7 +254,9 @@ export function createProviderLog(
       },
       async applyResource(request) {
         const key = objectKey(request.type, request.prior);
-        if (isNull(request.planned) && toKeep.has(key)) {
+        // The provider hands over an object that another instance declares.
+        const isHandedOver = toKeep.get(key) === "shared" && keptParts.has(key);
+        if (isNull(request.planned) && toKeep.has(key) && !isHandedOver) {
           kept.add(key);
           return { state: request.planned, private: new Uint8Array(), diagnostics: [], kept: true };
         }
