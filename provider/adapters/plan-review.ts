@@ -21,18 +21,20 @@ import {
 } from "../../src/core/index.ts";
 import { type Diagnostic, hasErrors, warningDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../src/host/login/index.ts";
-import { getPath } from "../../src/values/nested-values.ts";
+import { wasSkipped } from "../../src/revision/skipped-instances.ts";
+import { getFields, getPath } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { isConfigurable } from "../../src/values/schema/schema.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { valueKey } from "../../src/values/value-lookup-key.ts";
+import { detectDestroy } from "./engine-command.ts";
 import { createKeptObjectCheck } from "./kept-object-warnings.ts";
 import { withPlanDiagnostics } from "./plan-diagnostics.ts";
 import { createWeakeningCheck } from "./weakening-warnings.ts";
 
 /**
- * Wraps a provider that users run through OpenTofu or Terraform directly. Its plans report conflicts, the removal of
- * objects that are still declared, and changes that delete data, weaken a host or leave an object behind.
+ * Wraps a provider that users run through OpenTofu or Terraform directly. Its plans keep the objects that are still
+ * declared, or fail. They also report conflicts, and changes that delete data, weaken a host or leave an object behind.
  */
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
@@ -62,15 +64,35 @@ export function withPlanReview(provider: Provider): Provider {
     checkHostChange = createHostChangeCheck(config);
     return provider.configure(config);
   };
-  const observed = { ...provider, readResource, configure };
+  const keptKeys = new WeakMap<PlanResponse, Change["kept"]>();
+  const describeChange = async (request: PlanRequest, response: PlanResponse): Promise<Change> => ({
+    ...toChange(provider, request, response),
+    kept: keptKeys.get(response) ?? [],
+    realNames: response.realNames ?? findNames(request.type, response.planned),
+    priorRealNames: findNames(request.type, request.prior) ?? (await readNamesOfDestroyed(request, response)),
+  });
+  /** Plans a destroy again if other instances still declare its object. The engine plans most of them after the destroy. */
+  const planResource: Provider["planResource"] = async (request) => {
+    const response = await provider.planResource(request);
+    const { action, keeps } = response.decision;
+    const deletes = action === "delete" && keeps === undefined && getPath(request.prior, at("on_remove"));
+    if (!deletes || wasSkipped(getFields(request.prior)) || view.removals.isApplying || detectDestroy())
+      return response;
+    await provider.waitForOtherPlans?.();
+    const kept = view.removals.findKept(await describeChange(request, response));
+    if (kept.length === 0) return response;
+    const keeping = await provider.planResource({ ...request, kept });
+    keptKeys.set(keeping, kept);
+    return keeping;
+  };
+  const applyResource: Provider["applyResource"] = (request) => {
+    view.removals.isApplying = true;
+    return provider.applyResource(request);
+  };
+  const observed = { ...provider, readResource, planResource, applyResource, configure };
   return withPlanDiagnostics(observed, async (request, response, isApplying) => {
     if (hasErrors(response.diagnostics)) return [];
-    const change = {
-      ...toChange(provider, request, response),
-      realNames: response.realNames ?? findNames(request.type, response.planned),
-      priorRealNames:
-        findNames(request.type, request.prior) ?? (await readNamesOfDestroyed(request, response)),
-    };
+    const change = await describeChange(request, response);
     const { conflicts, hazards } = reviewPlan([change], view);
     if (hasErrors(conflicts)) return conflicts;
     // The apply plans the destroy of a deposed object, but keeps that object if its replacement has written it.
@@ -104,7 +126,7 @@ export const withConflictChecks = (provider: Provider, getView: () => PartialVie
 
 function toChange(
   { schema }: Provider,
-  { type, config, prior }: PlanRequest,
+  { type, config, prior, priorPrivate }: PlanRequest,
   { decision, planned, currentFiles, addSecrets, realNames }: PlanResponse,
 ): Change {
   const kind = schema.resources.get(type)!;
@@ -121,6 +143,8 @@ function toChange(
     before: prior,
     after: planned,
     marks: [],
+    priorPrivate,
+    priorMarks: [],
     subject: {
       address: `${describeObject(type, isNull(planned) ? prior : planned)} (${settings.join(", ")})`,
     },

@@ -5,31 +5,30 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getSshBlock } from "../../host/login/index.ts";
-import { ownObject } from "../../model/created-keys.ts";
-import type { Key } from "../../model/key.ts";
-import { release } from "../../model/ownership.ts";
-import type { StepKind } from "../../resources/framework/kind.ts";
-import { sharedAccount } from "../../resources/framework/ownership.ts";
 import { revokesExistingAccess } from "../../revision/plan-decision.ts";
 import { prependDiagnostics } from "../apply/apply-response.ts";
-import { getKeepReason, isKeptByDefault, revokesAccess } from "../objects/object-removal.ts";
+import { getKeepReason, revokesAccess } from "../objects/object-removal.ts";
 import { describeStoredHost } from "../objects/weakened-security.ts";
-import { getOwnerRevision, type Owner } from "../ownership/host-owners.ts";
-import { getOwners, listClaimsOnHost } from "../ownership/step-scope.ts";
 import { planResource } from "../plan/plan-resource.ts";
 import type { PlanRequest, PlanResponse } from "../provider.ts";
-import { findSession, type ProviderContext } from "../provider-context.ts";
+import type { ProviderContext } from "../provider-context.ts";
 import { describeObject } from "../review/describe-object.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
-import { createdObject, decodePrivate, type PrivateData } from "../stored/private-data.ts";
+import { decodePrivate } from "../stored/private-data.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
 import { isDelegated } from "./removal-evidence.ts";
 
 /** Plans a destroy. Under plain OpenTofu and Terraform, it fails if the result depends on a cause that is not known. */
 export async function planDestroy(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const { type, prior, priorPrivate } = request;
+  const { type, prior, priorPrivate, kept = [] } = request;
   const kind = context.kinds.get(type)!;
-  if (kind.role === "action" || kind.removal?.revokes === undefined) return planResource(context, request);
+  if (kind.role === "action") return planResource(context, request);
+  if (kind.removal?.revokes === undefined) {
+    // A destroy that has failed may have stored the keys of its own plan.
+    const isCurrent = kept.length === 0 && decodePrivate(kind.schema, priorPrivate).kept === undefined;
+    const updated = isCurrent ? priorPrivate : updatePrivate(kind.schema, priorPrivate, { kept });
+    return planResource(context, { ...request, priorPrivate: updated });
+  }
   const [stored, data] = [
     plainObject(prior),
     { ...decodePrivate(kind.schema, priorPrivate), keepsAccess: false, kept: [] },
@@ -39,7 +38,6 @@ export async function planDestroy(context: ProviderContext, request: PlanRequest
   const isOpen = revokes && !request.keepsAccess && (isStandalone || request.keepsAccess === undefined);
   if (isOpen && context.engine !== "embedded") await context.walk.removals.waitForOtherPlans();
   const keepsAccess = request.keepsAccess ?? inferKeepsAccess(context, request);
-  const kept = isOpen && isStandalone ? listDeclaredKeys(context, kind, request, data) : [];
   const response = await planResource(context, {
     ...request,
     priorPrivate: updatePrivate(kind.schema, priorPrivate, { keepsAccess: keepsAccess === true, kept }),
@@ -60,26 +58,6 @@ function inferKeepsAccess(
   const isListed = configured.now.isHostListed(getSshBlock(prior));
   // Conn3x has already reported the removed steps, so only a key is gone, and nothing else is left on its host.
   return isListed === undefined ? engine === "attached" || undefined : !isListed;
-}
-
-/** Returns the keys of an object that the instances which have been planned so far still declare. */
-function listDeclaredKeys(
-  context: ProviderContext,
-  kind: StepKind,
-  { prior, login }: PlanRequest,
-  data: PrivateData,
-): readonly Key[] {
-  const session = findSession(context, login ?? getSshBlock(prior));
-  if (session === undefined) return [];
-  const scope = { context, session, kind };
-  // A new instance only inherits a created object if the apply of this destroy hands it over.
-  const counts = ({ status, revision }: Owner) =>
-    status === "declared" &&
-    revision !== getOwnerRevision(prior) &&
-    (revision !== undefined || !createdObject(data));
-  const { successor, kept } = release(getOwners(scope).model, listClaimsOnHost(scope, prior), { counts });
-  const whole = isKeptByDefault(kind, plainObject(prior)) ? sharedAccount : ownObject;
-  return [...(successor === undefined ? [] : [whole]), ...kept.map(({ key }) => key)];
 }
 
 const unknownCauseError = ({ type, prior }: PlanRequest): Diagnostic =>

@@ -1,6 +1,7 @@
 /** @module Defines the form in which every engine passes a planned instance to `reviewPlan`. */
 
 import type { SourceRange } from "../../diagnostics/source.ts";
+import type { Key } from "../../model/key.ts";
 import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { kinds } from "../../resources/index.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
@@ -48,6 +49,8 @@ export interface Change {
   readonly priorRealNames?: RealNames | undefined;
   /** The private data of the stored object, if the engine reveals it. */
   readonly priorPrivate?: Uint8Array | undefined;
+  /** See `PlanRequest.kept`. */
+  readonly kept?: readonly Key[];
   /** The result of `enforcedSettings` for the configuration. By default, it is derived from the planned object. */
   readonly wanted?: ReadonlySet<string> | undefined;
   /** See `Provider.listDeliveredFiles`. It is only set if another instance may replace one of the files. */

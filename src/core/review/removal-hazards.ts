@@ -1,93 +1,97 @@
-/** @module Reports the removals of anything that is still declared, for an engine that cannot be told to keep it. */
+/** @module Keeps or refuses the removals of anything that is still declared, for an engine that plans one instance at a time. */
 
-import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import { errorDiagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { getEndpoint, getSshBlock } from "../../host/login/index.ts";
-import { includesKey } from "../../model/key.ts";
-import { revokesExistingAccess } from "../../revision/plan-decision.ts";
-import type { Value } from "../../values/value.ts";
-import { isNull } from "../../values/value.ts";
+import { includesKey, type Key, subtractKeys } from "../../model/key.ts";
+import { sharedAccount } from "../../resources/framework/ownership.ts";
+import { kinds } from "../../resources/index.ts";
+import { isNull, type Value } from "../../values/value.ts";
 import { removalDeletesData } from "../objects/data-loss-warning.ts";
-import { removesObject } from "../objects/object-removal.ts";
+import { isKeptOnRemoval, removesObject } from "../objects/object-removal.ts";
 import { describeStoredHost } from "../objects/weakened-security.ts";
-import type { ReleasedObject } from "../ownership/declared-objects.ts";
+import type { DeclaredStep, ReleasedObject } from "../ownership/declared-objects.ts";
 import { DeclaredObjects, findReleasedObject, mayRenameData } from "../ownership/declared-objects.ts";
 import type { Change } from "./change.ts";
 import { describeObject } from "./describe-object.ts";
+import { decideVerdict } from "./retain-shared.ts";
 
-/** Returns a function to call for each change of a plan. A hazard is reported for the change that comes second. */
-export function createHazardCheck(): (change: Change) => readonly Diagnostic[] {
-  const hosts = new Map<string | undefined, { declared: DeclaredObjects; released: ReleasedObject[] }>();
-  const getHost = (object: Value) => {
-    const host = getEndpoint(getSshBlock(object));
-    if (!hosts.has(host)) hosts.set(host, { declared: new DeclaredObjects(), released: [] });
-    return hosts.get(host)!;
-  };
-  return (change) => {
+/** The objects that the changes of a plan declare and give up. */
+export class RemovalHazards {
+  /** Whether the apply has begun. It only plans changing instances, which restore anything but data. */
+  isApplying = false;
+  readonly #hosts = new Map<string | undefined, { declared: DeclaredObjects; released: ReleasedObject[] }>();
+
+  /** Returns the keys that a destroy must keep for the changes that have been added so far. */
+  findKept(destroy: Change): readonly Key[] {
+    // Equal instances have the same description, which would make them count as one instance.
+    const released = findReleasedObject({ ...destroy, subject: { address: "" } });
+    return (released && decideVerdict(released, this.#getHost(destroy.before).declared)?.kept) ?? [];
+  }
+
+  /** Records a change. If it conflicts with a removal, the error is returned for the change that comes second. */
+  add(change: Change): readonly Diagnostic[] {
     const hazards: Diagnostic[] = [];
     const own = change.decision.keeps === undefined ? findReleasedObject(change) : undefined;
-    if (own !== undefined) {
-      const { declared, released } = getHost(change.before);
-      // The plan of such a destroy has already kept everything that the earlier instances declare.
-      const isSettled = change.decision.action === "delete" && revokesExistingAccess(change.decision);
-      if (!isSettled) hazards.push(...listHazards(own, declared));
+    if (own !== undefined && (!this.isApplying || removalDeletesData(change.type, change.before))) {
+      const { declared, released } = this.#getHost(change.before);
+      hazards.push(...listHazards(own, declared));
       released.push(own);
     }
     if (isNull(change.after)) return hazards;
-    const { declared, released } = getHost(change.after);
+    const { declared, released } = this.#getHost(change.after);
     declared.add(change);
     if (released.length === 0) return hazards;
     const added = new DeclaredObjects([change]);
     return [...hazards, ...released.flatMap((one) => listHazards(one, added))];
-  };
+  }
+
+  #getHost(object: Value) {
+    const host = getEndpoint(getSshBlock(object));
+    if (!this.#hosts.has(host)) this.#hosts.set(host, { declared: new DeclaredObjects(), released: [] });
+    return this.#hosts.get(host)!;
+  }
 }
 
 function listHazards(released: ReleasedObject, declared: DeclaredObjects): readonly Diagnostic[] {
+  const holder = findHolder(released, declared);
+  return holder === undefined ? [] : [stillDeclaredError(released.change, holder.change)];
+}
+
+/** Returns a step that would lose its object, or a part of it. */
+function findHolder(released: ReleasedObject, declared: DeclaredObjects): DeclaredStep | undefined {
   const { change, parts } = released;
+  const { type, before, priorPrivate, kept: settled = [] } = change;
   const removes = removesObject(change);
-  if (removes === "possibly") return [];
+  if (removes === "possibly" && isKeptOnRemoval(type, before, priorPrivate!)) return undefined;
   const { successor, kept } = declared.release(
     released,
-    (other) => other.resource !== change.resource || mayRenameData(released, other),
+    (other) =>
+      (other.resource !== change.resource || mayRenameData(released, other)) &&
+      // The provider sees a changing instance again during the apply, where an update keeps or restores its object.
+      (removes === "yes" || other.decision.action === "none"),
   );
-  const isWhole =
-    removes === "yes" && successor !== undefined && (successor.shares !== "entry" || parts.length === 0);
-  // The provider sees a changing instance again during the apply, and keeps or restores its parts.
-  const lost = kept.filter(({ key, step }) => !step.isChanging && includesKey(parts, key));
-  const holder = isWhole ? successor.step : lost[0]?.step;
-  if (holder?.isChanging === false && revokesExistingAccess(change.decision))
-    return [declaredAccessError(change, holder.change)];
-  if (isWhole) return [declaredObjectHazard(change, successor.step.change)];
-  return [...new Set(lost.map(({ key }) => key.at(-1)!))].map((part) =>
-    warningDiagnostic(
-      "declared-entry-may-be-deleted",
-      `Entry that is still declared may be deleted: ${part.replace(":", " ")}`,
-      `${describeObject(change.type, change.before)} on ${describeStoredHost(change.before)} no longer declares the ${part.replace(":", " ")}, but another instance still does. If this plan is applied, the entry may be missing until the next apply. To keep the entry, run "conn3x apply -engine=tofu" (or -engine=terraform) instead, and do not use a saved plan.`,
-    ),
-  );
+  // An update leaves the previous object of a kind that is kept by default, such as a package.
+  const deletesWhole =
+    removes === "no"
+      ? released.isWhole && kinds.get(type)!.schema.attributes.on_remove?.default !== "keep"
+      : !includesKey(settled, sharedAccount);
+  if (deletesWhole && successor !== undefined && (successor.shares !== "entry" || parts.length === 0))
+    return successor.step;
+  const deleted = subtractKeys(parts, settled);
+  return kept.find(({ key }) => includesKey(deleted, key))?.step;
 }
 
-/** Returns an error if the removal would delete data, and a warning otherwise. */
-function declaredObjectHazard(removed: Change, holder: Change): Diagnostic {
-  const owner = holder.resource === removed.resource ? "its replacement" : "another instance";
-  const problem = `This plan removes ${describeObject(removed.type, removed.before)} and deletes it from ${describeStoredHost(removed.before)}, but ${owner} still declares the same object as ${describeObject(holder.type, holder.after)}.`;
-  const advice = `If the instance was only renamed, add a moved block. To keep the object otherwise, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again.`;
-  return removalDeletesData(removed.type, removed.before)
-    ? errorDiagnostic(
-        "declared-object-deletion",
-        "Cannot delete an object that is still declared",
-        `${problem} Its data would be lost. ${advice}`,
-      )
-    : warningDiagnostic(
-        "declared-object-may-be-deleted",
-        `Object that is still declared may be deleted: ${describeObject(removed.type, removed.before)}`,
-        `${problem} It may be missing until the next apply. ${advice}`,
-      );
-}
-
-const declaredAccessError = (removed: Change, holder: Change): Diagnostic =>
-  errorDiagnostic(
-    "declared-access-revocation",
-    "Cannot revoke access that is still declared",
-    `This plan revokes ${describeObject(removed.type, removed.before)} on ${describeStoredHost(removed.before)}, but another instance still declares that access as ${describeObject(holder.type, holder.after)}. Apply the change with "conn3x apply -engine=tofu" (or -engine=terraform), which keeps the declared access. Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again.`,
+function stillDeclaredError(removed: Change, holder: Change): Diagnostic {
+  const { type, before, resource } = removed;
+  const owner = holder.resource === resource ? "its replacement" : "another instance";
+  const loss = removalDeletesData(type, before) ? " Its data would be lost." : "";
+  const alternative =
+    removesObject(removed) === "no"
+      ? "Alternatively, also rename the edited step without a moved block, so that the plan removes it and adds a new one."
+      : 'If the instance was only renamed, add a moved block. Alternatively, undo the change, set on_remove = "keep" on the old instance, apply, and then make the change again.';
+  return errorDiagnostic(
+    "declared-object-deletion",
+    "Cannot delete an object that is still declared",
+    `This plan would delete ${describeObject(type, before)} or a part of it from ${describeStoredHost(before)}, but ${owner} still declares it as ${describeObject(holder.type, holder.after)}.${loss} To keep it, apply the change with "conn3x apply -engine=tofu" (or -engine=terraform). ${alternative}`,
   );
+}

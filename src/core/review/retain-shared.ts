@@ -52,7 +52,8 @@ export function retainShared(changes: readonly Change[]): Map<Change, Verdict> {
   return verdicts;
 }
 
-function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Verdict | undefined {
+/** Returns the verdict for one change, or undefined if it keeps nothing for the declared objects. */
+export function decideVerdict(released: ReleasedObject, declared: DeclaredObjects): Verdict | undefined {
   const { change } = released;
   const { decision, subject } = change;
   const isItself = (other: Change) => other.subject.address === subject.address;

@@ -49,7 +49,7 @@ export function reviewPlan(changes: readonly Change[], view: PlanView): PlanRevi
     const conflicts = compared.flatMap((change) => view.addConflicts(change));
     const hazards = hasErrors(conflicts)
       ? []
-      : changes.flatMap((change) => [...view.addHazards(change), ...view.addMissedHandlers(change)]);
+      : changes.flatMap((change) => [...view.removals.add(change), ...view.addMissedHandlers(change)]);
     return { conflicts, hazards, verdicts: new Map() };
   }
   const conflicts = view === "final" ? [] : findConflicts(compared);

@@ -116,7 +116,7 @@ export function createProject({ engine, isPlain, usesModule }: Runner): Project 
       environment: environment ?? {},
     });
     const { status, stdout, stderr } = await workspace.run(
-      args[0] === "state" ? args : [...args, "-no-color"],
+      args[0] === "state" ? args : args.toSpliced(1, 0, "-no-color"),
     );
     return { status, output: (stdout + stderr).replace(/\s+/g, " ") };
   };

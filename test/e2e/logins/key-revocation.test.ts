@@ -272,21 +272,22 @@ step "key" {\n authorized_key {\n user = "kim"\n key = "${keys.b}"\n options = "
     expect(await sh(`grep -l '${keys.a}' ${first} /etc/ssh/keys/* 2>/dev/null || :`)).toBe(path);
   });
 
-  test(`plain ${external.name} warns before it deletes a key that an unchanged step declares`, async () => {
+  test(`plain ${external.name} refuses to drop a key that an unchanged step declares`, async () => {
     const { directory, runWith } = twoSteps();
     const provider = { directory: dirname(providerFile) };
     const workspace = openWorkspace({ engine: external, directory, files: {}, provider });
-    async function warns(early: string, late: string): Promise<boolean> {
+    async function refuses(early: string, late: string): Promise<boolean> {
       await runWith(["compile"], early, late);
       const { status, stdout, stderr } = await workspace.run(["plan", "-no-color"]);
-      expect(status, stdout + stderr).toBe(0);
-      return stdout.includes("Warning: Entry that is still declared may be deleted");
+      const isRefused = stderr.includes("Cannot delete an object that is still declared");
+      expect(status, stdout + stderr).toBe(isRefused ? 1 : 0);
+      return isRefused;
     }
     const { a, b, c } = keys;
     await runWith(["apply", "-auto-approve"], `${a}\n${b}`, `${b}\n${c}`);
-    expect(await warns(a, `${b}\n${c}`), "the earlier step drops the key").toBe(true);
-    expect(await warns(`${a}\n${b}`, ""), "the later step is removed").toBe(true);
-    expect(await warns(a, c), "both steps drop the key").toBe(false);
+    expect(await refuses(a, `${b}\n${c}`), "the earlier step drops the key").toBe(true);
+    expect(await refuses(`${a}\n${b}`, ""), "the later step is removed").toBe(false);
+    expect(await refuses(a, c), "both steps drop the key").toBe(false);
   });
 
   test.each([

@@ -150,14 +150,13 @@ export const safety: ExplanationTopic = {
       guide: "concepts/plans.md",
     },
     {
-      codes: ["declared-access-revocation", "declared-object-deletion", "declared-object-may-be-deleted"],
-      title: "A removed step would delete an object that another step declares",
+      codes: ["declared-object-deletion"],
+      title: "A removed or edited step would delete an object that another step declares",
       cause: [
-        "The plan removes or replaces a step, but the configuration still declares the same object. When you run OpenTofu or Terraform directly, the provider handles one resource instance at a time and cannot transfer the object to the new step. Removing the old step would therefore delete the object.",
-        "If the object contains data or grants access, the plan fails. Otherwise, the plan warns that the object may be missing until the next apply.",
+        "The plan removes, replaces or edits a step, but another step still declares its object. When you run OpenTofu or Terraform directly, the provider handles one instance at a time. It can only keep the object of a destroyed instance, and only if the engine plans the other step at about the same time.",
       ],
       fix: [
-        'Use `conn3x apply -engine=tofu` (or `-engine=terraform`), which keeps objects that are still declared. Alternatively, apply the old step with `on_remove = "keep"` before you remove the step. If you only renamed the step, add a `moved` block to the circuit:',
+        'Use `conn3x apply -engine=tofu` (or `-engine=terraform`), which keeps objects that are still declared. Alternatively, apply the old step with `on_remove = "keep"` before you remove or replace it. An update ignores that setting, so give an edited step a new name instead. If you only renamed the step, add a `moved` block to the circuit:',
       ],
       example: hcl(`moved {
   from = step.data
