@@ -23,7 +23,9 @@ async function inNewRun<T>(
   task: (driver: EngineSimulator) => Promise<T>,
 ): Promise<T> {
   const provider = createProvider({ sessions: createSessionPool(), engine });
-  return task(createDriver(provider, `conn3x_${kind}`)).finally(() => provider.close());
+  return task(createDriver(provider, `conn3x_${kind}`))
+    .finally(provider.confirmApply)
+    .finally(() => provider.close());
 }
 
 describeLab("change records", () => {
