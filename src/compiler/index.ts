@@ -67,10 +67,7 @@ export {
   planOutputs,
 } from "./outputs/generated-file-changes.ts";
 export { checkOutputs, writeOutputs } from "./outputs/write-generated-files.ts";
-export {
-  findEmbeddedOnlyFeatures,
-  findSettingsIgnoredByExternalEngines,
-} from "./source/embedded-engine-warnings.ts";
+export { findEmbeddedOnlyFeatures } from "./source/embedded-engine-warnings.ts";
 
 // Helpers that the engine needs to evaluate the model.
 export { parseAddress } from "./address.ts";
@@ -139,6 +136,7 @@ export { remoteStateSchema, remoteStateType } from "./declare/opentofu-blocks/re
 // The names that each block accepts, for the language server.
 export { kindByAnsibleModule } from "./declare/ansible-keywords.ts";
 export { blockContents } from "./declare/block-contents.ts";
+export { findUnmarkedDecryptionCalls } from "./emit/decryption-calls.ts";
 export { needsOrder } from "./emit/order-check.ts";
 export { executionKeywords } from "./declare/host-execution-settings.ts";
 export {

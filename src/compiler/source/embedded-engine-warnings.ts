@@ -21,14 +21,6 @@ export const findEmbeddedOnlyFeatures = ({
   ...findUnmarkedDecryptionCalls({ sources, original }),
 ];
 
-/**
- * Returns warnings for the settings that have no effect when `conn3x -engine` runs OpenTofu or Terraform. Rollouts and
- * the handling of removed or unreachable hosts need no warning, because Conn3x implements them in that mode too.
- */
-export const findSettingsIgnoredByExternalEngines = (
-  configuration: Pick<Configuration, "sources" | "original">,
-): readonly Diagnostic[] => findUnmarkedDecryptionCalls(configuration);
-
 function checkRemoved({ from: { modules, resource }, range }: RemovedBlock): readonly Diagnostic[] {
   if (resource?.key === undefined && modules.every(({ key }) => key === undefined)) return [];
   const detail =

@@ -3,7 +3,7 @@
  * embedded engine, so the code that displays and approves plans works with any engine.
  */
 
-import { type Configuration, findSettingsIgnoredByExternalEngines } from "../../../compiler/index.ts";
+import { type Configuration, findUnmarkedDecryptionCalls } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../../diagnostics/diagnostic.ts";
 import { isNull } from "../../../values/value.ts";
 import { checkMaintenance } from "../../embedded/maintenance-warnings.ts";
@@ -128,8 +128,8 @@ async function planInSession(
       if (event.kind !== "diagnostic") events(event);
     },
   );
-  const ineffective = mode === "normal" ? findIneffectiveSettings(options.configuration) : [];
-  const diagnostics = [...ineffective, ...warnings, ...streamed.diagnostics];
+  const unmarked = mode === "normal" ? findUnmarkedCalls(options.configuration) : [];
+  const diagnostics = [...unmarked, ...warnings, ...streamed.diagnostics];
   if (streamed.status !== 0)
     return createRunWithoutPlan(mergeErrorsAcrossHosts(withLocatedErrors(diagnostics, options)), session);
   const { json, problems: showProblems } = await readPlanJson(engine, file, mode);
@@ -256,10 +256,8 @@ async function checkAndNarrowPlan(
   };
 }
 
-const findIneffectiveSettings = (configuration: Configuration): readonly Diagnostic[] =>
-  [...walkConfigurations(configuration)].flatMap((one) =>
-    findSettingsIgnoredByExternalEngines(one.configuration),
-  );
+const findUnmarkedCalls = (configuration: Configuration): readonly Diagnostic[] =>
+  [...walkConfigurations(configuration)].flatMap((one) => findUnmarkedDecryptionCalls(one.configuration));
 
 const rolloutNotSavableError = errorDiagnostic(
   "rollout-plan-not-savable",
