@@ -18,6 +18,7 @@ import {
 } from "./adapters/engine-command.ts";
 import { createGroupCheck } from "./adapters/group-check.ts";
 import { withLocalFileChecks } from "./adapters/local-file-changes.ts";
+import { withLostRunCheck } from "./adapters/lost-run-check.ts";
 import { withPlanCheck } from "./adapters/plan-check.ts";
 import { withPlanReview } from "./adapters/plan-review.ts";
 import { createRolloutCheck } from "./adapters/rollout-check.ts";
@@ -43,6 +44,7 @@ const adapters: readonly ((provider: Provider) => Provider | Promise<Provider>)[
   (provider) => withPlanCheck(provider, isApplyingFile, createSettingsCheck),
   (provider) => withPlanCheck(provider, isApplyingFile, createRolloutCheck),
   withUnavailableHostCheck,
+  withLostRunCheck,
   withSideEffectWarnings,
   withAdoptionWarnings,
   withRunWarnings,

@@ -119,6 +119,7 @@ export { normalizeLogin, trustSettings } from "../host/login/index.ts";
 export { addressChangedWarning } from "./host-lifecycle/address-change.ts";
 export { isDelegated } from "./host-lifecycle/removal-evidence.ts";
 export { RemovalScopes } from "./objects/removal-scopes.ts";
+export { createLostRunCheck } from "./handlers/missed-handlers.ts";
 export { describeRun } from "./handlers/describe-run.ts";
 export {
   describeLeftAccess,

@@ -67,17 +67,14 @@ function withSite(version: number): Configuration {
 }
 
 test.each([
-  [2, "site 2", "", undefined],
-  [1, "site 1", "", "needless restart"],
-  [2, "site 1", "", "lost handler"],
-  [2, "site 1", "Warning: Handler will not reload service gateway\n", "announced lost handler"],
-  [2, "site 1", "Warning: Unused handler\n\nReload gateway.\n", "lost handler"],
-  [2, "site 1", "Warning: Handler will not reload service shop\n", "lost handler"],
+  [2, "site 2", undefined],
+  [1, "site 1", "needless restart"],
+  [2, "site 1", "lost handler"],
 ])(
-  "the verdict for a reload after an edit to version %i, with %j loaded and the output %j, is %s",
-  (version, line, output, verdict) => {
+  "the verdict for a reload after an edit to version %i, with %j loaded, is %s",
+  (version, line, verdict) => {
     const status = { name: "gateway", isRunning: true, loaded: [line, "unit 1"], events: ["reload"] };
-    expect(judgeService(status, [withSite(1), withSite(version)], output)[0]?.verdict).toBe(verdict);
+    expect(judgeService(status, [withSite(1), withSite(version)])[0]?.verdict).toBe(verdict);
   },
 );
 

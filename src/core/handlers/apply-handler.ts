@@ -8,9 +8,9 @@ import { toConfigRequest } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import type { ActionKind } from "../../resources/framework/kind.ts";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
-import { runsInPlace } from "../../revision/handlers/compare-triggers.ts";
+import { areTriggersEquivalent, runsInPlace } from "../../revision/handlers/compare-triggers.ts";
 import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
-import { hasOnlyOnboardedRevisions } from "../../revision/handlers/markers.ts";
+import { hasOnlyOnboardedRevisions, isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { assignRevision } from "../../revision/revision.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -20,6 +20,7 @@ import { removeStep } from "../apply/remove-step.ts";
 import { type ChangeProgress, createProgress } from "../change/host-change.ts";
 import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { restoreCredentials, undeletableError } from "../credentials/restore-credentials.ts";
+import { isEnabledObject } from "../forecast/instance-transition.ts";
 import { isDeclaredGone } from "../host-lifecycle/forget-gone-host.ts";
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
@@ -46,7 +47,7 @@ import {
   withBeforeActionAdvice,
   withCauseVariable,
 } from "./before-action.ts";
-import { getFinalRunNeed, getHandlerObject } from "./final-runs.ts";
+import { getFinalRunNeed, getHandlerObject, mayHaveFinalRun } from "./final-runs.ts";
 import { runAction, type SkippedAction } from "./run-action.ts";
 
 const notNeeded: SkippedAction = { idle: "not_needed" };
@@ -58,7 +59,7 @@ export async function applyHandler(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { planned } = request;
-  const { outcome, cause } = decideAtApply(request);
+  const { outcome, cause } = decideAtApply(context, request);
   const progress = createProgress(context, request, hasUndeclaredSecrets(kind.schema, request));
   const restoring = recordHandler(context, kind, request);
   const failure = await removeReturnedEdits(context, request, removeStep).catch(toDiagnostic);
@@ -93,7 +94,8 @@ export async function applyHandler(
  * Repeats the decision of the plan with the final triggers. A replacement arrives as a deletion and a creation, and plain
  * OpenTofu and Terraform send no decision. The obstacle is left to {@link hasObstacle}.
  */
-function decideAtApply({ type, prior: before, planned: after, decision: planned }: ApplyRequest): HandlerRun {
+function decideAtApply(context: ProviderContext, request: ApplyRequest): HandlerRun {
+  const { type, prior: before, planned: after, decision: planned } = request;
   const action = isNull(after) ? "delete" : isNull(before) ? "create" : "update";
   const { cause, isFinal, obstacle } = planned?.runEvidence ?? {};
   const hasLostStep =
@@ -101,6 +103,7 @@ function decideAtApply({ type, prior: before, planned: after, decision: planned 
   const runEvidence: RunEvidence = {
     cause: hasLostStep ? "lost_step" : action === "create" ? cause : undefined,
     ...(isFinal && !obstacle?.isCertain && { isFinal }),
+    ...(action === "update" && !hasLostStep && infersFinalRun(context, request) && { isFinal: true }),
   };
   const decision = { ...noChangeDecision, action, runEvidence } as const;
   // A step that has changed the host contrary to the plan still notifies its handlers.
@@ -115,6 +118,21 @@ function decideAtApply({ type, prior: before, planned: after, decision: planned 
     after,
     decision: onboarding ? { ...decision, onboarding } : decision,
   });
+}
+
+/** Checks whether plain OpenTofu or Terraform disables a notified handler, and has removed no step of its service. */
+function infersFinalRun(context: ProviderContext, request: ApplyRequest): boolean {
+  const { type, prior: before, planned: after } = request;
+  const handler = { type, before, after };
+  const isModuleDisabled = getFields(after)!.get("disable_in_place")?.data === true;
+  if (context.engine !== "standalone" || !isModuleDisabled || !mayHaveFinalRun(handler)) return false;
+  const isNotified =
+    isEnabledObject(before) &&
+    !areTriggersEquivalent(plainObject(before).triggers ?? null, plainObject(after).triggers ?? null);
+  const withdrawn = context.walk.withdrawn.get(findSession(context, getSshBlock(before))) ?? [];
+  return (
+    (isNotified || isMarkedAsPending(before)) && !isWithdrawn([], withdrawn, getFinalRunNeed(handler)!.claims)
+  );
 }
 
 async function recordAction(
@@ -158,7 +176,10 @@ async function applyFinalRun(
       : await recordAction(context, kind, request, idle);
     return { ...recorded, diagnostics: progress.warnings, ...skip };
   } catch (error) {
-    const advice = `The handler runs because a step that notified it was removed. To discard it and leave its files as they are now, run: conn3x state rm '${request.instance?.address}'`;
+    const command = request.instance
+      ? `: conn3x state rm '${request.instance.address}'`
+      : ' "state rm" on it.';
+    const advice = `The handler runs because a step that notified it was removed. To discard it and leave its files as they are now, run${command}`;
     const failure = toDiagnostic(error);
     const detail = `${failure.detail}\n\n${advice}`;
     return prependDiagnostics(progress.warnings, failureResponse(request, { ...failure, detail }));

@@ -38,7 +38,11 @@ export function endsHandler({ type, decision, before, after, mayBePending }: Cha
   return isInUse && decision.action !== "replace" && decision.keeps === undefined;
 }
 
-export const isSuppressed = (handler: Value): boolean => getFields(handler)?.get("suppressed")?.data === true;
+const isSuppressed = (handler: Value): boolean => getFields(handler)?.get("suppressed")?.data === true;
+
+/** Checks whether a handler that is deleted or disabled has a final run if a removal notifies it. */
+export const mayHaveFinalRun = (handler: Pick<Change, "type" | "before" | "after">): boolean =>
+  !isSuppressed(handler.after) && getFinalRunNeed(handler) !== undefined;
 
 /** Checks whether a change deletes the object of a step that is removed or disabled. */
 export const removesStep = (change: Change): boolean =>
@@ -131,7 +135,7 @@ const missesRemoval = (reason: string): RunEvidence => ({
 });
 
 /** Returns the evidence for a service handler that misses a removal. */
-export const skipFinalRun = (cause: string): RunEvidence =>
+const skipFinalRun = (cause: string): RunEvidence =>
   missesRemoval(`${cause}; if the service is running, it keeps its old configuration`);
 
 /** Returns the condition for the final run of a handler, or undefined if its kind has no final run. */

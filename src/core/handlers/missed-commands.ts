@@ -29,7 +29,7 @@ import {
 } from "./final-runs.ts";
 
 /** A handler that is deleted or disabled, and a removed step that notifies it. */
-export type MissedRemoval = readonly [handler: Change, step: Change];
+type MissedRemoval = readonly [handler: Change, step: Change];
 
 /** The directories from which Debian, Alpine, Arch, RHEL and SUSE build their bundles of trusted authorities. */
 const trustSource =
@@ -69,13 +69,11 @@ export function reportMissedCommands(
 }
 
 /**
- * Returns a function to call for each change of a direct run, with the handlers and the removals that it pairs up. The
+ * Returns a function to call for each change of a direct run. A handler is reported once both it and a removal are seen. The
  * provider cannot recognise a destroy or a removed host, so a host counts as managed once an instance on it stays.
  */
-export function createMissedCommandCheck(): (
-  change: Change,
-  pairs: readonly MissedRemoval[],
-) => readonly Diagnostic[] {
+export function createMissedCommandCheck(): (change: Change) => readonly Diagnostic[] {
+  const [removed, waiting] = [new Map<unknown, Change>(), new Map<unknown, Change[]>()];
   const [managed, reported] = [new Set<unknown>(), new Set<string>()];
   const deferred = new Map<unknown, Diagnostic[]>();
   const report = ([handler, step]: MissedRemoval): readonly Diagnostic[] => {
@@ -90,11 +88,20 @@ export function createMissedCommandCheck(): (
     deferred.set(host, [...(deferred.get(host) ?? []), ...found]);
     return describeMissedCommand(handler, [step], false);
   };
-  return ({ type, after }, pairs) => {
-    const host = findHost(type, after);
+  const pairUp = (change: Change): readonly MissedRemoval[] => {
+    if (removesStep(change)) {
+      removed.set(getOwnerRevision(change.before), change);
+      return waiting.get(getOwnerRevision(change.before))?.map((handler) => [handler, change]) ?? [];
+    }
+    const triggers = skipsCommand(change) ? listTriggers(change.before) : [];
+    for (const revision of triggers) waiting.set(revision, [...(waiting.get(revision) ?? []), change]);
+    return triggers.filter((one) => removed.has(one)).map((one) => [change, removed.get(one)!]);
+  };
+  return (change) => {
+    const host = findHost(change.type, change.after);
     const due = managed.has(host) ? [] : (deferred.get(host) ?? []);
     managed.add(host);
-    return [...due, ...pairs.filter(([handler]) => skipsCommand(handler)).flatMap(report)];
+    return [...due, ...pairUp(change).flatMap(report)];
   };
 }
 

@@ -1,14 +1,22 @@
-/** @module Warns about the final runs (rule C22) that OpenTofu or Terraform cannot perform. */
+/** @module Fails a plan in which OpenTofu or Terraform would lose the final run of a handler (rule C22). */
 
-import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { getSshBlock } from "../../host/login/index.ts";
+import { isWithdrawn } from "../../model/needs.ts";
 import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { decideHandlerRun } from "../../revision/handlers/decide-handler-run.ts";
 import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { listTriggers } from "../../revision/handlers/triggers.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { appliesObject, findHost } from "../forecast/instance-transition.ts";
+import { memoize } from "../../values/memoize.ts";
+import { isNull, type Value } from "../../values/value.ts";
+import { toModelStep } from "../claims/model-step.ts";
+import { appliesObject, findHost, isEnabledObject, toRemoval } from "../forecast/instance-transition.ts";
+import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
+import { describeStoredHost } from "../objects/weakened-security.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
+import { getRestoreName } from "../restore/index.ts";
 import type { Change } from "../review/change.ts";
 import type { Verdict } from "../review/verdict.ts";
 import { plainObject } from "../terraform-value-conversion.ts";
@@ -16,78 +24,100 @@ import {
   endsHandler,
   getFinalRunNeed,
   getHandlerObject,
-  isSuppressed,
+  mayHaveFinalRun,
   removesStep,
-  skipFinalRun,
 } from "./final-runs.ts";
-import { createMissedCommandCheck, type MissedRemoval } from "./missed-commands.ts";
 
 /**
  * Withdraws the final runs of deleted handlers, because these engines delete a handler before the steps that notify it.
+ * A handler gets an error unless another one restarts or reloads its service.
  *
  * @param verdicts the verdicts for `changes`, which are updated
- * @returns a warning for each service that no other handler restarts or reloads
  */
-export function withdrawFinalRuns(
-  changes: readonly Change[],
-  verdicts: Map<Change, Verdict>,
-): readonly Diagnostic[] {
+export function withdrawFinalRuns(changes: readonly Change[], verdicts: Map<Change, Verdict>): void {
   const deleted = [...verdicts].filter(
     ([change, { decision }]) => decideHandlerRun({ ...change, decision }).moment === "after_steps",
   );
-  if (deleted.length === 0) return [];
-  const running = groupBy(
-    changes.filter((change) => appliesObject(change) && change.decision.action !== "update"),
-    getServiceOnHost,
-  );
-  return deleted.flatMap(([handler]) => {
-    const isCovered = running
-      .get(getServiceOnHost(handler))
-      ?.some((other) => getRestart(other)!.isRestart || !getRestart(handler)!.isRestart);
-    const runEvidence = isCovered ? undefined : skipFinalRun("this engine deletes it before its steps");
-    verdicts.set(handler, { decision: { ...handler.decision, runEvidence } });
-    const remedy =
-      "Instead of applying this plan, apply without -engine, or keep the handler for one more apply in which you remove its steps or disable its module. Otherwise, perform the action yourself after the apply.";
-    return isCovered ? [] : missedHandlerWarning(handler, remedy);
-  });
+  if (deleted.length === 0) return;
+  const byHost = groupBy(changes, getHost);
+  for (const [handler] of deleted) {
+    const errors = isCovered(handler, byHost.get(getHost(handler))!) ? undefined : [lostRunError(handler)];
+    verdicts.set(handler, { decision: { ...handler.decision, runEvidence: undefined }, errors });
+  }
 }
 
 /**
- * Returns a function to call for each change that the provider plans in a direct run. A handler is reported once both
- * its own change and the removal that notifies it have been seen.
+ * Returns a function to call for each change that the provider plans in a direct run. It returns the errors for the
+ * final runs that the changes so far would lose.
+ *
+ * @param waitForOtherPlans resolves once the engine has stopped sending requests. A deletion is planned in no particular
+ *   order, so the changes that make its run unnecessary may follow it. Only one call waits, to leave the engine its other slots.
+ * @param isHostListed see `createListedHostCheck`
  */
-export function createMissedHandlerCheck(): (change: Change) => readonly Diagnostic[] {
-  const removed = new Map<unknown, Change>();
-  const waiting = new Map<unknown, Change[]>();
-  const reported = new Set<string | undefined>();
-  const checkCommands = createMissedCommandCheck();
-  const report = (handler: Change): readonly Diagnostic[] => {
-    if (!missesFinalRun(handler) || reported.has(getServiceOnHost(handler))) return [];
-    reported.add(getServiceOnHost(handler));
-    const remedy =
-      'If the service stays on the host, run "conn3x apply" instead, or perform the action yourself after the apply.';
-    return [missedHandlerWarning(handler, remedy)];
+export function createLostRunCheck(
+  waitForOtherPlans: () => Promise<void>,
+  isHostListed: (ssh: Value | undefined) => boolean | undefined,
+): (change: Change) => Promise<readonly Diagnostic[]> {
+  const byHost = new Map<string | undefined, Change[]>();
+  const [ending, configured] = [new Set<Change>(), new Set<string | undefined>()];
+  let isWaiting = false;
+  const isLost = (handler: Change): boolean => {
+    const { before, after } = handler;
+    const local = byHost.get(getHost(handler))!;
+    const isHostRemoved =
+      configured.has(identifyHandler(handler)) ||
+      !(local.some((one) => !isNull(one.after)) || isHostListed(getSshBlock(before)));
+    if (isNull(after) && isHostRemoved) return false;
+    const triggers = new Set<unknown>(listTriggers(before));
+    const notifies = (one: Change) => triggers.has(getOwnerRevision(one.before)) && removesStep(one);
+    if (!(isMarkedAsPending(before) || local.some(notifies)) || isCovered(handler, local)) return false;
+    // The apply runs a disabled handler, unless it removes a step of the service. It does not see the steps that stay.
+    const [withdrawn, { claims }] = [local.flatMap(listWithdrawnClaims), getFinalRunNeed(handler)!];
+    if (!isWithdrawn([], withdrawn, claims)) return isNull(after);
+    return !isWithdrawn(local.filter((one) => isEnabledObject(one.after)).map(toStep), withdrawn, claims);
   };
-  const pairUp = (change: Change): readonly MissedRemoval[] => {
-    if (removesStep(change)) {
-      removed.set(getOwnerRevision(change.before), change);
-      return waiting.get(getOwnerRevision(change.before))?.map((handler) => [handler, change]) ?? [];
-    }
-    const triggers = endsHandler(change) ? listTriggers(change.before) : [];
-    for (const revision of triggers) waiting.set(revision, [...(waiting.get(revision) ?? []), change]);
-    return triggers.filter((one) => removed.has(one)).map((one) => [change, removed.get(one)!]);
-  };
-  return (change) => {
-    const pairs = pairUp(change);
-    const pending = endsHandler(change) && isMarkedAsPending(change.before) ? report(change) : [];
-    return [...pending, ...pairs.flatMap(([handler]) => report(handler)), ...checkCommands(change, pairs)];
+  return async (change) => {
+    const host = getHost(change);
+    (byHost.get(host) ?? byHost.set(host, []).get(host)!).push(change);
+    if (!isNull(change.after)) configured.add(identifyHandler(change)).delete(undefined);
+    if (endsHandler(change) && mayHaveFinalRun(change) && !appliesObject(change)) ending.add(change);
+    const mayFail = () => [...ending].some((one) => getHost(one) === host && isLost(one));
+    if (isWaiting || !((ending.has(change) && isNull(change.after)) || mayFail())) return [];
+    isWaiting = true;
+    await waitForOtherPlans();
+    isWaiting = false;
+    const lost = [...ending].filter(isLost);
+    for (const handler of lost) ending.delete(handler);
+    return lost.map(lostRunError);
   };
 }
 
-const missesFinalRun = (handler: Change): boolean =>
-  decideHandlerRun(handler).outcome === "skipped" &&
-  !isSuppressed(handler.after) &&
-  getFinalRunNeed(handler) !== undefined;
+const getHost = memoize((change: Change) => findHost(change.type, getHandlerObject(change)));
+
+const listWithdrawnClaims = memoize((change: Change) =>
+  isEnabledObject(change.after) ? [] : toRemoval(change).stored,
+);
+
+const toStep = memoize((change: Change) => toModelStep(change));
+
+/**
+ * Returns a key that the instances of a handler on all hosts share. If another instance stays, a deletion means that its
+ * host has left the circuit. That does not hold in a module with `for_each`, whose keys can differ between hosts.
+ */
+function identifyHandler(change: Change): string | undefined {
+  const [object, restart] = [getHandlerObject(change), getRestart(change)];
+  if (restart && isDelegated(object)) return `${restart.serviceKey} ${getHost(change)}`;
+  return getRestoreName(object)?.match(/^[^[]*$/)?.[0];
+}
+
+/** Checks whether another change on the host of a handler performs the same or a stronger action on its service. */
+function isCovered(handler: Change, local: readonly Change[]): boolean {
+  const { serviceKey, isRestart } = getRestart(handler)!;
+  return local.some((other) => {
+    const restart = other.decision.action !== "update" && appliesObject(other) && getRestart(other);
+    return restart && restart.serviceKey === serviceKey && (restart.isRestart || !isRestart);
+  });
+}
 
 function getRestart(change: Change) {
   const kind = kinds.get(change.type);
@@ -95,19 +125,20 @@ function getRestart(change: Change) {
   return kind.restarts?.(toObjectRequest(kind, plainObject(getHandlerObject(change))));
 }
 
-function getServiceOnHost(change: Change): string | undefined {
-  const restart = getRestart(change);
-  return restart && `${restart.serviceKey} ${findHost(change.type, getHandlerObject(change))}`;
-}
-
-/** The summary names the service, because OpenTofu and Terraform collapse warnings with the same summary. */
-function missedHandlerWarning(handler: Change, remedy: string): Diagnostic {
+function lostRunError(handler: Change): Diagnostic {
   const { serviceKey, isRestart } = getRestart(handler)!;
-  const { host } = handler.subject;
-  return warningDiagnostic(
+  const [change, remedy] = isNull(handler.after)
+    ? [
+        "removes the handler",
+        'Keep the handler for one more apply, in which you remove only its steps or set when = false on its module. Alternatively, run "conn3x apply" without -engine.',
+      ]
+    : [
+        "disables the handler and one of several steps for the service",
+        'Run "conn3x apply -engine=tofu" (or -engine=terraform) instead.',
+      ];
+  return errorDiagnostic(
     "handler-not-run",
-    `Handler will not ${isRestart ? "restart" : "reload"} ${serviceKey}`,
-    `The handler is removed or disabled together with a step that notifies it, and this engine cannot run it. If the service is running, it keeps the removed configuration. ${remedy}`,
-    host === undefined ? {} : { host },
+    `Cannot ${isRestart ? "restart" : "reload"} ${serviceKey} after a removal`,
+    `This plan ${change} on ${describeStoredHost(handler.before)}, together with a step that notifies the handler. The engine cannot run the handler in that case, so the service would keep the removed configuration. ${remedy}`,
   );
 }

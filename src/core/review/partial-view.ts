@@ -6,7 +6,7 @@
  * private data from the plan to that process, so any other change that would delete a shared object must fail the plan.
  */
 
-import { createMissedHandlerCheck } from "../handlers/missed-handlers.ts";
+import { createMissedCommandCheck } from "../handlers/missed-commands.ts";
 import { createConflictCheck } from "./find-conflicts.ts";
 import { RemovalHazards } from "./removal-hazards.ts";
 
@@ -18,5 +18,5 @@ export class PartialView {
   readonly removals = new RemovalHazards();
 
   /** Records a removal or an ending handler, and reports the handlers that will miss a removal. */
-  readonly addMissedHandlers = createMissedHandlerCheck();
+  readonly addMissedHandlers = createMissedCommandCheck();
 }

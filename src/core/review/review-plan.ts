@@ -55,8 +55,8 @@ export function reviewPlan(changes: readonly Change[], view: PlanView): PlanRevi
   const conflicts = view === "final" ? [] : findConflicts(compared);
   if (hasErrors(conflicts)) return { conflicts, hazards: [], verdicts: new Map() };
   const verdicts = addForecasts(changes, view);
-  const withdrawn = view === "complete" ? [] : withdrawFinalRuns(changes, verdicts);
-  return { conflicts, hazards: [...withdrawn, ...reportMissedCommands(changes, verdicts)], verdicts };
+  if (view !== "complete") withdrawFinalRuns(changes, verdicts);
+  return { conflicts, hazards: reportMissedCommands(changes, verdicts), verdicts };
 }
 
 /** Adds what follows from the order of the apply: idle changes, certain failures and the diffs of shared files. */

@@ -28,7 +28,7 @@ const commits: readonly (readonly [name: string, commit: Commit])[] =
       ]);
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
-const isFailure = (verdict: Verdict): boolean => verdict !== "ok" && verdict !== "announced lost handler";
+const isFailure = (verdict: Verdict): boolean => verdict !== "ok" && verdict !== "refused";
 
 mkdirSync(out, { recursive: true });
 void withStage(async (stage, signal) => {

@@ -1,6 +1,7 @@
 /** @module Applies a bad commit to a working service, reverts or fixes it, and judges the host after both applies. */
 import { setTimeout } from "node:timers/promises";
 import type { Engine } from "../edits/engines.ts";
+import { isRefused } from "../edits/judge.ts";
 import { renderLogin } from "../edits/render.ts";
 import { openWorkspace } from "../edits/workspace.ts";
 import { compareSnapshots } from "../oracle/snapshot.ts";
@@ -21,7 +22,7 @@ export const verdicts = [
   "wrong pages",
   "non-empty next plan",
   "wrong files",
-  "announced lost handler",
+  "refused",
   "ok",
 ] as const;
 
@@ -103,9 +104,7 @@ export async function playCommit(
 
   const bad = await (isInterrupted ? applyAndInterrupt() : apply("bad commit", after));
   if (bad.status === 0) {
-    // External engines cannot run the handler of a removed module (C22), so nothing can reject the removal.
-    const isAnnounced = engine.name !== "embedded" && /^Warning: Handler will not /m.test(bad.output);
-    report(isAnnounced ? "announced lost handler" : "not rejected", "the apply succeeded");
+    report("not rejected", "the apply succeeded");
     return finish();
   }
   // The good edits may stay, for example if their handler has already succeeded.
@@ -116,6 +115,10 @@ export async function playCommit(
   else report("cannot restart", failure);
 
   const repair = await apply(fixed ? "fix" : "revert", fixed ?? before);
+  if (isRefused(repair.output)) {
+    report("refused", summarize(repair));
+    return finish();
+  }
   if (repair.status !== 0) report("failed repair", summarize(repair));
   const newFiles = await stage.snapshot();
   await checkPages("wrong pages", fixed ?? before);

@@ -11,7 +11,7 @@ export const verdicts = [
   "wrong host",
   "lost handler",
   "non-empty next plan",
-  "announced lost handler",
+  "refused",
   "needless restart",
   "ok",
 ] as const;
@@ -67,12 +67,10 @@ export function judgeHost(snapshot: Snapshot, history: readonly Configuration[])
 /**
  * Checks that a service runs with the current files, and was left alone if they did not change.
  * @param configurations the configuration before the edit, followed by those that the edit applied
- * @param output the output of the edit's applies
  */
 export function judgeService(
   { name, isRunning, loaded, events }: ServiceStatus,
   configurations: readonly Configuration[],
-  output: string,
 ): readonly Finding[] {
   const states = configurations.map((configuration) => ({
     ...describeService(configuration, name),
@@ -88,8 +86,8 @@ export function judgeService(
   const wasReleased =
     name === vendorService && transitions.some(({ before, after }) => before.isManaged && !after.isManaged);
   if (!isDeepStrictEqual(loaded, lines) && !wasReleased) {
-    const verdict = isAnnounced(name, output) ? "announced lost handler" : "lost handler";
-    return [{ verdict, detail: `${name} has loaded [${loaded.join(", ")}], not [${lines.join(", ")}]` }];
+    const detail = `${name} has loaded [${loaded.join(", ")}], not [${lines.join(", ")}]`;
+    return [{ verdict: "lost handler", detail }];
   }
   const hasReason = transitions.some(
     ({ before, after }) =>
@@ -113,6 +111,6 @@ function hasNewNotify(service: string, before: Configuration, after: Configurati
   });
 }
 
-/** Finds the warning `handler-not-run` for a service by its summary, because plain OpenTofu shows no codes. */
-const isAnnounced = (service: string, output: string): boolean =>
-  new RegExp(`^Warning: Handler will not (?:restart|reload) service ${service}\\b`, "m").test(output);
+/** Finds the error `handler-not-run` by its summary, because plain OpenTofu shows no codes. */
+export const isRefused = (output: string): boolean =>
+  /Error: Cannot (?:restart|reload) service \S+ after a removal/.test(output);

@@ -23,11 +23,17 @@ const out = resolve(options.out ?? join(tmpdir(), "conn3x-edit-results"));
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
 /** The verdicts after which the host or the state could make later edits fail. */
-const damaging: readonly Verdict[] = ["failed apply", "wrong host", "lost handler", "non-empty next plan"];
+const damaging: readonly Verdict[] = [
+  "failed apply",
+  "wrong host",
+  "lost handler",
+  "non-empty next plan",
+  "refused",
+];
 const isFailure = (verdict: Verdict): boolean =>
   engineName === "embedded"
     ? verdict !== "ok"
-    : damaging.includes(verdict) && verdict !== "non-empty next plan";
+    : damaging.includes(verdict) && verdict !== "non-empty next plan" && verdict !== "refused";
 
 /** Returns the rounds from `first` up to `end`, with the configuration that precedes them. */
 const slice = ({ start, rounds }: Sequence, first: number, end?: number): Sequence => ({

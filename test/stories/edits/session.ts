@@ -5,7 +5,7 @@ import { type Configuration, vendorService } from "./configuration.ts";
 import type { Engine } from "./engines.ts";
 import { describeService } from "./fresh-host.ts";
 import type { Apply, Round } from "./generate.ts";
-import { type Finding, judgeHost, judgeService, verdicts } from "./judge.ts";
+import { type Finding, isRefused, judgeHost, judgeService, verdicts } from "./judge.ts";
 import { renderMovedBlocks } from "./moved-blocks.ts";
 import { renderFiles, renderLogin } from "./render.ts";
 import { faultScripts, readServices, servicesTheme } from "./services.ts";
@@ -43,11 +43,11 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
     return result;
   }
 
-  async function inspect(configurations: readonly Configuration[], output: string): Promise<Finding[]> {
+  async function inspect(configurations: readonly Configuration[]): Promise<Finding[]> {
     const services = await readServices(host);
     const findings = [
       ...judgeHost(await stage.snapshot(), history),
-      ...services.flatMap((service) => judgeService(service, configurations, output)),
+      ...services.flatMap((service) => judgeService(service, configurations)),
     ];
     for (const { name, events } of services)
       if (events.length > 0) workspace.log(`${name} logged: ${events.join(", ")}`);
@@ -75,11 +75,13 @@ export async function startSession(stage: Stage, engine: Engine): Promise<Sessio
     const { status, output } = results.at(-1)!;
     const findings: Finding[] =
       status === 0
-        ? await inspect(
-            [before, ...round.map(({ configuration }) => configuration)],
-            results.map((result) => result.output).join("\n"),
-          )
-        : [{ verdict: "failed apply", detail: /Error: (.*)/.exec(output)?.[1] ?? `exit status ${status}` }];
+        ? await inspect([before, ...round.map(({ configuration }) => configuration)])
+        : [
+            {
+              verdict: isRefused(output) ? "refused" : "failed apply",
+              detail: /Error: (.*)/.exec(output)?.[1] ?? `exit status ${status}`,
+            },
+          ];
     findings.sort((a, b) => verdicts.indexOf(a.verdict) - verdicts.indexOf(b.verdict));
     workspace.log(...findings.map(({ verdict, detail }) => `!!! ${verdict}: ${detail}`));
     return findings;
