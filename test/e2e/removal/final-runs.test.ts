@@ -79,6 +79,25 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       expect(await apply(other + call("when = false"))).toBe("");
     });
 
+    test("accepts more removals than the engine plans at once if the service goes too", async () => {
+      const { apply, plan } = await start(site + handler);
+      const sites = call("for_each = { for i in range(12) : i => i }");
+      await apply(other + service + sites);
+      expect(await plan(other + service)).toMatchObject(refused);
+      expect(await apply(other)).toBe("");
+    });
+
+    test("removes and disables the nginx module", async () => {
+      const { host, project, apply, plan } = await start("");
+      const nginx = (more = "") =>
+        `module "nginx" {\nsource = "conn3x//nginx"\nsites = { shop = { proxy = "http://127.0.0.1:8080" } }\n${more}\n}\n`;
+      await apply(other + nginx());
+      expect(await plan(other)).toMatchObject({ status: 2 });
+      await apply(other + nginx("when = false"));
+      expect((await host.exec("systemctl is-active nginx")).stdout).toBe("inactive\n");
+      expect(await project.plan()).toMatchObject({ status: 0 });
+    });
+
     test("never loses the reload if another step still manages the service", async () => {
       const { apply, plan } = await start(site + service + handler);
       await apply(call() + service);
