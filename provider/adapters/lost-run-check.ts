@@ -1,18 +1,16 @@
 /** @module Fails a direct plan that would lose the final run of a handler (rule C22). */
 import { setTimeout as sleep } from "node:timers/promises";
 import { createLostRunCheck, type Provider } from "../../src/core/index.ts";
-import { hasErrors } from "../../src/diagnostics/diagnostic.ts";
 import { createListedHostCheck } from "../../src/host/login/index.ts";
 import { getFields } from "../../src/values/nested-values.ts";
-import { detectDestroy } from "./engine-command.ts";
-import { withPlanDiagnostics } from "./plan-diagnostics.ts";
+import { detectDestroy, isApplyingFile } from "./engine-command.ts";
+import { withPlanCheck } from "./plan-check.ts";
 
 const quietMilliseconds = 1500;
 
 /** Wraps a provider. A read can take long, so the engine only counts as finished while no request is running. */
 export function withLostRunCheck(provider: Provider): Provider {
   let [running, lastEnd] = [0, 0];
-  let check: ReturnType<typeof createLostRunCheck> | undefined;
   const track = <T>(response: Promise<T>): Promise<T> => {
     running++;
     return response.finally(() => ([running, lastEnd] = [running - 1, performance.now()]));
@@ -22,24 +20,14 @@ export function withLostRunCheck(provider: Provider): Provider {
   };
   const tracked: Provider = {
     ...provider,
-    configure(config) {
-      const isHostListed = createListedHostCheck(getFields(config)?.get("circuit_hosts"));
-      check = createLostRunCheck(waitForOtherPlans, isHostListed);
-      return provider.configure(config);
-    },
     readResource: (request) => track(provider.readResource(request)),
     planResource: (request) => track(provider.planResource(request)),
   };
-  return withPlanDiagnostics(tracked, ({ type, prior }, { decision, planned, diagnostics }, isApplying) => {
-    if (isApplying || check === undefined || hasErrors(diagnostics) || detectDestroy()) return [];
-    return check({
-      type,
-      decision,
-      before: prior,
-      after: planned,
-      marks: [],
-      subject: { address: "" },
-      resource: "",
-    });
+  return withPlanCheck(tracked, isApplyingFile, (config) => {
+    const isHostListed = createListedHostCheck(getFields(config)?.get("circuit_hosts"));
+    const check = createLostRunCheck(waitForOtherPlans, isHostListed);
+    const unnamed = { marks: [], subject: { address: "" }, resource: "" };
+    return async ({ type, decision, prior: before, planned: after }) =>
+      detectDestroy() ? undefined : (await check({ ...unnamed, type, decision, before, after }))[0];
   });
 }

@@ -8,6 +8,7 @@ import { applyResource } from "./apply/apply-resource.ts";
 import { deletedResponse, prependDiagnostics } from "./apply/apply-response.ts";
 import { listStoredClaims } from "./claims/list-claims.ts";
 import { readWithConfiguration } from "./credentials/read-with-configuration.ts";
+import { isEnabledObject } from "./forecast/instance-transition.ts";
 import { warnAboutAddressChange } from "./host-lifecycle/address-change.ts";
 import { checkRemoval } from "./host-lifecycle/check-removal.ts";
 import { correctPrior } from "./host-lifecycle/correct-prior.ts";
@@ -122,6 +123,11 @@ export async function applyOnCurrentHost(
     prior: context.walk.getCorrection(request)?.refreshed?.state ?? prior,
     ...(login && { login }),
   };
+  const session = findSession(context, login ?? getSshBlock(prior));
+  if (context.engine === "standalone" && isEnabledObject(prior) && !isEnabledObject(planned)) {
+    const { withdrawn } = context.walk;
+    withdrawn.set(session, (withdrawn.get(session) ?? []).concat(listStoredClaims(type, prior)));
+  }
   if (!isNull(planned)) return applyResource(context, corrected);
   // The destroy of a replacement receives the private data of the planned create.
   const { creating, successor } = decodePlanned(plannedPrivate);
@@ -129,15 +135,8 @@ export async function applyOnCurrentHost(
   const response = await applyResource(context, { ...corrected, isRecreated, keepsAccess: isRecreated });
   recordSuccessor(context, request);
   // The engine destroys instances before it replaces their machine, so later changes must identify the machine again.
-  const session = findSession(context, login ?? getSshBlock(prior));
   if (session !== undefined) context.machines.forget(session);
-  if (context.engine !== "standalone") return response;
-  const { withdrawn } = context.walk;
-  withdrawn
-    .set(session, withdrawn.get(session) ?? [])
-    .get(session)!
-    .push(...listStoredClaims(type, prior));
-  return withGoneHostAdvice(response);
+  return context.engine === "standalone" ? withGoneHostAdvice(response) : response;
 }
 
 /** Records in the private data that the stored object must be left alone when its instance is destroyed. */

@@ -26,7 +26,7 @@ export class EngineWalk {
   readonly id = generateRevision();
   /** The skipped instances that follow the destroys so far: the hashes of their attributes, by the list of names. */
   readonly successors = new Map<string, Set<string>>();
-  /** The claims of the steps that a direct run has deleted so far, by session. */
+  /** The claims of the steps that a direct run has deleted or disabled so far, by session. */
   readonly withdrawn = new Map<unknown, Claim[]>();
   /** The keys of the records to delete from each host once the engine has finished the apply. */
   readonly savedRecords = new Map<ReadOnlySession, Set<string>>();
