@@ -111,7 +111,7 @@ describeLab("removing a step with its service handler", { timeout: 900_000 }, ()
       await lab.hosts[1].must(
         `cat >/etc/systemd/system/gateway.service <<'END'\n${unit}END\nsystemctl daemon-reload`,
       );
-      const base = `circuit "base" {\n${renderCircuit(lab.lab, { host })}\n${other}}\n`;
+      const base = `circuit "base" {\ndepends_on = [circuit.web]\n${renderCircuit(lab.lab, { host })}\n${other}}\n`;
       writeFileSync(join(project.directory, "base.circuit.hcl"), base);
       await apply(call());
       expect(await plan(call(), { next: lab.hosts[1] })).toMatchObject({ status: 2 });
