@@ -4,10 +4,9 @@
  */
 import { isDelegated } from "../../src/core/index.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
-import { isModuleLogin, parseEntryName } from "../../src/host/login/index.ts";
+import { isModuleLogin, parseLoginName } from "../../src/host/login/index.ts";
 import { parseHostCount } from "../../src/values/host-batches.ts";
-import { getFields, getStringAt } from "../../src/values/nested-values.ts";
-import { at } from "../../src/values/path.ts";
+import { getFields } from "../../src/values/nested-values.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { detectDestroy } from "./engine-command.ts";
 import type { PlanCheck } from "./plan-check.ts";
@@ -25,7 +24,7 @@ export function createRolloutCheck(config: Value): PlanCheck {
   if (getFields(config)?.get("ignore_rollouts")?.data === true || detectDestroy()) return () => undefined;
   const circuits = new Map<string, PlannedCircuit>();
   return ({ ssh, object, prior, planned, changesHost }) => {
-    const { circuit: name, host, member } = parseEntryName(getStringAt(ssh, at("login")) ?? "");
+    const { circuit: name, host, member } = parseLoginName(ssh);
     const size = host === undefined ? undefined : findBatchSize(config, name);
     // A delegated step without an entry of its own has the login of its target.
     if (host === undefined || size === undefined || (isDelegated(object) && member === undefined)) return;

@@ -28,7 +28,7 @@ import { createCachedResults } from "./caching/cached-results.ts";
 import { validateOnce } from "./caching/cached-validation.ts";
 import { createWriteGate } from "./change/write-gate.ts";
 import { createKeyedMutex } from "./concurrency.ts";
-import { planOnCurrentHost } from "./current-host.ts";
+import { applyOnCurrentHost, planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
 import {
@@ -198,7 +198,15 @@ export function createProvider({
     };
     return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
-  const applyAlone = (request: ApplyRequest) => applyWithRetries(context, request);
+  const applyAlone = (request: ApplyRequest) =>
+    applyWithRetries(
+      {
+        planResource: (one) => planOnCurrentHost(context, one),
+        applyResource: (one) => applyOnCurrentHost(context, one),
+      },
+      stopping.signal,
+      request,
+    );
   const track = <T>(request: Promise<T>): Promise<T> =>
     engine === "embedded" ? request : context.walk.removals.track(request);
   const apply = engine === "embedded" ? applyAlone : watchFailures(context, applyAlone);

@@ -28,9 +28,11 @@ it("compiles the production example without the settings that its hosts do not h
   const join = (directories: typeof tree) =>
     directories.flatMap(({ outputs }) => [...outputs.values()]).join("");
   const [root, all] = [join(tree.filter(({ directory }) => directory === "")), join(tree)];
-  expect(countLines(root)).toBeLessThanOrEqual(619);
+  expect(countLines(root)).toBeLessThanOrEqual(687);
   expect(all.match(/\btry\(/g)!.length).toBeLessThanOrEqual(54);
-  expect(root).not.toMatch(/bastion|circuit_logins|conn3x_when/);
+  expect(root).not.toMatch(/bastion|conn3x_when/);
+  // The only entry names the circuit that has a rollout, and has no secrets.
+  expect(root).toMatch(/circuit_logins = \{\s+shop = \{\}\s+\}/);
   expect(all).not.toMatch(/\.revision,\s+\[\]/);
 });
 

@@ -1,7 +1,11 @@
 /** @module Renders the settings and read-only attributes of a resource schema as Markdown tables. */
 
 import { friendlyConstraintName } from "../../values/format-type.ts";
-import { explainIgnoreRestriction, listPathRoles } from "../../values/schema/attribute-flags.ts";
+import {
+  explainIgnoreRestriction,
+  isServerArgument,
+  listPathRoles,
+} from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { code, table } from "./markdown.ts";
 
@@ -32,7 +36,7 @@ export const formatRows = (title: string, rows: readonly SchemaRow[]): string =>
 
 export const listSettings = (schema: BlockSchema): readonly SchemaRow[] =>
   Object.entries(schema.attributes)
-    .filter(([, attribute]) => isConfigurable(attribute))
+    .filter(([name, attribute]) => isConfigurable(attribute) && !isServerArgument(name))
     .map(([name, attribute]) => ({
       name,
       type: formatSettingType(attribute),

@@ -6,6 +6,7 @@ import { sshBlock } from "../../host/login/index.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
 import { driftBlock } from "../../resources/framework/settings.ts";
 import { documentedKinds } from "../../resources/index.ts";
+import { isServerArgument } from "../../values/schema/attribute-flags.ts";
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { compilerSettings, getHandlerBlockName, isFacts, isMaintenanceRecord } from "./resource-type-page.ts";
 import {
@@ -72,7 +73,7 @@ function settingsType({ attributes, blocks }: BlockSchema, omitted: readonly str
       return `${formatDocComment(block.description)}${name}?: ${block.repeated ? `readonly ${type}[]` : type}`;
     });
   const settings = Object.entries(attributes).filter(
-    ([name, one]) => isConfigurable(one) && !omitted.includes(name),
+    ([name, one]) => isConfigurable(one) && !isServerArgument(name) && !omitted.includes(name),
   );
   return objectType([...settings.map(property), ...nested]);
 }

@@ -57,7 +57,7 @@ it.each([
   ["# above hosts", "locals {"],
   ["# above a host", "a = {"],
   ["# after a host", "b = {"],
-  ["# above a login setting", "user = "],
+  ["# above a login setting", "user  = "],
   ["# above rollout", "# web.circuit.hcl:3"],
   ["/* above\n     a step */\n# above the kind", 'resource "conn3x_file" "web__one"'],
   ["// above when", "when "],

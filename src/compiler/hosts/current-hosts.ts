@@ -11,6 +11,7 @@ import { hostsLocalName } from "../generated-names.ts";
 import { createSecretScope } from "../lower/scope.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import { deriveHostNames, type HostNameScope } from "./host-names.ts";
+import { literalString } from "./literal-expressions.ts";
 import type { SshSecretsContext } from "./secrets.ts";
 import { circuitHostTarget, resolveLoginSetting, type SshSettingSources } from "./ssh-block.ts";
 
@@ -57,12 +58,13 @@ function describeRollout(context: CircuitContext): Expression | undefined {
   const { batch } = circuit.fleet.rollout;
   const build = buildAt(circuit.nameRange);
   if (!batch || !isStaticExpression(batch, locals)) return build.object({ [circuit.name]: build.object({}) });
+  const isSize = batch.kind === "number" || literalString(batch) !== undefined;
   const sizes = build.call("flatten", build.tuple([batch]));
   const hosts = build.path("local", hostsLocalName(circuit.name));
   const counted = isListed(circuit.hosts!, locals) ? hosts : deriveHostNames(circuit.hosts!, context);
   return build.object({
     [circuit.name]: build.object({
-      batch: build.call("try", build.index(sizes, build.number(0)), build.nullValue()),
+      batch: isSize ? batch : build.call("try", build.index(sizes, build.number(0)), build.nullValue()),
       ...(counted && { hosts: build.call("length", counted) }),
     }),
   });

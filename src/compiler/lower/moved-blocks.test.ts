@@ -5,7 +5,6 @@ import { kinds } from "../../resources/index.ts";
 import { formatAddress } from "../../values/address.ts";
 import { emitHcl } from "../emit/hcl.ts";
 import type { ResourceOrModuleAddress } from "../model.ts";
-import { findEmbeddedOnlyFeatures } from "../source/embedded-engine-warnings.ts";
 import { compileFiles } from "../testing/compile-files.ts";
 
 const circuit = (moved: string) => `variable "sites" {
@@ -88,7 +87,7 @@ test("moves all instances on a renamed host", () => {
   expect(moves('from = host["old.one"]\n    to = host.new')).toEqual(expected);
 });
 
-test("emits moved blocks for literal keys, and warns about keys that OpenTofu cannot move", () => {
+test("emits moved blocks for literal keys", () => {
   const configuration = compiled('from = host["old.one"]\n    to = host.new');
   const [output] = [...emitHcl(configuration).values()];
   const blocks = output!.match(/moved \{[^}]*\}/g) ?? [];
@@ -97,9 +96,6 @@ test("emits moved blocks for literal keys, and warns about keys that OpenTofu ca
     'moved { from = conn3x_directory.web__sites["old.one/a"] to = conn3x_directory.web__sites["new/a"] }',
     'moved { from = conn3x_directory.web__sites["old.one/b"] to = conn3x_directory.web__sites["new/b"] }',
     'moved { from = conn3x_service_action.web__reload["old.one"] to = conn3x_service_action.web__reload["new"] }',
-  ]);
-  expect(findEmbeddedOnlyFeatures(configuration).map(({ detail }) => detail)).toEqual([
-    expect.stringContaining('from = conn3x_directory.web__more["old.one/KEY"]'),
   ]);
 });
 

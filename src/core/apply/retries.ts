@@ -4,9 +4,7 @@ import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/d
 import type { BigFloat } from "../../values/big-float.ts";
 import { durationHint, parseDurationValue } from "../../values/duration.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
-import { applyOnCurrentHost, planOnCurrentHost } from "../current-host.ts";
-import type { ApplyRequest, ApplyResponse, RetryPolicy } from "../provider.ts";
-import type { ProviderContext } from "../provider-context.ts";
+import type { ApplyRequest, ApplyResponse, Provider, RetryPolicy } from "../provider.ts";
 
 /**
  * Reads the values of a `retries` block. A setting that is omitted, null or unknown has its default.
@@ -42,19 +40,20 @@ const invalidAttemptsError = errorDiagnostic(
 
 export const invalidDurationError = errorDiagnostic("invalid-duration", "Invalid duration", durationHint);
 
-/** Applies a request until it succeeds, its attempts are used up, or the run is interrupted. */
+/** Applies a request until it succeeds, its attempts are used up, or `stopping` is aborted. */
 export async function applyWithRetries(
-  context: ProviderContext,
+  { planResource, applyResource }: Pick<Provider, "planResource" | "applyResource">,
+  stopping: AbortSignal,
   first: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { retries, type, prior, config, onBegin } = first;
-  if (retries === undefined) return applyOnCurrentHost(context, first);
+  if (retries === undefined) return applyResource(first);
   let request = first;
   let mayBeComplete: true | undefined;
   let isHostUntouched = true;
   for (let attempt = 1; ; attempt++) {
     let { plannedPrivate } = request;
-    const latest = await applyOnCurrentHost(context, {
+    const latest = await applyResource({
       ...request,
       onBegin(seen, object) {
         plannedPrivate = seen;
@@ -65,8 +64,8 @@ export async function applyWithRetries(
     isHostUntouched &&= latest.isHostUntouched === true;
     const response = { ...latest, isHostUntouched, ...(mayBeComplete && { mayBeComplete }) };
     if (!hasErrors(response.diagnostics) || attempt >= retries.attempts) return response;
-    await delay(retries.interval, undefined, { signal: context.stopping }).catch(() => undefined);
-    if (context.stopping.aborted || first.mayRetry?.() === false) return response;
+    await delay(retries.interval, undefined, { signal: stopping }).catch(() => undefined);
+    if (stopping.aborted || first.mayRetry?.() === false) return response;
     if (!isNull(prior)) {
       // The private data records whether the failed attempt changed the host, in which case handlers must run.
       request = { ...request, plannedPrivate: response.private };
@@ -74,7 +73,7 @@ export async function applyWithRetries(
     }
     // A create is planned again with the private data of the failed attempt. Otherwise a half-created object would be
     // mistaken for one that already existed.
-    const replanned = await planOnCurrentHost(context, { type, prior, config, priorPrivate: plannedPrivate });
+    const replanned = await planResource({ type, prior, config, priorPrivate: plannedPrivate });
     if (hasErrors(replanned.diagnostics)) continue;
     request = { ...request, planned: replanned.planned, plannedPrivate: replanned.private };
   }

@@ -5,6 +5,7 @@
  * when its `triggers` change, and has no object on the host.
  */
 
+import { applyWithRetries } from "../../core/apply/retries.ts";
 import { hasUndeclaredSecrets } from "../../core/hosts/undeclared-secrets.ts";
 import type {
   ApplyRequest,
@@ -121,7 +122,7 @@ const emptyPrivate = new Uint8Array();
 
 export function fakeProvider(hosts: FakeHosts): Provider {
   const nextRevision = (): Value => stringValue(`r${++hosts.revisionCount}`);
-  return {
+  const provider: Provider = {
     schema: {
       provider: { description: "", attributes: {}, blocks: {} },
       resources: fakeSchemas,
@@ -204,6 +205,8 @@ export function fakeProvider(hosts: FakeHosts): Provider {
     stop: () => undefined,
     close: async () => undefined,
   };
+  const { signal } = new AbortController();
+  return { ...provider, applyResource: (request) => applyWithRetries(provider, signal, request) };
 }
 
 function validatePath(config: Value): readonly Diagnostic[] {

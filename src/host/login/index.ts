@@ -57,8 +57,9 @@ export {
   isModuleLogin,
   missingEntryAdvice,
   moduleRolloutMarker,
+  parseLoginName,
 } from "./login-secrets-lookup.ts";
-export { entryMember, entryNameSegments, formatEntryName, parseEntryName } from "./login-secrets-map-key.ts";
+export { entryMember, entryNameSegments, formatEntryName } from "./login-secrets-map-key.ts";
 export { moduleSecretMarker, secretInModuleError } from "./login-secrets-lookup.ts";
 
 // Merging of SSH settings, and identification of the host that they connect to.

@@ -13,7 +13,12 @@ import { at } from "../../values/path.ts";
 import type { Value } from "../../values/value.ts";
 import { isUnknown } from "../../values/value.ts";
 import { moduleForgetsMarker } from "./forgotten-hosts.ts";
-import { getMemberName, listFallbackNames, parseEntryName } from "./login-secrets-map-key.ts";
+import {
+  getMemberName,
+  type LoginSecretsMapKeyParts,
+  listFallbackNames,
+  parseEntryName,
+} from "./login-secrets-map-key.ts";
 import type { LoginSettingsProblem } from "./login-settings.ts";
 
 /**
@@ -74,6 +79,10 @@ export const moduleRolloutMarker = "(rollout in a module)";
 /** Checks whether an `ssh.login` only describes a circuit in a child module, and is therefore not the key of an entry. */
 export const isModuleLogin = (name: string): boolean =>
   name.startsWith(moduleForgetsMarker) || name.startsWith(moduleRolloutMarker);
+
+/** Returns the circuit, host and member that the `login` of an `ssh` block names. The circuit may start with a marker. */
+export const parseLoginName = (ssh: Value | undefined): LoginSecretsMapKeyParts =>
+  parseEntryName(getStringAt(ssh, at("login")) ?? "");
 
 function findEntry(name: string, logins: Value | undefined): Value | undefined {
   const entries = logins && getEntries(logins);
