@@ -297,6 +297,8 @@ export interface ApplyRequest {
    * provider verifies each resource itself, but stops doing so once it has modified the host. Defaults to false.
    */
   readonly checked?: boolean;
+  /** Whether `create_before_destroy` has postponed a deletion. Only the embedded engine sends it (rule C28). */
+  readonly isDeposed?: boolean;
   /** Whether a deletion belongs to a replacement that creates the same object again. */
   readonly isRecreated?: boolean;
   /** Whether a deletion revokes no access although the plan has not decided that, because its replacement grants the same. */

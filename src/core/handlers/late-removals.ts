@@ -90,7 +90,8 @@ export const withLateRemovals =
   (request) => {
     if (context.kinds.get(request.type)?.role === "action") return applyAndRecord(context, apply, request);
     recordSuperseded(context, request);
-    return isNull(request.planned) ? deleteAndNotify(context, apply, request) : apply(request);
+    const mayBeLate = isNull(request.planned) && request.isDeposed !== false;
+    return mayBeLate ? deleteAndNotify(context, apply, request) : apply(request);
   };
 
 /** A handler awaits the revisions that have left its triggers without being updated or deleted, and stores them. */

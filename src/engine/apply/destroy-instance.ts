@@ -69,7 +69,7 @@ export async function destroyObject(
   const shared = context.decided.verdicts.get(objectName(instance))?.kept;
   const response = isForgotten
     ? createForgetResponse(instance)
-    : await requestDelete(context, instance, shared);
+    : await requestDelete(context, instance, shared, deposed !== undefined);
   const problems =
     existing === undefined
       ? response.diagnostics
@@ -106,6 +106,7 @@ const requestDelete = (
   { provider, events }: ApplyContext,
   { type, subject, existing, planned, plannedPrivate, decision }: PlannedInstance,
   shared: ApplyRequest["kept"],
+  isDeposed: boolean,
 ): Promise<ApplyResponse> =>
   provider.applyResource({
     type: type.name,
@@ -118,6 +119,7 @@ const requestDelete = (
     onProgress: createProgressReporter(events, subject),
     checked: true,
     kept: shared,
+    isDeposed,
     ...(subject.role === "handler" && { decision }),
     isRecreated: recreatesObject(decision),
     keepsAccess: decision.action === "replace" && !changesId({ before: existing!.object, after: planned }),

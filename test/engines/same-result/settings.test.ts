@@ -77,6 +77,18 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     expect(fleet.readAll("m")).toEqual(["", "", ""]);
   });
 
+  test("lets -var override terraform.tfvars under -engine", async () => {
+    const fleet = openFleet(engine, open(engine, { "terraform.tfvars": 'v = "file"\nn = [1]' }), "driven");
+    const variables = 'variable "v" {}\nvariable "n" { type = set(number) }\n';
+    await fleet.apply(
+      variables + circuit("web", file("a", "${var.v}${sum(var.n)}")),
+      0,
+      "-var=v=option",
+      '-var=n=["2", 3]',
+    );
+    expect(fleet.readAll("a")).toEqual(Array(3).fill("option5"));
+  });
+
   test("refuses to ignore the rollout of a circuit in a child module", async () => {
     const module = `variable "v" {}\n${circuit("web", "rollout {}", file("a", "${var.v}"))}`;
     const fleet = openFleet(engine, open(engine, { "m/main.circuit.hcl": module }), "plain");

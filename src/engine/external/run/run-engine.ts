@@ -130,7 +130,7 @@ export const runEngineApply = (
   settings: SharedEngineCommandSettings,
   events: EventSink,
 ): Promise<StreamedCommandResult> => {
-  const options = [...ephemeralVariableArguments(engine, settings), ...commonArguments(settings)];
+  const options = [...listApplyVariables(engine, settings), ...commonArguments(settings)];
   const { product, version } = engine.program;
   // Since 1.12, OpenTofu fails a destroy that leaves objects behind, although the approved plan has shown them.
   if (product === "OpenTofu" && !version.startsWith("1.11.")) options.push("-suppress-forget-errors");
@@ -140,13 +140,14 @@ export const runEngineApply = (
 };
 
 /**
- * Returns the `-var` arguments for `apply`. They are needed only if a variable is ephemeral, because plan files do not
- * store ephemeral values. Repeating the other variables is harmless as long as they match the plan.
+ * Returns the `-var` arguments for `apply`. Plan files do not store ephemeral values. OpenTofu also compares the plan with
+ * `terraform.tfvars` and the environment, and fails unless the arguments that override them are repeated.
  */
-const ephemeralVariableArguments = (
+const listApplyVariables = (
   engine: EngineCommandRunner,
   settings: SharedEngineCommandSettings,
 ): readonly string[] =>
+  engine.program.product === "OpenTofu" ||
   [...settings.configuration.variables.values()].some(({ ephemeral }) => ephemeral)
     ? engine.variableArguments
     : [];
