@@ -12,6 +12,7 @@ const open = providerWorkspaces();
 
 const circuit = (name: string): string => `circuit "${name}" {
   hosts = { here = "localhost" }
+  concurrent = true
   ssh { transport = "local" }
   step "note" {
     file {

@@ -48,6 +48,7 @@ ${host}
   }
 }
 circuit "other" {
+  concurrent = true
 ${host}
   step "more" {
     link {

@@ -39,6 +39,7 @@ const run = (file: string | undefined, args: readonly string[], input = "") =>
   execFileSync(file!, args, { input, encoding: "utf8", stdio: "pipe", cwd: keys });
 
 const circuit = (secret: string, steps: string, name = "web") => `circuit "${name}" {
+  ${name === "web" ? "" : "concurrent = true"}
   hosts = { a = { address = "127.0.0.1", port = ${host.port} }, b = { address = "127.0.0.1", port = ${host.port} } }
   ssh {
     user     = "${host.user}"
