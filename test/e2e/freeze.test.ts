@@ -129,6 +129,7 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
         run(`apply -auto-approve -engine=${engine}${more}`, status);
       const base = (version: string) =>
         renderCircuit("base", renderStep("motd", "file", `path = "/srv/motd" ; content = "${version}"`));
+      const beside = (version: string) => renderRollout(version).replace("{", "{\nconcurrent = true");
       const both = (version: string) =>
         base(version) + renderRollout(version).replace("{", "{\ndepends_on = [circuit.base]");
       write(both("1"));
@@ -147,14 +148,14 @@ web = { web1 = local.hosts.web1, web2 = local.hosts.web2 }
       expect(await web1.must(`rm ${freezeFile}; grep -c restart /srv/log`)).toBe("2\n");
 
       // The first drain freezes the load balancer. That host is completed, and the next one is left out.
-      write(base("2") + renderRollout("3"));
+      write(base("2") + beside("3"));
       await lb.must(`echo 'echo >${freezeFile}' >/srv/hook`);
       expect(await apply(4)).toContain("Left out because of a freeze: web2.");
       expect(await read()).toEqual(["3", "2", "drain web1 enable web1"]);
       await lb.must(`rm /srv/hook ${freezeFile}`);
       await apply(0);
 
-      write(base("4") + renderRollout("3"));
+      write(base("4") + beside("3"));
       await run(`plan -engine=${engine} -out=saved`);
       await web2.must(`echo >${freezeFile}; printf fix >/srv/motd`);
       expect(await run(`apply -engine=${engine} saved`, name === "tofu" ? 1 : 4)).toContain("frozen");

@@ -51,6 +51,7 @@ function writeCircuits(version: string): void {
   const login = /^ {2}hosts = .*?(?=^ {2}step)/ms.exec(site.circuit)![0];
   const circuits = sources.map(
     ({ kind, source }) => `circuit "${kind}" {
+  concurrent = true
 ${login}
   step "copy" {
     ${kind} {

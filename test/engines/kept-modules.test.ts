@@ -75,7 +75,10 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 600_000 }, (_, engine)
       const from = names[type];
       names[type] = "renamed";
       keys.pop();
-      await apply(render(`moved {\nfrom = ${type}.${from}\nto = ${type}.renamed\n}`));
+      const text = render(`moved {\nfrom = ${type}.${from}\nto = ${type}.renamed\n}`);
+      // A plain engine cannot move the computed keys of a host, and advises -engine.
+      if (type === "host") expect(await apply(text, 1)).toContain("Cannot move all instances");
+      await (type === "host" ? applyWith(program, engine, workspace, "driven") : apply)(text);
       expect(listKept(), type).toEqual(keys.map((key) => `kept-${key}`));
     }
   });

@@ -131,7 +131,7 @@ export class FailureTracker {
   }
 
   /** Skips the changes of all resources in other circuits that a failed instance depends on. */
-  blockOtherCircuits(instance: PlannedInstance, because: string): void {
+  blockOtherCircuits(instance: TrackerInput, because: string): void {
     const resources = instance.loaded?.allPredecessors ?? [];
     this.#record({ kind: "blocked_resources", instance: toTrackedInstance(instance), because, resources });
   }

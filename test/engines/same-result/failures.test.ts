@@ -59,6 +59,31 @@ describe.each(withTitles(findEngines()))("%s", { timeout: 300_000 }, (_, engine)
     }
   });
 
+  test("runs a step that changes in every apply once on each host of a rollout", async () => {
+    const workspace = open(engine, {});
+    const fleet = openFleet(engine, workspace, "driven");
+    const always = (name: string, more = "") =>
+      `step "${name}" {\n${logged(name).replace(/ }$/, "\ntriggers = { at = timestamp() }\n}").replace("{ run", "{\nrun")}\n${more}\n}`;
+    const text = `circuit "base" {\n${login}\n${always("base")}\n}
+    circuit "web" {
+      ${login}
+      depends_on = [circuit.base]
+      rollout { batch = 2 }
+      ${always("deploy", "notify = [handler.reload]")}
+      handler "reload" {
+        ${logged("reload")}
+      }
+    }
+    resource "terraform_data" "last" {
+      input = [for step in circuit.web.steps.deploy : step.revision]
+    }
+    output "count" { value = length(terraform_data.last.output) }`;
+    for (const _ of ["first", "second"]) {
+      expect(await fleet.apply(text)).toContain("count = 3");
+      expect(fleet.takeLogs()).toEqual(Array(3).fill("base deploy reload"));
+    }
+  });
+
   test.each(["driven", "plain"] as const)(
     "%s: keeps the order across an unchanged module",
     async (runner) => {

@@ -262,13 +262,10 @@ const unmatchedHost = "no/host";
  *
  * OpenTofu includes every instance of a dependency unless a target narrows it down. Without the dummy target, it would
  * apply the step prematurely on all other hosts.
- *
- * @param isExact whether every earlier step gets a dummy target, so that the engine applies only the given instances
  */
 export function withEmptyTargets(
   targets: readonly string[],
   { resources }: LoadedConfiguration,
-  isExact = false,
 ): readonly string[] {
   const targeted = new Set(
     targets.flatMap((target) => parseAddressParts(target) ?? []).map(getResourceAddress),
@@ -277,7 +274,6 @@ export function withEmptyTargets(
   const untargetedSteps = [...targeted].flatMap((address) =>
     (resources.get(address)?.allPredecessors ?? []).filter((earlier) => {
       const { ownKeys, runOnce, circuit, isShared } = originOf(earlier) ?? {};
-      if (isExact) return circuit !== undefined && !isShared && !targeted.has(earlier);
       // A shared handler is also targeted for a removed host, which has no instance of a new step.
       const mayBeEmpty = ownKeys || (originOf(address)?.isShared && !isShared);
       return mayBeEmpty && !runOnce && circuit === originOf(address)?.circuit && !targeted.has(earlier);
@@ -285,8 +281,13 @@ export function withEmptyTargets(
   );
   return [
     ...targets,
-    ...[...new Set(untargetedSteps)].map((address) =>
-      instanceAddress(address, originOf(address)?.ownKeys ? unmatchedKey : unmatchedHost),
-    ),
+    ...[...new Set(untargetedSteps)].map((address) => toEmptyTarget(address, { resources })),
   ];
 }
+
+/** Returns a target that matches no instance of a step, so that the engine includes only those that are targeted too. */
+export const toEmptyTarget = (
+  resource: string,
+  { resources }: Pick<LoadedConfiguration, "resources">,
+): string =>
+  instanceAddress(resource, resources.get(resource)?.resource.origin?.ownKeys ? unmatchedKey : unmatchedHost);

@@ -59,18 +59,16 @@ export async function applyRollout(
     attempt,
     findFrozen,
     removeFromState: (changes) => removeFromState(session, options, changes),
-    async planStage(targets, sink, stage, isExact) {
+    async planStage(targets, sink, stage) {
       const shouldRefresh = refresh && targets !== undefined;
-      const replaced = replace.filter((address) =>
-        isExact
-          ? stage.changes.some((change) => change.address === address)
-          : targets !== undefined && isTargeted(address, targets),
+      const replaced = replace.filter(
+        (address) => stage.isPending(address) && (targets === undefined || isTargeted(address, targets)),
       );
       const planOptions = {
         mode,
         refresh: shouldRefresh,
         replace: [...new Set([...replaced, ...(stage.replace ?? [])])],
-        targets: targets && withEmptyTargets(targets, loaded, isExact),
+        targets: targets && withEmptyTargets(targets, loaded),
       };
       const streamed = await runEnginePlan(engine, path, planOptions, options, withoutReads(sink));
       if (streamed.status !== 0) return { plan: undefined, streamed };

@@ -1,5 +1,6 @@
 /** @module Finds the changes that the embedded engine would skip after some failures, so that the others can be applied. */
 
+import { drainsRemovedHost } from "../../../revision/handlers/maintenance-change.ts";
 import { FailureTracker } from "../../apply/failure-tracker.ts";
 import { getCircuitRank } from "../../evaluate/circuit-order.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -45,6 +46,7 @@ export function findBlockedChanges(
     const because = `${change.address} failed`;
     if (change.decision.isIsolated) tracker.recordIsolatedFailure(track(change), because);
     else tracker.recordFailure(track(change), because);
+    if (drainsRemovedHost(change)) tracker.blockOtherCircuits(track(change), because);
     if (change.decision.action === "delete" && !change.decision.isIsolated)
       deletions.set(change.host, change);
   }

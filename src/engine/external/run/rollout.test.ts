@@ -151,9 +151,9 @@ describe("findSkipReason", () => {
     hosts.map((host) => fakeChange("web", "a", host, "create"));
 
   test("skips the next batch if more hosts failed than the rollout allows", () => {
-    expect(findSkipReason(first, first.changes[0]!, [])).toBeUndefined();
-    expect(findSkipReason(second, second.changes[0]!, failures("h1"))).toBeUndefined();
-    expect(findSkipReason(second, second.changes[0]!, failures("h1", "h9"))).toBe(
+    expect(findSkipReason(first, [])).toBeUndefined();
+    expect(findSkipReason(second, failures("h1"))).toBeUndefined();
+    expect(findSkipReason(second, failures("h1", "h9"))).toBe(
       "the rollout stopped before batch 2 because 2 hosts failed",
     );
   });

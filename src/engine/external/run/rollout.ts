@@ -8,7 +8,7 @@ import { providerSchema } from "../../../core/index.ts";
 import type { DiagnosticCallback } from "../../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import type { Scope } from "../../../lang/eval/scope.ts";
-import { drainsRemovedHost, getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
@@ -48,8 +48,6 @@ export interface RolloutStage {
   readonly changes: readonly PlannedChange[];
   /** The addresses of the shared handlers that must run in this stage, even if their triggers are unchanged. */
   readonly replace?: readonly string[];
-  /** Returns the `circuit` blocks that the given block depends on. */
-  readonly after: (circuit: string | undefined) => ReadonlySet<string>;
 }
 
 export interface RolloutConfiguration {
@@ -127,24 +125,26 @@ export function splitIntoStages(
         pause: batch === 0 ? 0 : fleet.pause,
         changes: [...onHosts, ...notified],
         ...(replace.length > 0 && { replace }),
-        after: before,
       };
     });
   });
   const staged = new Set(stages.flatMap(({ changes }) => changes));
   const rest = plan.changes.filter((change) => !staged.has(change) && isChanging(change));
   return {
-    stages: [...stages, createFinalStage(rest, before)],
+    stages: [...stages, createFinalStage(rest)],
     problems: problems.all,
     ...toPlanRollouts(batchedCircuits.map(({ fleet }) => fleet)),
   };
 }
 
 /** Creates the stage that applies the changes outside the host batches. */
-export const createFinalStage = (
-  changes: readonly PlannedChange[],
-  after: RolloutStage["after"] = () => new Set(),
-): RolloutStage => ({ circuit: undefined, batch: 0, maxFailures: 0, pause: 0, changes, after });
+export const createFinalStage = (changes: readonly PlannedChange[]): RolloutStage => ({
+  circuit: undefined,
+  batch: 0,
+  maxFailures: 0,
+  pause: 0,
+  changes,
+});
 
 const isSharedFacts = (resource: string, { configured }: RolloutConfiguration): boolean =>
   configured.resources.get(resource)?.resource.origin?.sharesFacts === true;
@@ -161,7 +161,7 @@ export const isChanging = ({ decision, movedFrom }: PlannedChange): boolean =>
  * Derives the dependencies between `circuit` blocks from the dependencies between their resources, and returns a lookup
  * function.
  */
-function findCircuitDependencies(source: RolloutConfiguration): RolloutStage["after"] {
+function findCircuitDependencies(source: RolloutConfiguration): (circuit: string) => ReadonlySet<string> {
   const { configured } = source;
   const circuitOf = (resource: string) => configured.resources.get(resource)?.resource.origin?.circuit;
   const before = new Map<string, Set<string>>();
@@ -173,13 +173,13 @@ function findCircuitDependencies(source: RolloutConfiguration): RolloutStage["af
     for (const other of allPredecessors.filter((one) => !isSharedFacts(one, source)).map(circuitOf))
       if (other !== undefined && other !== circuit) others.add(other);
   }
-  return (circuit) => (circuit === undefined ? undefined : before.get(circuit)) ?? new Set();
+  return (circuit) => before.get(circuit) ?? new Set();
 }
 
 /** Sorts `circuit` blocks so that dependencies come first. Independent blocks stay in configuration order. */
 function sortCircuits<T extends { readonly circuit: string }>(
   all: readonly T[],
-  before: RolloutStage["after"],
+  before: (circuit: string) => ReadonlySet<string>,
 ): readonly T[] {
   const done = new Set<T>();
   const visit = (one: T): void => {
@@ -191,20 +191,19 @@ function sortCircuits<T extends { readonly circuit: string }>(
   return [...done];
 }
 
-/** Returns a message if a rollout must skip a change because of the changes that have failed in earlier batches. */
+/**
+ * Returns a message if a rollout must skip a batch because too many hosts have failed.
+ *
+ * @param failed the changes of earlier batches that have failed, or that leave their host in maintenance
+ */
 export function findSkipReason(
-  { circuit, batch, maxFailures, after }: RolloutStage,
-  change: PlannedChange,
+  { circuit, batch, maxFailures }: RolloutStage,
   failed: readonly PlannedChange[],
 ): string | undefined {
   const { size } = new Set(failed.filter((one) => one.circuit === circuit).map(({ host }) => host));
-  if (circuit !== undefined && size > maxFailures)
-    return `the rollout stopped before batch ${batch + 1} because ${size === 1 ? "1 host" : `${size} hosts`} failed`;
-  // To retry the `before` action of a removed host, the circuits that it depends on must be unchanged.
-  const drain = failed.find(
-    (one) => drainsRemovedHost(one) && change.circuit !== undefined && after(one.circuit).has(change.circuit),
-  );
-  return drain && `${drain.address} failed`;
+  return circuit !== undefined && size > maxFailures
+    ? `the rollout stopped before batch ${batch + 1} because ${size === 1 ? "1 host" : `${size} hosts`} failed`
+    : undefined;
 }
 
 /** Waits for the configured pause between two host batches. Returns early if the signal is aborted. */

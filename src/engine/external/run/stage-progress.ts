@@ -1,9 +1,11 @@
 /** @module Tracks which changes of a staged apply are finished, have failed, or are blocked by a failure. */
 
+import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import { type Event, type EventSink, type EventSubject, now } from "../../event.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
+import { toEmptyTarget } from "../plan/targets.ts";
 import { findBlockedChanges } from "./blocked-changes.ts";
 import { createFinalStage, findSkipReason, isChanging, type RolloutStage } from "./rollout.ts";
 
@@ -18,6 +20,8 @@ export class StageProgress {
   readonly #loaded: LoadedConfiguration;
   readonly #failed: PlannedChange[] = [];
   readonly #skipped: PlannedChange[] = [];
+  /** The skipped `after` actions. Their hosts count as failed, because they may be out of service. */
+  readonly #inMaintenance: PlannedChange[] = [];
   readonly #reported = new Set<string>();
 
   constructor(plan: Plan, loaded: LoadedConfiguration, events: readonly Event[] = []) {
@@ -47,7 +51,10 @@ export class StageProgress {
     const failed = applied.filter(({ address }) => errored.has(address) && !this.blocked.has(address));
     if (failed.length === 0 || !failed.every(({ type }) => type.startsWith("conn3x_"))) return undefined;
     this.#failed.push(...failed);
-    for (const { address } of failed) this.blocked.set(address, "it has failed");
+    for (const { address } of failed) {
+      this.blocked.set(address, `${address} failed`);
+      this.#reported.add(address);
+    }
     const pending = this.#selectPending(applied).filter(({ address }) => !errored.has(address));
     return { ...createFinalStage(pending), replace };
   }
@@ -56,10 +63,10 @@ export class StageProgress {
   selectReady(stage: RolloutStage, events: EventSink): readonly PlannedChange[] {
     if (!this.hasFailed) return stage.changes;
     const pending = new Set(this.#selectPending(stage.changes));
-    for (const change of stage.changes) {
-      const reason = findSkipReason(stage, change, this.#failed);
-      if (reason !== undefined) this.blocked.set(change.address, reason);
-      if (reason !== undefined && isChanging(change)) this.#skipped.push(change);
+    const stop = findSkipReason(stage, [...this.#failed, ...this.#inMaintenance]);
+    for (const change of stop === undefined ? [] : stage.changes) {
+      this.blocked.set(change.address, stop!);
+      if (isChanging(change)) this.#skipped.push(change);
     }
     const unfinished = { failed: this.#failed, skipped: this.#skipped, pending: this.#listOpen() };
     for (const entry of findBlockedChanges(unfinished, this.#plan.changes, this.#loaded))
@@ -71,6 +78,7 @@ export class StageProgress {
       if (reason === undefined) return pending.has(change) || isShared;
       if (pending.has(change) && !this.#reported.has(address)) events(toSkipEvent(change, reason));
       this.#reported.add(address);
+      if (stop === undefined && getActionPhase(change) === "after") this.#inMaintenance.push(change);
       return false;
     });
   }
@@ -84,6 +92,46 @@ export class StageProgress {
     return this.#listOpen().filter(
       (change) => change.circuit !== circuit && earlier.has(getResourceAddress(change)),
     );
+  }
+
+  /**
+   * Returns the targets that keep the engine from applying steps again, or on hosts that a failure has stopped.
+   *
+   * @param changes the changes whose dependencies the engine would add. By default, all steps count.
+   */
+  listEmptyTargets(changes?: readonly PlannedChange[]): readonly string[] {
+    const { resources } = this.#loaded;
+    const isPending = this.createPendingTest();
+    const finished = new Set(
+      this.#plan.changes.filter((one) => isChanging(one) && !isPending(one.address)).map(getResourceAddress),
+    );
+    const own = new Set(changes?.map(getResourceAddress));
+    const earlier = changes
+      ? new Set([...own].flatMap((one) => resources.get(one)?.allPredecessors ?? []))
+      : finished;
+    return [...earlier].flatMap((resource) => {
+      const { circuit, isShared } = resources.get(resource)?.resource.origin ?? {};
+      const isNarrowed = this.hasFailed ? !isShared : finished.has(resource) && !(changes && isShared);
+      return circuit !== undefined && isNarrowed && !own.has(resource)
+        ? toEmptyTarget(resource, this.#loaded)
+        : [];
+    });
+  }
+
+  /** Returns a function that checks whether the approved change of an instance has not been made yet. */
+  createPendingTest(): (address: string) => boolean {
+    const pending = new Set(this.#selectPending(this.#plan.changes).map(({ address }) => address));
+    return (address) => pending.has(address);
+  }
+
+  /** Returns a function that checks whether a change repeats one that has been made. A shared handler may run again. */
+  createRepetitionTest(): (change: PlannedChange) => boolean {
+    const done = new Set(
+      this.events.flatMap((event) =>
+        event.kind === "apply_complete" && event.action !== "delete" ? event.subject.address : [],
+      ),
+    );
+    return ({ address, decision, isShared }) => decision.action !== "none" && !isShared && done.has(address);
   }
 
   #listOpen(): readonly PlannedChange[] {

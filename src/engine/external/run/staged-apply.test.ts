@@ -25,7 +25,6 @@ const stage = (
   maxFailures: 0,
   pause: 0,
   changes,
-  after: () => new Set(),
   ...more,
 });
 const finalStage = (...changes: readonly PlannedChange[]) => stage(0, changes, { circuit: undefined });

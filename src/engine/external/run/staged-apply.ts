@@ -38,13 +38,12 @@ export interface StagedApplyOptions {
   /**
    * Runs `plan` for one stage.
    * @param targets the addresses to pass to `-target`, or undefined to plan all remaining changes without a refresh
-   * @param isExact whether the engine must not add instances of earlier steps, because some of them have failed
+   * @param stage selects the addresses to pass to `-replace`: its own, and those of the user that are still pending
    */
   planStage(
     targets: readonly string[] | undefined,
     events: EventSink,
-    stage: RolloutStage,
-    isExact: boolean,
+    stage: Pick<RolloutStage, "replace"> & { isPending(address: string): boolean },
   ): Promise<{ readonly plan: Plan | undefined; readonly streamed: StreamedCommandResult }>;
   /** Removes instances from the state before a batch is planned. Returns an error if that fails. */
   removeFromState(changes: readonly PlannedChange[]): Promise<Diagnostic | undefined>;
@@ -114,12 +113,11 @@ async function runStage(
   { progress, frozen }: { readonly progress: StageProgress; readonly frozen: FrozenPart | undefined },
   events: EventSink,
 ): Promise<RolloutStageResult> {
-  const isExact = progress.hasFailed;
-  const dependencies = isExact
+  const dependencies = progress.hasFailed
     ? progress.listDependencies(stage).filter((change) => !frozen?.isLeftOut(change))
     : (frozen?.dependencies ?? []);
   const addresses = new Set([...stage.changes, ...dependencies].map(({ address }) => address));
-  const everything = stage.circuit === undefined && !isExact && plan.isPartial !== true && !frozen;
+  const everything = stage.circuit === undefined && !progress.hasFailed && plan.isPartial !== true && !frozen;
   if (stage.circuit === undefined && !everything && addresses.size === 0)
     return { results: [], settled: [], failed: false };
   // A target is refreshed but also applied, so the stale values of a lost object must be removed from the state instead.
@@ -141,12 +139,19 @@ async function runStage(
     events({ kind: "apply_start", ...deletion });
     events({ kind: "apply_complete", ...deletion, elapsed: 0 });
   }
-  const { plan: stagePlan, streamed } = await planStage(
-    everything ? undefined : targets,
-    events,
-    stage,
-    isExact,
-  );
+  const request = { ...stage, isPending: progress.createPendingTest() };
+  const empty = progress.listEmptyTargets([...stage.changes, ...dependencies]);
+  let planned = await planStage(everything ? undefined : [...targets, ...empty], events, request);
+  // A step that runs in every apply, such as one with `timestamp()`, must not run again on all hosts.
+  if (everything && planned.plan?.changes.some(progress.createRepetitionTest())) {
+    const rest = plan.changes.filter((change) => !isChanging(change) || request.isPending(change.address));
+    const own = toTargetAddresses(
+      plan.changes.map(toAddressPair),
+      new Set(rest.map(({ address }) => address)),
+    );
+    planned = await planStage([...own, ...progress.listEmptyTargets()], events, request);
+  }
+  const { plan: stagePlan, streamed } = planned;
   if (stagePlan === undefined) return { results: [streamed], settled: [], failed: true };
   const problem =
     checkAgainstApprovedPlan(stagePlan, plan, progress.blocked) ?? checkBatchHosts(stagePlan, stage);
