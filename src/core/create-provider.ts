@@ -40,6 +40,7 @@ import {
 import { createRestartTracker } from "./handlers/restart-tracker.ts";
 import { getCurrentLogin } from "./host-lifecycle/current-login.ts";
 import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
+import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
 import { extractProgressLine } from "./hosts/progress-line.ts";
@@ -257,7 +258,11 @@ export function createProvider({
     async readResource(request) {
       const { schema } = getKind(request.type);
       const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
-      const response = await track(refreshWithLateRemovals(context, request));
+      const response = await refreshWithLateRemovals(
+        context,
+        request,
+        track(refreshInstance(context, request)),
+      );
       return maskSecrets(
         withFreezeWarning(context, response, request.current, request.login),
         requestSecrets,

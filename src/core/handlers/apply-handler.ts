@@ -10,7 +10,11 @@ import type { ActionKind } from "../../resources/framework/kind.ts";
 import { noChangeDecision } from "../../revision/decide-instance-action.ts";
 import { areTriggersEquivalent, runsInPlace } from "../../revision/handlers/compare-triggers.ts";
 import { decideHandlerRun, type HandlerRun } from "../../revision/handlers/decide-handler-run.ts";
-import { hasOnlyOnboardedRevisions, isMarkedAsPending } from "../../revision/handlers/markers.ts";
+import {
+  hasOnlyOnboardedRevisions,
+  isMarkedAsPending,
+  markAsPending,
+} from "../../revision/handlers/markers.ts";
 import type { RunEvidence } from "../../revision/handlers/run-evidence.ts";
 import { assignRevision } from "../../revision/revision.ts";
 import { getFields } from "../../values/nested-values.ts";
@@ -182,7 +186,12 @@ async function applyFinalRun(
     const advice = `The handler runs because a step that notified it was removed. To discard it and leave its files as they are now, run${command}`;
     const failure = toDiagnostic(error);
     const detail = `${failure.detail}\n\n${advice}`;
-    return prependDiagnostics(progress.warnings, failureResponse(request, { ...failure, detail }));
+    const response = failureResponse(request, { ...failure, detail });
+    // Its steps have left the state, so only the mark shows a plain engine that the handler must still run.
+    return prependDiagnostics(
+      progress.warnings,
+      isNull(after) ? { ...response, state: markAsPending(before) } : response,
+    );
   }
 }
 

@@ -15,7 +15,6 @@ import { isNull } from "../../values/value.ts";
 import { failureResponse, prependDiagnostics } from "../apply/apply-response.ts";
 import { findHost } from "../forecast/instance-transition.ts";
 import type { EngineWalk } from "../host-lifecycle/engine-walk.ts";
-import { refreshInstance } from "../host-lifecycle/refresh-instance.ts";
 import { isDelegated } from "../host-lifecycle/removal-evidence.ts";
 import { identifyAction } from "../objects/work-identity.ts";
 import { getOwnerRevision } from "../ownership/host-owners.ts";
@@ -53,18 +52,18 @@ export const recordSuperseded = ({ walk }: ProviderContext, { prior }: ApplyRequ
   void getRecords(walk).superseded.add(getOwnerRevision(prior));
 
 /**
- * Refreshes an instance. A handler becomes pending if an object that it awaits is still in the state, because the last
+ * Completes the refresh of an instance. A handler becomes pending if an object that it awaits is still in the state, because the last
  * apply then ended before the deletion or before the handler's second run.
  */
 export function refreshWithLateRemovals(
   context: ProviderContext,
   request: ReadRequest,
+  reading: Promise<ReadResponse>,
 ): Promise<ReadResponse> {
   // Only the embedded engine reports whether the instance is about to be deleted.
   if (request.isEnding || context.engine !== "embedded")
     getRecords(context.walk).ending.add(getOwnerRevision(request.current));
   const awaited = decodePrivateField(request.private)?.awaited ?? null;
-  const reading = refreshInstance(context, request);
   return isStringArray(awaited) ? markIfOutstanding(context, awaited, reading) : reading;
 }
 

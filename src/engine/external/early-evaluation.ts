@@ -27,15 +27,17 @@ export function registerConfiguredSecrets(
 /**
  * Returns the problems that the engine would miss. For the engine, a `hosts` argument is an untyped map. An unevaluated
  * inventory variable is an ordinary object, so `try` would hide the error and a comparison would be false. The engine also
- * ignores the order of circuits (rule X13).
+ * ignores the order of circuits (rule X13), which only matters if the command changes hosts.
  */
 export function findProblemsHiddenFromEngine(
   configuration: Configuration,
   variables: readonly VariableInput[],
+  changesHosts = false,
 ): readonly Diagnostic[] {
   const diagnostics = evaluateOnce(configuration)(variables);
   // The evaluation validates the hosts too. If it has reported problems, validate them again to identify the host errors.
   const checksOrder =
+    changesHosts &&
     collectConfigurations(configuration)
       .flatMap(({ circuits }) => circuits)
       .filter(({ isCalled }) => !isCalled).length > 1;

@@ -111,7 +111,7 @@ output "name" {
       await two!.must("rm -rf /srv/ran /run/lab-web/log; systemctl stop lab-web");
     });
 
-    test("stops all hosts when one fails, unlike the embedded engine", async () => {
+    test("finishes the other hosts when one fails", async () => {
       const [one, two] = lab.hosts;
       write(
         "main.circuit.hcl",
@@ -138,15 +138,10 @@ circuit "web" {
       const stopped = await conn3x(directory, "apply", "-auto-approve", `-engine=${engine}`);
       expect(stopped.status, stopped.output).toBe(1);
       expect(stopped.output).toContain(
-        "Apply incomplete: 1 failed, 2 not applied. 1 of 2 hosts changed. 1 command ran.",
-      );
-      expect((await two!.exec("test -e /srv/note")).status).toBe(1);
-      const isolated = await conn3x(directory, "apply", "-auto-approve");
-      expect(isolated.status, isolated.output).toBe(1);
-      expect(isolated.output).toContain(
-        "Apply incomplete: 1 failed, 1 not applied. 1 of 2 hosts changed. 1 created.",
+        "Apply incomplete: 1 failed, 1 not applied. 1 of 2 hosts changed. 1 created; 1 command ran.",
       );
       expect(await two!.must("cat /srv/note")).toBe("hello");
+      expect((await one!.exec("test -e /srv/note")).status).toBe(1);
       await one!.must("rm /srv/refuse");
       expect((await conn3x(directory, "destroy", "-auto-approve", `-engine=${engine}`)).status).toBe(0);
     });

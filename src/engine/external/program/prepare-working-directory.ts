@@ -31,11 +31,13 @@ export type DirectoryUpdate = () => Promise<readonly Diagnostic[]>;
 export function compileFiles(
   configuration: Configuration,
   inputs?: readonly VariableInput[],
+  changesHosts = false,
 ): DirectoryUpdate {
   const all = collectConfigurations(configuration);
   const errors = all.flatMap((each) => each.diagnostics).filter((found) => hasErrors([found]));
   if (errors.length > 0) return async () => [...new Set(errors)];
-  const problems = inputs === undefined ? [] : findProblemsHiddenFromEngine(configuration, inputs);
+  const problems =
+    inputs === undefined ? [] : findProblemsHiddenFromEngine(configuration, inputs, changesHosts);
   const generated = hasErrors(problems) ? [] : emitTree(configuration, emitWithExistingFiles);
   return async () => {
     const diagnostics = [...problems];
@@ -65,9 +67,12 @@ const emitWithExistingFiles: typeof emitHcl = (configuration, options) =>
  * killed, recovers its unsaved state changes from the journal file.
  */
 export const createPrepareStep =
-  ({ configuration, inputs, loadVariables, statePath, lockTimeout }: WorkingDirectoryOptions) =>
+  (
+    { configuration, inputs, loadVariables, statePath, lockTimeout }: WorkingDirectoryOptions,
+    changesHosts = false,
+  ) =>
   (): DirectoryUpdate => {
-    const writeFiles = compileFiles(configuration, inputs);
+    const writeFiles = compileFiles(configuration, inputs, changesHosts);
     return async () => [
       ...(await writeFiles()),
       ...(await mergeJournal({ configuration, variables: loadVariables ?? [], statePath }, lockTimeout)),

@@ -73,7 +73,7 @@ export async function startExternalRun(options: ExternalRunOptions): Promise<Run
     configuration.circuits.some((circuit) => circuit.forgetsRemovedHosts),
   );
   const { session, problems } = await openSession(options, {
-    prepare: createPrepareStep(options),
+    prepare: createPrepareStep(options, options.mode !== "refresh-only"),
     reads: options.refresh || forgetsHosts,
     wrapProvider: (provider, stored) =>
       withRemovalCauses(provider, stored, () => known().loaded, {
