@@ -131,7 +131,7 @@ test("warns about a misspelt attribute that is not written in the module call", 
     ["./copy", rule("protocol")],
   ].map(
     ([source, allow], i) =>
-      `circuit "c${i}" {\nhosts = { a = "10.0.0.${i}" }\nmodule "m" {\nsource = "${source}"\nallow = ${allow}\n}\n}\n`,
+      `circuit "c${i}" {\nconcurrent = true\nhosts = { a = "10.0.0.${i}" }\nmodule "m" {\nsource = "${source}"\nallow = ${allow}\n}\n}\n`,
   );
   writeFileSync(join(cwd, "main.circuit.hcl"), `locals {\nrules = ${rule("protocl")}\n}\n${calls.join("")}`);
   for (const command of ["validate", "compile"]) {
