@@ -4,7 +4,7 @@ import { type Diagnostic, hasErrors } from "../../src/diagnostics/diagnostic.ts"
 import { getSshBlock } from "../../src/host/login/index.ts";
 import { isUpToDate } from "../../src/revision/forecast.ts";
 import { isSkipped } from "../../src/revision/skipped-instances.ts";
-import { getStringAt } from "../../src/values/nested-values.ts";
+import { getFields, getStringAt } from "../../src/values/nested-values.ts";
 import { at } from "../../src/values/path.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 
@@ -64,7 +64,9 @@ export function withPlanCheck(
 function mayChangeHost({ type, prior }: PlanRequest, { decision, planned }: PlanResponse): boolean {
   if (decision.action === "none" || isLiveReadType(type) || isUpToDate(decision)) return false;
   if ([prior, planned].every((object) => isNull(object) || isSkipped(object))) return false;
-  if (isNull(planned) || isSkipped(planned)) return decision.keeps === undefined;
+  // A handler has no `on_remove`, because it leaves no object to delete.
+  if (isNull(planned) || isSkipped(planned))
+    return decision.keeps === undefined && getFields(prior)!.has("on_remove");
   const revision = getStringAt(planned, at("revision"));
   return (
     decision.action !== "update" || revision === undefined || revision !== getStringAt(prior, at("revision"))

@@ -121,7 +121,8 @@ function isCovered(handler: Change, local: readonly Change[]): boolean {
 
 function getRestart(change: Change) {
   const kind = kinds.get(change.type);
-  if (kind?.role !== "action") return undefined;
+  // The condition is missing while the name of the service is unknown.
+  if (kind?.role !== "action" || getFinalRunNeed(change) === undefined) return undefined;
   return kind.restarts?.(toObjectRequest(kind, plainObject(getHandlerObject(change))));
 }
 

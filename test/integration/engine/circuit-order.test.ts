@@ -134,12 +134,12 @@ test("suggests the dependencies that give external engines the same order", asyn
       unknown("f"),
   );
   const configuration = await loadConfiguration(directory, { kinds: memoryKinds });
-  const warnings = validateHosts(
+  const errors = validateHosts(
     { configuration, provider: provider(), variables: [] },
     { checksOrder: true },
   );
-  expect(warnings.map(({ detail }) => detail.split(". ").at(-1))).toEqual([
-    'Add depends_on = [circuit.a, circuit.b] to circuit "c".',
-    'Add depends_on = [circuit.e] to circuit "f".',
+  expect(errors.map(({ detail }) => detail.split(". ").at(-2))).toEqual([
+    'Add depends_on = [circuit.a, circuit.b] to circuit "c"',
+    'Add depends_on = [circuit.e] to circuit "f"',
   ]);
 });
