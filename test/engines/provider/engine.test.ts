@@ -247,6 +247,8 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
     let serving: ProviderServer;
     let opened = 0;
     beforeAll(async () => {
+      // The server loads this module on the first connection, which can take longer than the engine waits.
+      await import("../../../provider/server/plugin-connection.ts");
       place = await createSocketDirectory();
       serving = await serve({
         openProvider: () => {
@@ -256,7 +258,7 @@ describe.each(withTitles(engines))("%s", (_, engine) => {
         socketPath: place.path,
         log: createLog({}, () => undefined),
       });
-    });
+    }, 120_000);
     afterAll(async () => {
       await serving.close();
       place.remove();
