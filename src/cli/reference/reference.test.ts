@@ -9,6 +9,7 @@ import { createSessionPool } from "../../host/ssh/session-pool.ts";
 import { formatText } from "../../lang/hcl/format/format.ts";
 import { documentedKinds, kinds } from "../../resources/index.ts";
 import { generatedSettings } from "../../revision/generated-settings.ts";
+import { isServerArgument } from "../../values/schema/attribute-flags.ts";
 import { filterVisibleOptions } from "../command-line/option.ts";
 import { commandSet } from "../commands.ts";
 import { getCommandPagePath } from "./command-page.ts";
@@ -104,7 +105,8 @@ test("the pages of a kind and a command describe or link each of its settings an
   };
   for (const kind of documentedKinds().filter((one) => getKindPagePath(one).includes("/")))
     for (const [name, { description }] of Object.entries(kind.schema.attributes))
-      if (!generatedSettings.includes(name)) expectDocumented(getKindPagePath(kind), name, description);
+      if (!generatedSettings.includes(name) && !isServerArgument(name))
+        expectDocumented(getKindPagePath(kind), name, description);
   for (const command of commandSet.commands)
     for (const { name, description } of filterVisibleOptions(command.options))
       expectDocumented(getCommandPagePath(command), `-${name}`, description);

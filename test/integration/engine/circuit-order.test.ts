@@ -134,10 +134,7 @@ test("suggests the dependencies that give external engines the same order", asyn
       unknown("f"),
   );
   const configuration = await loadConfiguration(directory, { kinds: memoryKinds });
-  const errors = validateHosts(
-    { configuration, provider: provider(), variables: [] },
-    { checksOrder: true },
-  );
+  const errors = validateHosts({ configuration, provider: provider(), variables: [] }, { checksOrder: true });
   expect(errors.map(({ detail }) => detail.split(". ").at(-2))).toEqual([
     'Add depends_on = [circuit.a, circuit.b] to circuit "c"',
     'Add depends_on = [circuit.e] to circuit "f"',

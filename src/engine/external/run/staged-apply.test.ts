@@ -69,7 +69,9 @@ async function runScenario({ plan = fakePlan(all), stages, fails = [], planned, 
   const planTargets = (targets: readonly string[] | undefined) =>
     fakePlan(
       plan.changes.filter(
-        ({ address }) => targets === undefined || targets.some((target) => address.startsWith(target)),
+        ({ address }) =>
+          targets?.some((target) => address.startsWith(target)) ??
+          !events.some((event) => event.kind === "apply_complete" && event.subject.address === address),
       ),
     );
   const outcome = await applyInStages({
