@@ -10,8 +10,11 @@ const productPaths = ["src", "provider", "circuits", ":!*.md", ":!*.test*", ":!*
 /** Matches the words of a string or pattern that has nothing else, or that starts with at least four words. */
 const expectedPhrase = /(?<=[( ]["`/]\^?)[a-z]+(?:(?: [a-z]+){3,}|(?: [a-z]+)+(?=["`/]))/gi;
 
-/** A phrase on more lines of the product than this, such as "on the host", does not identify a message. */
-const maxLinesOfPhrase = 10;
+/**
+ * Returns on how many lines of the product a removed phrase may remain and still identify a message. Many messages share a
+ * short one, such as "out of service".
+ */
+const getMaxLines = (phrase) => (phrase.split(" ").length < 4 ? 0 : 10);
 
 const searchProduct = (...args) =>
   spawnSync("git", [...args, "--", ...productPaths], { cwd: root, encoding: "utf8", maxBuffer: Infinity })
@@ -45,7 +48,8 @@ export function findOutdatedWording(diffs) {
     }),
   );
   const isOutdated = (phrase) =>
-    removed.has(phrase) && matchCode(searchProduct("grep", "-hF", phrase), /.+/g).length <= maxLinesOfPhrase;
+    removed.has(phrase) &&
+    matchCode(searchProduct("grep", "-hF", phrase), /.+/g).length <= getMaxLines(phrase);
   return listSources(["src", "provider", "test"]).filter(
     (file) => testCode.test(file) && readSource(file).match(expectedPhrase)?.some(isOutdated),
   );
