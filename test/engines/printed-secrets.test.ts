@@ -88,6 +88,7 @@ resource "conn3x_command" "proxy" {
     password      = "${password}"
     transport     = "openssh"
     agent         = false
+    retries       = 0
     proxy_command = "cat ${host.root}/spilled >&2; echo proxy-says-so >&2; exit 8"
   }
 }

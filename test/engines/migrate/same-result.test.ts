@@ -113,6 +113,10 @@ test.skipIf(!ansible || !tofu)(
     for (const engine of [[], [`-engine=${tofu!.program}`]]) {
       const root = mkdtempSync(join(cwd, "results-"));
       const options = [`-state=${root}.tfstate`, `-var=root=${root}`, `-var=vault_password=${vaultPassword}`];
+      // OpenTofu cannot follow `sequential`, and its error advises removing the setting.
+      const loops = join(cwd, "looped/modules/loops/loops.circuit.hcl");
+      if (engine.length > 0)
+        writeFileSync(loops, readFileSync(loops, "utf8").replace(/^ *sequential += true\n/gm, ""));
       const output = await conn3x("-chdir=looped", "apply", "-auto-approve", ...engine, ...options);
       expect(readTree(root)).toEqual(files);
       expect(output).toContain(`["${root}/account-a"]`);
