@@ -70,7 +70,9 @@ export const validateProviderConfig = rpc(Provider.method.validateProviderConfig
 
 /** Configures the provider. The engine calls it before any call that connects to a host. */
 export const configureProvider = rpc(Provider.method.configureProvider, {
-  handle: ({ config, engineVersion }, context) => {
+  handle: async ({ config, engineVersion }, context) => {
+    // An engine that reuses this process has finished its previous apply.
+    await context.provider.confirmApply?.();
     context.log("info", "configuring the provider", { engineVersion });
     return diagnosticsResponse(context.provider.configure(fromWireValue(config, providerType(context))));
   },

@@ -114,8 +114,10 @@ export function deleteOnceSaved({ context: { walk }, session }: StepScope, keys:
 
 /** Deletes the records whose keys the engine's state now lists. A host that cannot be reached keeps them. */
 export async function deleteSavedOrigins({ walk }: ProviderContext): Promise<void> {
+  const records = [...walk.savedRecords];
+  walk.savedRecords.clear();
   await Promise.allSettled(
-    [...walk.savedRecords].map(([session, keys]) =>
+    records.map(([session, keys]) =>
       getHousekeepingWriter(session).mutate(deleteChangeRecords([...keys]), {
         purpose: "delete change records",
       }),

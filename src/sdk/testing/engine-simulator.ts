@@ -64,7 +64,10 @@ export function normalizeSettings({ blocks }: BlockSchema, settings: PlainObject
 
 /** The provider under test, which is called either in-process or over gRPC. */
 export interface ProviderUnderTest
-  extends Pick<Provider, "schema" | "readResource" | "planResource" | "applyResource" | "close"> {
+  extends Pick<
+    Provider,
+    "schema" | "readResource" | "planResource" | "applyResource" | "confirmApply" | "close"
+  > {
   /** Forgets the changes that have been planned so far, as a new run would. */
   startRun?(): void;
   validate(type: string, config: Value): Promise<readonly Diagnostic[]>;
@@ -99,7 +102,7 @@ type ProviderLifecycleMethods = Pick<
   ProviderUnderTest,
   "schema" | "readResource" | "planResource" | "applyResource"
 > &
-  Partial<Pick<ProviderUnderTest, "validate" | "upgrade" | "begin">>;
+  Partial<Pick<ProviderUnderTest, "validate" | "upgrade" | "begin" | "confirmApply">>;
 
 export function createDriver(provider: ProviderLifecycleMethods, type: string): EngineSimulator {
   const schema = provider.schema.resources.get(type)!;
@@ -158,6 +161,7 @@ export function createDriver(provider: ProviderLifecycleMethods, type: string): 
       planned: planned.planned,
       plannedPrivate: planned.private,
     });
+    await provider.confirmApply?.();
     if (hasErrors(response.diagnostics)) checkStoredState(schema, response.state);
     else checkResult(schema, planned.planned, response.state);
     return response;
