@@ -25,7 +25,10 @@ const query: FactQuery<readonly number[], readonly [path: string, follow: string
       lines([
         walkFunctions,
         ...subjects.map(
-          (subject) => script`(c3x_cd_parent ${subject} && [ -f "./$c3x_name" ] && [ ! -L "./$c3x_name" ] &&
+          (
+            subject,
+          ) => script`# shellcheck disable=SC2046,SC2086 # The modes and the ancestors are lists of words.
+(c3x_cd_parent ${subject} && [ -f "./$c3x_name" ] && [ ! -L "./$c3x_name" ] &&
   m=$(c3x_stat "$c3x_f_perms" "./$c3x_name") || m=-
   c3x_enter "$c3x_reached" || c3x_enter ""; echo $m $(c3x_stat "$c3x_f_perms" $c3x_ancestors))`,
         ),
