@@ -76,7 +76,7 @@ export function listJobs({ files, hasFixedSet, hasMatrix }) {
       titlePattern: "two engines",
       env: { CONN3X_TEST_ENGINE: "" },
     },
-    ...["debian-13", "uutils", "sudo-rs", "busybox"].map((profile) => ({
+    ...["debian-13", "uutils", "sudo-rs", "busybox", "unstable"].map((profile) => ({
       name: `profile ${profile}`,
       files: hasMatrix ? contractFiles : [],
       titlePattern: " contract conn3x_",

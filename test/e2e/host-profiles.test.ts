@@ -48,7 +48,8 @@ for name in ${utilities.join(" ")}; do readlink -f "$(command -v $name)"; done >
           'while read -r path; do dpkg -S "$path" 2>/dev/null || dpkg -S "${path#/usr}"; done </srv/utilities',
         );
         expect(owners.match(/^[^:\n]+/gm)).toEqual(utilities.map(() => packages[programs.utilities]));
-        expect(await host().must(". /etc/os-release; echo Debian $VERSION_ID")).toBe(`${programs.system}\n`);
+        const version = (await host().must(". /etc/os-release; echo $VERSION_ID")).trim();
+        expect(`Debian ${version || "unstable"}`).toBe(programs.system);
       });
     });
   }

@@ -13,7 +13,7 @@ import { online } from "./online.ts";
 import { LabError, must, run } from "./run.ts";
 
 /** The code name of a Debian release for which the lab has an image. */
-export type Suite = "bookworm" | "trixie";
+export type Suite = "bookworm" | "trixie" | "sid";
 
 /**
  * The packages that every host has in addition to Debian's minimal set. Python and full Perl are omitted, because
@@ -60,25 +60,45 @@ const serverPackages = [
   "netplan.io ifupdown network-manager iptables-persistent udev",
 ].flatMap((line) => line.split(" "));
 
-/** The packages that each image installs and offers in its two repositories. */
-const images: Readonly<Record<Suite, Readonly<Record<"installed" | "offered" | "servers", string[]>>>> = {
+/** The packages that an image installs and offers in its two repositories. */
+type ImagePackages = Readonly<Record<"installed" | "offered" | "servers", string[]>>;
+
+const trixie: ImagePackages = {
+  installed: [
+    ...installed.map((name) => (name === "doas" ? "opendoas" : name)),
+    // These are part of the minimal set in Debian 12, and of every standard installation of Debian 13.
+    ...["e2fsprogs", "login", "tzdata"],
+    // The programs of the host profiles. Installing these packages does not replace any default program.
+    ...["rust-coreutils", "sudo-rs", "dropbear-bin"],
+  ],
+  offered: [...repositoryPackages, "docker-cli", "aardvark-dns"],
+  // Debian 12 has only Compose 1. The second line serves the cloud profile and the production example.
+  servers: [
+    "docker-compose certbot pebble apache2 php-fpm fail2ban python3-systemd",
+    "cloud-init needrestart prometheus promtool",
+  ].flatMap((line) => line.split(" ")),
+};
+
+const images: Readonly<Record<Suite, ImagePackages>> = {
   bookworm: { installed, offered: repositoryPackages, servers: serverPackages },
-  trixie: {
-    installed: [
-      ...installed.map((name) => (name === "doas" ? "opendoas" : name)),
-      // These are part of the minimal set in Debian 12, and of every standard installation of Debian 13.
-      ...["e2fsprogs", "login", "tzdata"],
-      // The programs of the host profiles. Installing these packages does not replace any default program.
-      ...["rust-coreutils", "sudo-rs", "dropbear-bin"],
-    ],
-    offered: [...repositoryPackages, "docker-cli", "aardvark-dns"],
-    // Debian 12 has only Compose 1. The second line serves the cloud profile and the production example.
-    servers: [
-      "docker-compose certbot pebble apache2 php-fpm fail2ban python3-systemd",
-      "cloud-init needrestart prometheus promtool",
-    ].flatMap((line) => line.split(" ")),
+  trixie,
+  sid: {
+    installed: trixie.installed,
+    offered: [...trixie.offered, "dnf5", "dnf-plugins-core"],
+    servers: ["docker-compose", "certbot", "pebble", "needrestart"],
   },
 };
+
+/** Upgrades Debian 13 to Debian unstable. systemd stays, because later versions do not boot with cgroup v1. */
+const upgradeToSid = `set -e
+sed -i 'p; s/ trixie / sid /' /etc/apt/sources.list
+printf 'Package: src:systemd\\nPin: release n=trixie\\nPin-Priority: 1001\\n' >/etc/apt/preferences.d/systemd
+printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
+apt-get -q -o Acquire::Check-Valid-Until=false -o Acquire::Check-Date=false update
+DEBIAN_FRONTEND=noninteractive apt-get -qy --no-install-recommends --autoremove --purge \\
+  -o DPkg::Options::=--force-unsafe-io -o DPkg::Options::=--force-confold dist-upgrade </dev/null
+rm /usr/sbin/policy-rc.d
+`;
 
 /** The packages that Ansible requires on a host. */
 const ansiblePackages = ["python3", "python3-apt"];
@@ -104,7 +124,8 @@ export function cacheDirectory(environment: NodeJS.ProcessEnv = process.env): st
 export async function ensureBase(options: BaseOptions = {}): Promise<string> {
   const suite = options.suite ?? "bookworm";
   const packages = [...images[suite].installed, ...(options.peers ? ansiblePackages : [])];
-  const finish = finishScript(images[suite].offered, images[suite].servers, unpacked);
+  const upgrade = suite === "sid" ? upgradeToSid : "";
+  const finish = upgrade + finishScript(images[suite].offered, images[suite].servers, unpacked);
   const definition = JSON.stringify({ suite, packages, finish, baseFiles, arch: process.arch });
   const address = createHash("sha256").update(definition).digest("hex").slice(0, 16);
   const cache = cacheDirectory();
@@ -156,7 +177,7 @@ async function build(
       "--variant=minbase",
       `--include=${packages.join(",")}`,
       `--cache-dir=${debs}`,
-      suite,
+      suite === "sid" ? "trixie" : suite,
       directory,
       ...(mirror === undefined ? [] : [mirror]),
     ]),

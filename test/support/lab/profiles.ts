@@ -8,7 +8,7 @@ import { LabError } from "./run.ts";
 
 /** The implementations that a login uses, as they are named in the documentation. */
 export interface HostPrograms {
-  readonly system: "Debian 12" | "Debian 13";
+  readonly system: "Debian 12" | "Debian 13" | "Debian unstable";
   readonly shell: "dash" | "BusyBox";
   readonly utilities: "GNU" | "uutils" | "BusyBox";
   readonly sudo: "sudo" | "sudo-rs";
@@ -102,7 +102,14 @@ const debian12: HostPrograms = {
 const debian13: HostPrograms = { ...debian12, system: "Debian 13" };
 
 /** The profiles that differ in their programs. The contract suite runs on each of them. */
-export const programProfiles = ["debian-12", "debian-13", "uutils", "sudo-rs", "busybox"] as const;
+export const programProfiles = [
+  "debian-12",
+  "debian-13",
+  "uutils",
+  "sudo-rs",
+  "busybox",
+  "unstable",
+] as const;
 
 /** The profiles that already have a policy, on which the ready-made circuits are tested together. */
 export const policyProfiles = ["cloud", "hardened"] as const;
@@ -137,6 +144,12 @@ export const hostProfiles: Readonly<Record<ProfileName, HostProfile>> = {
     suite: "trixie",
     programs: { ...debian13, shell: "BusyBox", utilities: "BusyBox", sshServer: "Dropbear" },
     setUp: `${useDropbear}\n${useBusybox}`,
+  },
+  // Ubuntu uses uutils and sudo-rs by default.
+  unstable: {
+    suite: "sid",
+    programs: { ...debian13, system: "Debian unstable", utilities: "uutils", sudo: "sudo-rs" },
+    setUp: `${useSudoRs}\n${useUutils}`,
   },
   cloud: { suite: "trixie", programs: debian13, setUp: useCloud },
   hardened: { suite: "trixie", programs: debian13, setUp: useHardening },
