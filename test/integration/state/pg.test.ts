@@ -132,6 +132,21 @@ describe.skipIf(programs === undefined)("with a server", () => {
     },
   );
 
+  test("keeps the lock during a long step, although idle connections are closed", async () => {
+    await store(backend(), "x");
+    const at = backend({ conn_str: `${server.connection}&options=-cidle_session_timeout%3D2s` });
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    const { lock } = await at.lock(lockOptions);
+    for (let round = 0; round < 12; round++) {
+      await vi.advanceTimersByTimeAsync(10_000);
+      await witness.query("SELECT pg_sleep(0.25)");
+    }
+    vi.useRealTimers();
+    expect((await witness.query("SELECT 1 FROM pg_locks WHERE locktype = 'advisory'")).rowCount).toBe(1);
+    expect(await lock!.release()).toEqual([]);
+    await at.close();
+  });
+
   test("does not write after losing the connection and the lock, and stores the changes in the next run", async () => {
     await store(backend(), "x");
     const at = backend();

@@ -10,6 +10,12 @@ import type { PgSettings } from "./pg-settings.ts";
 /** The time limit for one query, in milliseconds. */
 const queryTimeout = 60_000;
 
+/**
+ * The pause between the statements that keep an idle connection, and thus its lock, from being closed. Proxies ignore TCP
+ * keepalive, and Node.js gives up on it after ten seconds without a network.
+ */
+const heartbeatInterval = 10_000;
+
 /** The size limit for a query result in bytes, far above the size of a realistic state. */
 const maxResponseBytes = 256 * 2 ** 20;
 
@@ -89,7 +95,7 @@ export function createPgSession(
       throw new BackendError(
         title.code,
         title.summary,
-        `The connection to ${name} was lost, which released the state lock.`,
+        `The connection to ${name} was lost, so this run cannot rely on its state lock. If the server still holds the lock, the next run reports how to release it.`,
       );
     const wasConnected = client !== undefined;
     try {
@@ -133,7 +139,16 @@ export function createPgSession(
     });
     await opened.connect();
     isLost = false;
+    scheduleHeartbeat(opened);
     return opened;
+  }
+
+  function scheduleHeartbeat(opened: Client): void {
+    setTimeout(() => {
+      if (client !== opened) return;
+      last = last.then(() => opened.query("SELECT 1")).catch(() => undefined);
+      void last.then(() => scheduleHeartbeat(opened));
+    }, heartbeatInterval).unref();
   }
 
   /**
