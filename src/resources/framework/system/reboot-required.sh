@@ -8,6 +8,12 @@ c3x_needs_reboot() {
   c3x_has_newer_kernel "$(uname -r)" /boot /lib/modules
 }
 
+# c3x_kernel_flavour RELEASE
+# Prints the letters after the version, to which Debian appends its release, as in 6.12.38+deb13 and 6.1.0-0.deb11.7.
+c3x_kernel_flavour() {
+  printf %s "$1" | sed 's/^[^-]*//; s/[.]deb//; s/[.]bpo//' | tr -cd '[:alpha:]'
+}
+
 # c3x_has_newer_kernel RELEASE BOOT MODULES
 # Succeeds if the directory BOOT has a kernel that supersedes the running RELEASE. If the running kernel is still
 # installed, other flavours, such as "cloud-amd64" next to "amd64", do not count.
@@ -18,8 +24,7 @@ c3x_has_newer_kernel() {
     case $c3x_release in
       "$1") ;;
       [0-9]*)
-        [ ! -e "$2/vmlinuz-$1" ] ||
-          [ "$(printf %s "$c3x_release" | tr -cd '[:alpha:]')" = "$(printf %s "$1" | tr -cd '[:alpha:]')" ] || continue
+        [ ! -e "$2/vmlinuz-$1" ] || [ "$(c3x_kernel_flavour "$c3x_release")" = "$(c3x_kernel_flavour "$1")" ] || continue
         [ "$(printf '%s\n' "$1" "$c3x_release" | sort -V 2>/dev/null | tail -n 1)" != "$c3x_release" ] || return 0 ;;
       # Alpine and Arch Linux replace the image, whose name has no version, and delete the old modules.
       *) [ ! -d "$3" ] || [ -d "$3/$1" ] || return 0 ;;
