@@ -35,6 +35,7 @@ circuit "firewall" {
     for_each = local.rules
     firewall_rule {
       backend  = var.backend
+      zone     = var.zone
       port     = each.value.port
       protocol = each.value.protocol
       source   = each.value.source
@@ -47,6 +48,7 @@ circuit "firewall" {
     for_each = var.block
     firewall_rule {
       backend = var.backend
+      zone    = var.zone
       source  = contains(keys(var.sources), each.key) ? var.sources[each.key] : each.key
       action  = "deny"
     }
@@ -56,6 +58,7 @@ circuit "firewall" {
   step "deny_the_rest" {
     firewall_rule {
       backend = var.backend
+      zone    = var.zone
       action  = "deny"
     }
   }

@@ -82,6 +82,12 @@ variable "backend" {
   }
 }
 
+variable "zone" {
+  description = "The firewalld zone of the rules. It is required if all interfaces are in other zones than the default one."
+  type        = string
+  default     = null
+}
+
 variable "on_remove" {
   description = "With \"keep\", the rules stay in place when the module or the host is removed. With \"delete\", Conn3x deletes them, which opens all ports. Apply a change of this variable before the removal."
   type        = string

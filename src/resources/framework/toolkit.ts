@@ -351,7 +351,7 @@ export {
   type FirewallQueryKey,
   type FirewallSelection,
 } from "./firewall/facts.ts";
-export { checkEffect, ineffectiveRuleWarning } from "./firewall/effect.ts";
+export { checkDefaultZone, checkEffect, ineffectiveRuleWarning } from "./firewall/effect.ts";
 export type { FirewallRuleEdit, FirewallSnapshot, OrderedRuleList } from "./firewall/firewall.ts";
 export { nftablesFiles, reloadOwnRules } from "./firewall/nftables.ts";
 export {

@@ -199,6 +199,24 @@ describeLab("the effect of a firewall", { timeout: 900_000 }, () => {
     );
   });
 
+  test("a rule without a zone is refused or reported if no interface is in firewalld's default zone", async () => {
+    await sh(`set -e; systemctl mask firewalld; ${installScript("nftables iptables firewalld")}
+      systemctl reload dbus; systemctl unmask firewalld; systemctl start firewalld; firewall-cmd --state`);
+    const project = await start(embedded, callFirewall('backend = "firewalld"'));
+    await project.converge();
+    await project.expectVerdict(":", undefined);
+    await project.expectVerdict("firewall-cmd --zone=work --change-interface=host0", 'Set zone = "work"');
+
+    const callWithNewPort = (more: string) =>
+      callFirewall(`backend = "firewalld"\n${more}`).replace("[80]", "[80, 81]");
+    await project.configure(callWithNewPort(""));
+    const refused = await project.plan();
+    expect(refused.output).toMatch(/Error: No interface in the default zone.*Set zone = "work"/s);
+    await project.configure(callWithNewPort('zone = "work"'));
+    await project.converge();
+    await project.expectVerdict(":", undefined, [22, 80, 81]);
+  });
+
   test.each(["podman", "docker"])("every plan reports a port that %s publishes", async (engine) => {
     await sh(`engines=${engine}\n${readLabScript("container-engines.sh")}`);
     const project = await start(embedded, callFirewall());

@@ -100,4 +100,21 @@ describeLab("diagnostic codes of firewall rules", () => {
       detail: "Conn3x logs in on port 22",
     });
   });
+
+  describe("with firewalld", () => {
+    beforeAll(
+      () =>
+        lab.hosts[0].must(`set -e; systemctl mask firewalld; ${installScript("firewalld")}
+          systemctl reload dbus; systemctl unmask firewalld; systemctl start firewalld
+          until firewall-cmd --state; do sleep 1; done
+          firewall-cmd --zone=work --change-interface=host0`),
+      300_000,
+    );
+
+    triggers("firewall_rule", "firewall-zone-unused", { settings: 'port = "80"', detail: 'zone = "work"' });
+    triggers("firewall_rules", "firewall-zone-unused", {
+      settings: 'rules = ["allow 80/tcp"]',
+      detail: 'zone = "work"',
+    });
+  });
 });

@@ -14,6 +14,7 @@ import {
   asAbsent,
   asRefusal,
   type Claim,
+  checkDefaultZone,
   checkEffect,
   claimIfMissing,
   defineStep,
@@ -114,8 +115,10 @@ step "close_the_rest" {
     },
     onFailure: reportUnreadableFirewall,
   },
-  preconditions: ({ known, facts }) =>
-    known && !isDesiredAbsent(known) ? checkActions("action", [ruleFromSettings(known)], facts) : [],
+  preconditions: ({ known, facts, prior }) => [
+    ...(known && !isDesiredAbsent(known) ? checkActions("action", [ruleFromSettings(known)], facts) : []),
+    ...(prior === undefined ? checkDefaultZone(facts) : []),
+  ],
   plan: {
     modify: ({ diff }) => diff.setNew("in_sync", true),
     check: checkRulePlan,

@@ -11,6 +11,7 @@ import {
   asRefusal,
   type CheckRequest,
   type Claim,
+  checkDefaultZone,
   checkEffect,
   claimIfMissing,
   defineStep,
@@ -118,7 +119,10 @@ export const firewallRulesKind = defineStep({
     },
     onFailure: reportReadFailure("rule list"),
   },
-  preconditions: ({ planned, facts }) => checkActions("rules", parseRules(planned.rules), facts),
+  preconditions: ({ planned, facts, prior }) => [
+    ...checkActions("rules", parseRules(planned.rules), facts),
+    ...(prior === undefined ? checkDefaultZone(facts) : []),
+  ],
   plan: {
     modify: ({ diff }) => diff.setNew("in_sync", true),
     check: checkListPlan,

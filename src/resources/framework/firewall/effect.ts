@@ -1,7 +1,7 @@
 /** @module Explains why connections do not follow a declared firewall rule, from the kernel's ruleset. */
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { excerpt } from "../drift-descriptions.ts";
-import { warningAt } from "../setting-diagnostics.ts";
+import { errorAt, warningAt } from "../setting-diagnostics.ts";
 import type { FirewallFacts } from "./facts.ts";
 import {
   actionByVerdict,
@@ -21,6 +21,15 @@ import type { Statement, Table } from "./ruleset.ts";
 export const ineffectiveRuleWarning = (detail: string): Diagnostic =>
   warningAt("backend", "firewall-rule-ineffective", "Firewall rule may have no effect", detail);
 
+/** Returns an error if a rule without a zone would go to a zone that no traffic passes. */
+export function checkDefaultZone(facts: FirewallFacts | null): readonly Diagnostic[] {
+  const zones = (facts?.firewall.zonesInUse ?? []).map((zone) => `zone = "${excerpt(zone)}"`);
+  const detail = `No interface of the host is in firewalld's default zone, so a rule without a zone has no effect. Set ${zones.join(" or ")}.`;
+  return zones.length === 0
+    ? []
+    : [errorAt("zone", "firewall-zone-unused", "No interface in the default zone", detail)];
+}
+
 /**
  * Returns the warnings about the effect of a rule.
  *
@@ -32,6 +41,8 @@ export function checkEffect(
   isLoaded: boolean,
 ): readonly Diagnostic[] {
   const { backend, firewall, ruleset } = facts;
+  const [unusedZone] = checkDefaultZone(facts);
+  if (unusedZone !== undefined) return [{ ...unusedZone, severity: "warning" }];
   // The ordered list is meant to take precedence.
   if (isBlocking(findCoveringRule(firewall.list.stored, rule) ?? rule) !== isBlocking(rule)) return [];
   if (isBlocking(rule) && isLoaded && !firewall.isActive) return [ineffectiveRuleWarning(firewall.caveat!)];

@@ -35,7 +35,8 @@ export const firewallSelection = {
   zone: string({
     identity: true,
     optional: true,
-    description: "The firewalld zone to add the rule to. If omitted, firewalld's default zone is used.",
+    description:
+      "The firewalld zone to add the rule to. If omitted, firewalld's default zone is used, and a new rule is refused if all interfaces are in other zones.",
     check: (zone) => (/^\w[\w/-]*$/.test(zone) ? undefined : "must be the name of a zone"),
   }),
 };

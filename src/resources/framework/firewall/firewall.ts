@@ -25,6 +25,8 @@ export interface FirewallBackend {
 export interface FirewallSnapshot {
   /** Whether the firewall is currently filtering traffic. */
   readonly isActive: boolean;
+  /** The firewalld zones that hold all interfaces, if the rules are those of a default zone that has none. */
+  readonly zonesInUse?: readonly string[];
   /** The saved rules, which are loaded again after a reboot. */
   readonly stored: readonly FirewallRule[];
   readonly running: readonly FirewallRule[];

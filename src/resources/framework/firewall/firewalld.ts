@@ -42,6 +42,10 @@ export const firewalld: FirewallBackend = {
     listing=$(firewall-cmd \${zone:+--zone=$zone} --list-all 2>/dev/null)
     case $? in
       0) c3x_section "running:$zone" "$listing"
+         if [ -z "$zone" ] && ! printf %s "$listing" | grep -q 'interfaces: .'; then
+           c3x_section bound: "$(firewall-cmd --get-active-zones)"
+           c3x_section addresses: "$(ip -o address show scope global 2>/dev/null)"
+         fi
          c3x_section "stored:$zone"
          firewall-cmd --permanent \${zone:+--zone=$zone} --list-all || c3x_section "failed:$zone" $? ;;
       112) c3x_section "zones:$zone" "$(firewall-cmd --get-zones)" ;;
@@ -65,6 +69,7 @@ fi`,
       isSameList(found, rules) && found.every(({ position }, index) => position === index);
     return {
       isActive: true,
+      zonesInUse: listOtherZonesInUse(part("bound"), part("addresses")),
       stored,
       running,
       implied: [
@@ -84,6 +89,23 @@ fi`,
     };
   },
 };
+
+/**
+ * Returns the zones of the host's interfaces if none of them is left to the default zone, which takes every unbound
+ * interface. The bridges of containers and virtual machines do not count.
+ *
+ * @param bound the lines of `firewall-cmd --get-active-zones`
+ * @param addresses the lines of `ip -o address`
+ */
+function listOtherZonesInUse(bound: readonly string[], addresses: readonly string[]): readonly string[] {
+  const zones = addresses
+    .map((line) => line.split(" ")[1] ?? "")
+    .filter((name) => !/^(?:br-|cni|docker|lxc|podman|virbr)/.test(name))
+    .map(
+      (name) => bound[bound.findIndex((line) => parseListingField([line], "interfaces").includes(name)) - 1],
+    );
+  return zones.includes(undefined) ? [] : [...new Set(zones as readonly string[])];
+}
 
 const isUnlisted = ({ position }: FirewallRule): boolean => position === undefined;
 
