@@ -238,6 +238,40 @@ chmod +x /bin/slow-bash; ln -sf slow-bash /bin/sh`);
   });
 });
 
+describeLab("sudo-rs", () => {
+  lab.useProfile("sudo-rs");
+  beforeAll(() => host().must("chpasswd", `plain:${plainPassword}\n`));
+  const connectWithoutPassword = (): Session => {
+    const { becomePassword: _none, ...login } = connect().login;
+    return pools.at(-1)!.session(login);
+  };
+
+  test("works with a password, and reports a wrong or missing one", async () => {
+    await sudoers("plain ALL=(ALL) ALL");
+    const missing = await expectFailure(connectWithoutPassword().query(script`true`));
+    expect(missing.advice).toContain("-K");
+    const wrong = await expectFailure(connect({ becomePassword: "open barley" }).query(script`true`));
+    expect(wrong.message).toContain("rejected the become_password for plain");
+    await expectSessionWorks(connect());
+    await expectSessionWorks(connect({ becomeUser: "deploy" }), "deploy");
+  });
+
+  test.each(["# nothing", "plain ALL=(ALL) /usr/bin/apt-get"])(
+    "advises a rule that works for %j",
+    async (line) => {
+      await sudoers(line);
+      const { advice } = await expectFailure(connectWithoutPassword().query(script`true`));
+      await sudoers(line, /"(.*)"/.exec(advice)![1]!);
+      await expectSessionWorks(connectWithoutPassword());
+    },
+  );
+
+  test("reports an unknown become_user, not a missing sudo", async () => {
+    const error = await expectFailure(connect({ user: "deploy", becomeUser: "nemo" }).query(script`true`));
+    expect(error.message).toContain("user 'nemo' not found");
+  });
+});
+
 describeLab("doas", () => {
   const doas = (line: string): Promise<string> =>
     host().must("cat >/etc/doas.conf; chmod 400 /etc/doas.conf", `${line}\n`);

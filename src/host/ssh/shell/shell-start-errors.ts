@@ -113,13 +113,14 @@ function becomeError(
       `Add "Defaults:${user} !requiretty" to sudoers.`,
     );
   }
-  if (/password is required|authentication required/i.test(messages)) {
+  if (/password is required|authentication (is )?required/i.test(messages)) {
     return becomeRefusedError(login, `${message}: a password is required`, passwordAdvice(login));
   }
-  if (/not in the sudoers/i.test(messages)) {
+  // sudo-rs has the same message for a user without rules and for one with rules for other commands.
+  if (/not in the sudoers|afraid I can't do that/i.test(messages)) {
     return becomeRefusedError(
       login,
-      `${message}: the user is not in sudoers`,
+      `${message}: the user is not in sudoers${/afraid/.test(messages) ? ", or may run only other commands" : ""}`,
       `Add "${user} ALL=(${becomeUser}) NOPASSWD: ALL" to sudoers.`,
     );
   }
@@ -130,7 +131,7 @@ function becomeError(
       "Conn3x runs all operations through /bin/sh, so sudoers must allow that command.",
     );
   }
-  if (/not found|no such file/i.test(messages)) {
+  if (/(?<!' )not found|no such file/i.test(messages)) {
     return becomeRefusedError(
       login,
       `${method} was not found on ${host}`,
