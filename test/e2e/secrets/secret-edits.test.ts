@@ -111,13 +111,15 @@ describeLab("secret forms of edits", () => {
   test("refuses a file that every user can read, unless create_mode allows it", async () => {
     // The provider remembers the modes that other tests have planned for their path.
     const path = "/srv/open";
-    const ini = { path, key: "pw", secret_value: "hunter22", create: true };
-    expect(await planProblems("ini", { ...ini, create_mode: "0644" })).toEqual([]);
     await host().must(`install -m 644 /dev/null ${path}`);
+    // This plan comes first, because the provider defers the error if it has planned another change on the host.
     expect(await planProblems("line", { ...line, path })).toMatchObject([
       { code: "secret-exposed", severity: "error" },
     ]);
     expect(await planProblems("ini", { path, key: "a", value: "b" })).toEqual([]);
+    await host().must(`rm ${path}`);
+    const ini = { path, key: "pw", secret_value: "hunter22", create: true };
+    expect(await planProblems("ini", { ...ini, create_mode: "0644" })).toEqual([]);
   });
 
   test.each([
