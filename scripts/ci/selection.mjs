@@ -5,7 +5,7 @@ import { addImporters } from "./affected-tests.mjs";
 import { fixedSet } from "./fixed-set.mjs";
 import { findOutdatedWording, listDiffs } from "./removed-phrases.mjs";
 import { listSlices } from "./slices.mjs";
-import { findTestFiles, isIn, root, testFiles, tiers } from "./test-files.mjs";
+import { findTestFiles, isIn, outsideGate, root, testFiles, tiers, unstableFolder } from "./test-files.mjs";
 
 export const usage = `Usage: .ci/run [OPTION]… [FILE OR FOLDER]…
 
@@ -15,7 +15,8 @@ Selections can be combined.
   --fixed     Select the checks and the fixed set.
   --slice N   Select slice N. N-M selects a range, and N- continues to the last slice.
   --reworded  Select the tests that expect a phrase which the last 50 commits have removed from the product.
-  --matrix    Select the contract suite on the additional host profiles, and the unit tests on Node.js 24.
+  --matrix    Select the contract suite on the additional host profiles, the other tests on Debian unstable, and the
+              unit tests on Node.js 24.
   --vm        Select the tests on the virtual machine.
   --all       Select all of the above.
   --list      Print the selected files instead of running them.
@@ -66,7 +67,7 @@ export function parseSelection(args, commit) {
     fixed && ["the fixed set", fixedSet],
     ...slice.map((range) => selectSlices(slices, range)),
     reworded && ["the tests of reworded messages", selectReworded()],
-    matrix && ["the host matrix", []],
+    matrix && ["the host matrix", findTestFiles([unstableFolder])],
     vm && ["the virtual machine", findTestFiles(tiers.vm)],
     ...paths.map((path) => [path, findTestFiles([path])]),
   ].filter(Boolean);
@@ -80,7 +81,7 @@ let rewordedCode;
 /** A fixed number of commits is searched, because the gate does not know which of them it has already tested. */
 function selectReworded() {
   rewordedCode ??= addImporters(findOutdatedWording(listDiffs("--max-count=50")));
-  return testFiles.filter((file) => rewordedCode.has(file) && !isIn(file, tiers.vm));
+  return testFiles.filter((file) => rewordedCode.has(file) && !isIn(file, outsideGate));
 }
 
 /** Returns the title and the files of a range of slices. */

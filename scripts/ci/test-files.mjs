@@ -13,6 +13,12 @@ export const tiers = {
   vm: ["test/vm"],
 };
 
+/** The tests that need the image of Debian unstable. It takes minutes to build and changes daily, so they belong to the matrix. */
+export const unstableFolder = "test/e2e/unstable";
+
+/** The folders that the gate never runs. */
+export const outsideGate = [...tiers.vm, unstableFolder];
+
 /** Reads a file by its path in the repository. */
 export const readSource = (file) => readFileSync(join(root, file), "utf8");
 

@@ -11,7 +11,15 @@ import { readResults } from "../../scripts/ci/results.mjs";
 import { parseSelection } from "../../scripts/ci/selection.mjs";
 import { listSlices } from "../../scripts/ci/slices.mjs";
 import { summarize } from "../../scripts/ci/summary.mjs";
-import { findTestFiles, isIn, listSources, root, testFiles } from "../../scripts/ci/test-files.mjs";
+import {
+  findTestFiles,
+  isIn,
+  listSources,
+  readSource,
+  root,
+  testFiles,
+  unstableFolder,
+} from "../../scripts/ci/test-files.mjs";
 import { testsByFolder } from "../../scripts/ci/tests-by-folder.mjs";
 
 const select = (...args: string[]) => parseSelection(args, "00000000");
@@ -20,8 +28,13 @@ describe("the selection", () => {
   const numbers = listSlices().map((_, i) => i + 1);
 
   test("puts each file into exactly one part", () => {
-    const parts = ["--fixed", "--vm", ...numbers.map((number) => `--slice=${number}`)];
+    const parts = ["--fixed", "--matrix", "--vm", ...numbers.map((number) => `--slice=${number}`)];
     expect(parts.flatMap((part) => select(part).files).sort()).toEqual(testFiles);
+  });
+
+  test("never builds the image of Debian unstable in the gate", () => {
+    const files = listSources(["test/e2e"]).filter((file) => readSource(file).includes('"unstable"'));
+    expect(files.filter((file) => !isIn(file, [unstableFolder]))).toEqual([]);
   });
 
   test("runs every file in full with --all", () => {

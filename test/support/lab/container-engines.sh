@@ -6,8 +6,8 @@
 set -e
 engines=${engines:-podman docker}
 case $engines in *docker) docker=docker.io ;; *) docker= ;; esac
-# Debian 13 packages Docker's client separately.
-if [ -n "$docker" ] && grep -q '^13' /etc/debian_version; then docker="$docker docker-cli"; fi
+# Debian 13 and later package Docker's client separately.
+if [ -n "$docker" ] && ! grep -q '^12' /etc/debian_version; then docker="$docker docker-cli"; fi
 mkdir -p /etc/containers /etc/docker
 printf '[storage]\ndriver = "vfs"\nrunroot = "/run/containers/storage"\ngraphroot = "/var/lib/containers/storage"\n' >/etc/containers/storage.conf
 cat >/etc/containers/containers.conf <<'END'

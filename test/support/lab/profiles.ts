@@ -31,6 +31,8 @@ const useSudoRs = `for path in /usr/bin/sudo /usr/sbin/visudo; do
 done
 rm /usr/bin/sudoedit /usr/bin/cvtsudoers`;
 
+const addLocalPath = `sed -i 's,secure_path=",&/usr/local/sbin:/usr/local/bin:,' /etc/sudoers`;
+
 /** The applets that would bypass Debian's package database, its init system or its cron daemon. */
 const unusedApplets = "dpkg dpkg-deb rpm init halt poweroff reboot crond crontab";
 
@@ -149,7 +151,7 @@ export const hostProfiles: Readonly<Record<ProfileName, HostProfile>> = {
   unstable: {
     suite: "sid",
     programs: { ...debian13, system: "Debian unstable", utilities: "uutils", sudo: "sudo-rs" },
-    setUp: `${useSudoRs}\n${useUutils}`,
+    setUp: `${useSudoRs}\n${addLocalPath}\n${useUutils}`,
   },
   cloud: { suite: "trixie", programs: debian13, setUp: useCloud },
   hardened: { suite: "trixie", programs: debian13, setUp: useHardening },
