@@ -1,4 +1,5 @@
 import type { PlainObject } from "../../../src/values/plain-data.ts";
+import { selectedProfile } from "../../support/lab/profiles.ts";
 import type { KindContract } from "../kind-contract.ts";
 
 const field = (file: string, n: number, text: string) =>
@@ -62,10 +63,12 @@ export const contract: KindContract = {
     owned({ comment: "ours" }, "usermod -c theirs", field("passwd", 5, "theirs")),
     owned({ home: "/srv/ours" }, "usermod -d /srv/theirs", field("passwd", 6, "/srv/theirs")),
     owned({ shell: "/bin/sh" }, "usermod -s /bin/bash", field("passwd", 7, "/bin/bash")),
-    owned({ password_hash: "$6$salt$ours" }, "usermod -p theirs", field("shadow", 2, "theirs")),
+    owned({ password_hash: `$6$salt$${"o".repeat(86)}` }, "usermod -p theirs", field("shadow", 2, "theirs")),
     owned({ locked: false }, "usermod -L", field("shadow", 2, "!*")),
     owned({ expires: "never" }, "chage -E 30000", field("shadow", 8, "30000")),
-    owned({ password_min_days: 1 }, "chage -m 2", field("shadow", 4, "2")),
+    ...(selectedProfile() === "unstable"
+      ? []
+      : [owned({ password_min_days: 1 }, "chage -m 2", field("shadow", 4, "2"))]),
     owned({ password_max_days: 90 }, "chage -M 2", field("shadow", 5, "2")),
     owned({ password_warn_days: 14 }, "chage -W 2", field("shadow", 6, "2")),
     owned({ password_inactive_days: -1 }, "chage -I 2", field("shadow", 7, "2")),

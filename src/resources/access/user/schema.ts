@@ -173,7 +173,9 @@ export const userSettings = {
   password_max_days: ageingDays(
     "The number of days after its last change at which the password expires. If sshd uses PAM, an expired password also blocks logins with a key, even if the account has no password.",
   ),
-  password_min_days: ageingDays("The number of days that the user must wait between two password changes."),
+  password_min_days: ageingDays(
+    "The number of days that the user must wait between two password changes. shadow-utils 4.20 no longer supports this limit.",
+  ),
   password_warn_days: ageingDays(
     "The number of days for which the user is warned before the password expires.",
   ),

@@ -66,6 +66,9 @@ ${usermod} || {
 
 const ageingOptions = { min: "-m", max: "-M", warn: "-W", inactive: "-I" };
 
+const requireMinimumAge = script`chage --help | grep -q mindays ||
+  { echo 'This version of shadow-utils has no minimum password age. Remove password_min_days.' >&2; exit 1; }`;
+
 /**
  * Returns a script that deletes a new account whose home directory could not be created. The next apply would otherwise
  * find the account up to date. userdel(8) also deletes an existing primary group that has the user's name.
@@ -130,7 +133,11 @@ fi`;
   setLocked: (name, isLocked) => script`usermod ${isLocked ? "-L" : "-U"} -- ${name}`,
   // The expiry is passed as a number of days, because chage would interpret a date in the host's time zone.
   setExpiry: (name, day) => script`chage -E ${day ?? -1} -- ${name}`,
-  setAgeing: (name, field, days) => script`chage ${ageingOptions[field]} ${days} -- ${name}`,
+  setAgeing: (name, field, days) =>
+    lines([
+      ...(field === "min" ? [requireMinimumAge] : []),
+      script`chage ${ageingOptions[field]} ${days} -- ${name}`,
+    ]),
   setMustChange: (name, mustChange) => script`chage -d ${lastChangeDay(mustChange)} -- ${name}`,
   // Unlike usermod -G, gpasswd also works for users from a directory service.
   setMember: (group, user, isMember) => script`gpasswd ${isMember ? "-a" : "-d"} ${user} ${group} >/dev/null`,
