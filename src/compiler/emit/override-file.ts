@@ -48,7 +48,7 @@ export const getGeneratedProviderSource = (
   findProviderRequirement(configuration) === undefined && needsProvider(configuration) ? source : undefined;
 
 const needsProvider = (configuration: Configuration): boolean =>
-  listCircuitFiles(configuration).length > 0 ||
+  listCircuitFiles(configuration).length + configuration.providerSettings.length > 0 ||
   configuration.files.some(({ text }) => text.includes("provider::conn3x::")) ||
   configuration.sources.some(({ body }) =>
     body.items.some((item) => item.kind === "block" && usesConn3xProvider(item)),
