@@ -38,7 +38,7 @@ circuit "fail2ban" {
   step "ssh_ports" {
     query {
       run           = <<-EOT
-        { /usr/sbin/sshd -T | grep '^listenaddress '; ! systemctl is-active --quiet ssh.socket || systemctl show -p Listen ssh.socket; } 2>/dev/null |
+        { /usr/sbin/sshd -T | grep -i '^listenaddress '; ! systemctl is-active --quiet ssh.socket || systemctl show -p Listen ssh.socket; } 2>/dev/null |
           sed -n 's/.*:\([0-9][0-9]*\)\( .*\)*$/\1/p' | sort -u
       EOT
       known_in_plan = true

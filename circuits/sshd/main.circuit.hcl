@@ -37,7 +37,7 @@ circuit "sshd" {
   on_remove = var.on_remove
 
   locals {
-    policy = { for line in regexall("(?m)^(\\w+) (\\S+)$", step.policy.stdout) : line[0] => line[1] }
+    policy = { for line in regexall("(?m)^(\\w+) (\\S+)$", step.policy.stdout) : lower(line[0]) => line[1] }
 
     # The module's file is read first, so it must repeat a stricter value of the host instead of widening it.
     stricter = merge(
@@ -57,7 +57,8 @@ circuit "sshd" {
     }
   }
 
-  # This prints the values that differ from OpenSSH's defaults without the module's file.
+  # This prints the values that differ from OpenSSH's defaults without the module's file. The case of the keywords
+  # depends on the version of OpenSSH.
   step "policy" {
     query {
       run           = <<-EOT
@@ -69,7 +70,7 @@ circuit "sshd" {
           done
           grep -Evi '^\s*Include\s.*sshd_config\.d/\*' /etc/ssh/sshd_config
         } | sshd -T -f /dev/stdin 2>/dev/null | grep -vxF "$defaults" |
-          grep -E '^(kexalgorithms|macs|logingracetime|clientaliveinterval) ' || true
+          grep -Ei '^(kexalgorithms|macs|logingracetime|clientaliveinterval) ' || true
       EOT
       known_in_plan = true
     }

@@ -312,6 +312,7 @@ export { getKeyFileKey } from "./access/authorized_key/key-tracking.ts";
 export { type FirewallQueryKey, firewallFacts } from "./framework/firewall/facts.ts";
 export { formatRule as formatFirewallRule, isCatchAll } from "./framework/firewall/rule.ts";
 export { getKeyFingerprint, isBlankOrComment, parseKeyLine } from "./access/shared/openssh/public-key.ts";
+export { default as sshdSettingsLibrary } from "./access/shared/openssh/sshd-settings.sh";
 export { removeUnwantedLines, withLine } from "./edits/line/edit.ts";
 export { getJobKey, identifyUnmarkedJob } from "./services/cron/job.ts";
 

@@ -35,7 +35,7 @@ run "refuses_root" {
   }
 
   read "macs" {
-    query { run = "sshd -T | grep ^macs" }
+    query { run = "sshd -T | grep -i ^macs" }
   }
 
   assert { condition = read.logins.stdout == "alice\n" }
@@ -64,8 +64,8 @@ run "makes_an_exception_for_one_user" {
   }
 
   read "forwarding" {
-    query { run = "for user in alice bob; do sshd -T -C user=$user | grep allowtcp; done" }
+    query { run = "for user in alice bob; do sshd -T -C user=$user | grep -i allowtcp; done" }
   }
 
-  assert { condition = read.forwarding.stdout == "allowtcpforwarding yes\nallowtcpforwarding no\n" }
+  assert { condition = lower(read.forwarding.stdout) == "allowtcpforwarding yes\nallowtcpforwarding no\n" }
 }

@@ -121,7 +121,8 @@ export function lockoutFailure(
   refusal: Error,
   outcome: string,
 ): InstanceFailure {
-  const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal.message}\n${outcome}`;
+  const advice = refusal instanceof HostError && refusal.code === "algorithms" ? `\n${refusal.advice}` : "";
+  const detail = `${login.host}: could not ${purpose}, because a new login failed afterwards: ${refusal.message}${advice}\n${outcome}`;
   return new InstanceFailure(
     errorDiagnostic("login-lockout", "Change would lock Conn3x out of the host", detail),
   );

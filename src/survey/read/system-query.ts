@@ -7,6 +7,7 @@ import {
   parseAccounts,
 } from "../../resources/framework/accounts/account-database.ts";
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
+import { sshdSettingsLibrary } from "../../resources/index.ts";
 import type { Survey, SurveyScope } from "../survey.ts";
 import { buildFirewallScript } from "./firewall.ts";
 import packagesLibrary from "./packages.sh";
@@ -27,6 +28,7 @@ export const readSystem = (run: QueryRunner, host: string, scope: SurveyScope): 
     "read the packages, accounts, units and firewall",
     [
       raw(packagesLibrary),
+      raw(sshdSettingsLibrary),
       raw(systemLibrary),
       buildAccountsScript([], []),
       script`if [ "$(id -u)" = 0 ]; then

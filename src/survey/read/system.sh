@@ -1,4 +1,4 @@
-# Prints the parts of a host that a survey needs before it can list files. Needs sections.sh and packages.sh.
+# Prints the parts of a host that a survey needs before it can list files. Needs sections.sh, packages.sh and sshd-settings.sh.
 
 # c3x_print_stat FIND_ARGUMENT...
 # Prints "//MODE UID GID SIZE INODE CTIME PATH" and a newline for each match. MODE is hexadecimal. find never prints "//" inside a
@@ -34,7 +34,7 @@ c3x_print_system() {
   c3x_show /etc/apk/world /etc/machine-id /etc/shadow /etc/passwd /etc/login.defs /etc/fstab /proc/mounts /var/lib/ucf/hashfile /var/lib/ucf/registry /var/lib/dpkg/diversions
   c3x_section host-name; uname -n
   c3x_section running; systemctl list-units --state=active --type=service,socket,timer,path --plain --no-legend --full
-  c3x_section sshd; sshd -T -C user=root,host=localhost,addr=127.0.0.1 | grep -i '^authorizedkeysfile '
+  c3x_section sshd; c3x_print_sshd_settings -C user=root,host=localhost,addr=127.0.0.1 | grep '^authorizedkeysfile '
   c3x_section capabilities; getcap -r /usr/bin /usr/sbin /usr/local/bin /usr/local/sbin
   c3x_ruleset=$(c3x_print_ruleset)
   c3x_section ruleset "$c3x_ruleset"

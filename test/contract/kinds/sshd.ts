@@ -27,7 +27,7 @@ export const contract: KindContract = {
       edited: () => ({ name: "life", settings: { MaxAuthTries: "5" } }),
       another: () => ({ name: "other", settings: { LoginGraceTime: "100" } }),
       drift: { script: () => `sed -i s/4/9/ ${file("life")}`, paths: ['settings["MaxAuthTries"]'] },
-      proof: () => "sshd -T | grep -x 'maxauthtries 4'",
+      proof: () => "sshd -T | grep -ix 'maxauthtries 4'",
       vanish: () => `rm ${file("life")}`,
     },
   ],

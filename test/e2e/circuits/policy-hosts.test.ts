@@ -109,7 +109,7 @@ const backUp = "cp -a /srv/data /run && systemctl start restic-backup";
 
 const probes: HostChecks = {
   "su - plain -s /bin/sh -c 'ulimit -Hc'": "0",
-  "sshd -T | grep -cE '^(kexalgorithms|macs) .*(group14|sha1)'": "0",
+  "sshd -T | grep -ciE '^(kexalgorithms|macs) .*(group14|sha1)'": "0",
   "fail2ban-client set sshd banip 203.0.113.9 >/dev/null; nft list ruleset | grep -A3 'chain f2b'":
     /dport { 22, 2222 }/,
   "curl -sS localhost/app.php/a/b": "ran /app.php /a/b",
@@ -132,7 +132,7 @@ const policies: Record<(typeof policyProfiles)[number], HostChecks> = {
   hardened: {
     "su - plain -s /bin/sh -c 'umask; echo $TMOUT'": "0077\n600",
     "su - plain -s /bin/bash -c 'ulimit -Hu'": "2000",
-    "sshd -T | grep -E '^(kexalgorithms|macs) '":
+    "sshd -T | tr A-Z a-z | grep -E '^(kexalgorithms|macs) '":
       "macs hmac-sha2-512-etm@openssh.com\nkexalgorithms curve25519-sha256",
   },
 };

@@ -64,7 +64,7 @@ export const systemScenarios: Readonly<Record<string, CircuitScenario>> = {
   },
   sshd: {
     packages: ["openssh"],
-    works: { [login("root", "true", "alice")]: refused, "sshd -T | grep -c '^macs.*sha1'": "0" },
+    works: { [login("root", "true", "alice")]: refused, "sshd -T | grep -ci '^macs.*sha1'": "0" },
     keepsSettings: true,
     removed: { [login("root", "whoami", "alice")]: "root" },
   },

@@ -33,7 +33,7 @@ describeLab("ready-made circuits for the system", { timeout: 600_000 }, () => {
       "-step=sshd",
     );
     expect(output).toMatch(/rolled\s+back/);
-    await check({ "sshd -T | grep 'allowusers deploy'": "allowusers deploy" });
+    await check({ "sshd -T | tr A-Z a-z | grep 'allowusers deploy'": "allowusers deploy" });
   });
 
   test("the firewall restricts SSH to the controller in one apply", async () => {

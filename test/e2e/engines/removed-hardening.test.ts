@@ -25,7 +25,7 @@ describeLab("removing the hardening of a host", { timeout: 600_000 }, () => {
     (
       await host.exec("nft list ruleset | grep -v saddr | grep -oE 'tcp dport [0-9]+|drop$' | xargs")
     ).stdout.trim();
-  const readRootLogin = (host: LabHost) => host.must("sshd -T | grep permitrootlogin");
+  const readRootLogin = (host: LabHost) => host.must("sshd -T | tr A-Z a-z | grep permitrootlogin");
 
   test.each(listRunners("embedded"))(
     "keeps the hardening of a removed host or module, but revokes a removed port ($title)",

@@ -34,7 +34,7 @@ describeLab("sshd", () => {
     const stored = await settled("sshd", step);
     await edit(script);
     expect(await edit("sshd -T -C user=plain,addr=10.1.1.1,host=a")).toMatch(
-      /^(password|kbdinteractive)authentication yes/m,
+      /^(password|kbdinteractive)authentication yes/im,
     );
     expect(Object.values(object(await driver("sshd").read(stored)).settings!)).toContain("yes");
     expect(await planProblems("sshd", step)).toMatchObject([
@@ -52,7 +52,7 @@ describeLab("sshd", () => {
     const warning = [{ severity: "warning", detail: expect.stringContaining("00-other.conf:2 ") }];
     expect(await planProblems("sshd", restricted)).toMatchObject(warning);
     const stored = await apply("sshd", restricted);
-    expect(await edit("sshd -T")).toContain(`${keyword.toLowerCase()} ${other}\n`);
+    expect(await edit("sshd -T | tr A-Z a-z")).toContain(`${keyword.toLowerCase()} ${other}\n`);
     expect((await driver("sshd").read(stored)).diagnostics).toMatchObject(warning);
   });
 

@@ -168,7 +168,7 @@ sed -i /^Include/d sshd_config; printf 'Match User mail\\nBanner none' >>sshd_co
     await made("sshd", { name: "0", match: "User news", settings: { MaxSessions: "1" } });
     const settings = { name: "a", settings: { PasswordAuthentication: "false" } };
     const stored = await made("sshd", settings);
-    expect(await sh("sshd -T | grep -E '^(passwordauth|maxsess)'")).toBe(
+    expect(await sh("sshd -T | tr A-Z a-z | grep -E '^(passwordauth|maxsess)'")).toBe(
       "maxsessions 10\npasswordauthentication no",
     );
     await sh("sed -i '1i PasswordAuthentication yes' /etc/ssh/sshd_config");

@@ -138,7 +138,7 @@ describeLab("guards on the objects that a login needs", () => {
     );
     expect(await sh("ls /etc/ssh/sshd_config.d")).not.toContain("a.conf");
     await run(steps("deploy"), "apply -auto-approve");
-    expect(await sh("sshd -T | grep allowusers")).toBe("allowusers nobody\nallowusers deploy");
+    expect(await sh("sshd -T | tr A-Z a-z | grep allowusers")).toBe("allowusers nobody\nallowusers deploy");
     expect(await logIn()).toBe("root");
   });
 

@@ -193,7 +193,7 @@ const readers: Readonly<Record<string, Reader>> = {
   sshd: (s) =>
     Object.entries(s.settings as Settings).map(([keyword, value]) =>
       contains(
-        `sshd -T -C user=${s.match ? "plain" : "deploy"},host=a,addr=192.0.2.1`,
+        `sshd -T -C user=${s.match ? "plain" : "deploy"},host=a,addr=192.0.2.1 | awk '{ $1 = tolower($1); print }'`,
         `${keyword.toLowerCase()} ${typeof value === "boolean" ? (value ? "yes" : "no") : value}`,
       ),
     ),

@@ -122,7 +122,7 @@ export function algorithmMismatchError(
   const [, debug, kind] = found ?? [];
   const line = reported.findLast((text) => text.includes("(remote)") && debug?.test(text));
   const offers = (line?.split(": ").at(-1)?.split(",") ?? [])
-    .filter((name) => /^[\w@.+-]{1,64}$/.test(name))
+    .filter((name) => /^(?!ext-info-|kex-strict-)[\w@.+-]{1,64}$/.test(name))
     .slice(0, 20);
   const weak = kind === undefined ? [] : offers.filter((name) => isWeak(kind, name));
   const description = kind === undefined ? "algorithms" : kindLabels[kind];
@@ -131,9 +131,11 @@ export function algorithmMismatchError(
     "algorithms",
     host,
     `${host} supports none of the allowed ${description}${source ? ` (${source})` : ""}. It offers: ${offers.join(", ") || "none"}`,
-    weak.length > 0
-      ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh settings of this host.`
-      : 'Try transport = "openssh", which may support one of the algorithms that the host offers.',
+    offers.some((name) => /^(?:mlkem|sntrup)/.test(name))
+      ? 'The built-in client has no post-quantum key exchange. Set transport = "openssh", which needs OpenSSH 9.9 or later on this machine for ML-KEM.'
+      : weak.length > 0
+        ? `The host offers weak algorithms. Upgrade or reconfigure sshd on the host. To allow a weak algorithm temporarily, set ${toSettingName(kind!)} = "+${weak[0]}" in the ssh settings of this host.`
+        : 'Try transport = "openssh", which may support one of the algorithms that the host offers.',
     false,
     { cause: error },
   );

@@ -28,6 +28,7 @@ import {
   splitHomeLocation,
   sshFileFunctions,
 } from "../shared/openssh/ssh-file.ts";
+import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import otherKeyFilesLibrary from "./other-key-files.sh";
 import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
 import { parseUnsafePaths, type UnsafeKeyPath } from "./strict-modes.ts";
@@ -87,7 +88,7 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
           user ? script`c3x_print_other_key_files ${user}` : script`c3x_print_key_owner ${location}`,
         ]);
       }),
-      lines([sshFileFunctions, raw(otherKeyFilesLibrary)]),
+      lines([sshFileFunctions, raw(sshdSettingsLibrary), raw(otherKeyFilesLibrary)]),
     ),
   parse: (stdout, locations) =>
     parseRecords(stdout, locations.length).map((record, i) => {

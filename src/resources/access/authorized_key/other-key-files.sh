@@ -1,4 +1,5 @@
-# Reads the authorized keys files that sshd uses for a user. Needs c3x_section, print-text-file.sh and home-file.sh.
+# Reads the authorized keys files that sshd uses for a user. Needs c3x_section, print-text-file.sh, home-file.sh and
+# sshd-settings.sh.
 #
 # The paths come from "sshd -T". If that fails, for example without root, the defaults from sshd_config(5) are used.
 # sshd is given a dummy client address (RFC 5737) so that Match Address blocks do not apply. Globs in the paths are
@@ -20,7 +21,7 @@ c3x_print_key_owner() (
 c3x_read_key_patterns() {
   [ -z "${c3x_same_for_all-}" ] || return 0
   c3x_settings=$(sshd -T -ddd -C "user=$1,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22" 2>&1 </dev/null |
-    sed -n -e 's/^authorizedkeysfile \(.*\)/<\1>/p' -e 's/^strictmodes no$/%lax/p' -e 's/^debug3: .* setting .*/%listed/p' \
+    c3x_lower_keywords | sed -n -e 's/^authorizedkeysfile \(.*\)/<\1>/p' -e 's/^strictmodes no$/%lax/p' -e 's/^debug3: .* setting .*/%listed/p' \
       -e 's/^debug3: checking syntax for .*[Uu][Ss][Ee][Rr].*/%match/p' -e 's/^debug3: checking syntax for .*[Gg][Rr][Oo][Uu][Pp].*/%match/p')
   case $c3x_settings in *%match*) ;; '' | *%listed*) c3x_same_for_all=y ;; esac
   case $c3x_settings in *%lax*) c3x_lax=y ;; *) c3x_lax= ;; esac

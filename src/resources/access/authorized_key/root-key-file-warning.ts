@@ -9,9 +9,11 @@ import {
   getFacts,
   isPlanRead,
   quoted,
+  raw,
   script,
   warningAt,
 } from "../../framework/index.ts";
+import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import { getFileLines } from "./additional-key-files.ts";
 import { findDeclaredEntries, parseDeclaredKeys, parseKeyEntries } from "./edit.ts";
 import { keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
@@ -36,7 +38,8 @@ export const rootKeyFilesFollowUp: FollowUpHooks<AuthorizedKeySettings, UserAuth
       return undefined;
     return {
       type: "script",
-      script: script`for file in $(sshd -T -C user=root,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22 2>/dev/null </dev/null |
+      script: script`${raw(sshdSettingsLibrary)}
+for file in $(c3x_print_sshd_settings -C user=root,host=client.invalid,addr=192.0.2.1,laddr=192.0.2.2,lport=22 |
   sed -n 's/^authorizedkeysfile //p'); do
   # shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
   case $file in /*) if [ "$file" = ${path} ] || [ "$file" -ef ${path} ]; then echo shared; fi ;; esac

@@ -1,5 +1,5 @@
-# Definitions for the scripts that inspect guarded objects. Needs c3x_section and connection.sh. $c3x_login_name must be the
-# name of the login user.
+# Definitions for the scripts that inspect guarded objects. Needs c3x_section, connection.sh and sshd-settings.sh.
+# $c3x_login_name must be the name of the login user.
 PATH=$PATH:/usr/sbin:/sbin
 
 # c3x_read_account
@@ -35,7 +35,7 @@ c3x_find_sshd() {
 c3x_dump_sshd() {
   # shellcheck disable=SC2086,SC2154 # connection.sh sets the variable. Without it, addresses from RFC 5737 are used.
   set -- ${connection:-192.0.2.1 0 192.0.2.2 22}
-  sshd -T -C "user=$c3x_login_name,host=$1,addr=$1,laddr=$3,lport=$4" 2>/dev/null </dev/null
+  c3x_print_sshd_settings -C "user=$c3x_login_name,host=$1,addr=$1,laddr=$3,lport=$4"
 }
 
 # c3x_list_key_files

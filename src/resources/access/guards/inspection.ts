@@ -8,12 +8,13 @@ import {
   type Script,
   script,
 } from "../../framework/index.ts";
+import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import type { Guard } from "./guard.ts";
 import inspectLibrary from "./inspect.sh";
 
 /** Returns the definitions that the `inspect` and `discover` scripts of guards can use. */
 export const buildGuardDefinitions = (login: RunLogin | undefined): Script =>
-  lines([script`c3x_login_name=${login?.user ?? "root"}`, raw(inspectLibrary)]);
+  lines([script`c3x_login_name=${login?.user ?? "root"}`, raw(sshdSettingsLibrary), raw(inspectLibrary)]);
 
 /** Returns a script that prints the sections of the guards. `parseSections` parses its output. */
 export const buildInspection = (guards: readonly Guard[], login: RunLogin | undefined): Script =>

@@ -1,4 +1,4 @@
-# Reads the means by which a user can log in. Needs c3x_section from query-output-sections.ts.
+# Reads the means by which a user can log in. Needs c3x_section and sshd-settings.sh.
 
 # c3x_print_credentials NAME HOME
 # Prints the sections "keys" (COUNT PATH), "password", "locked" and "expiry", as far as they apply. The key files are OpenSSH's defaults and
@@ -7,7 +7,7 @@ c3x_print_credentials() {
   c3x_user=$1 c3x_home=$2
   set -f
   for c3x_file in .ssh/authorized_keys .ssh/authorized_keys2 $(
-    sshd -T -C "user=$1,host=client.invalid,addr=192.0.2.1" 2>/dev/null </dev/null |
+    c3x_print_sshd_settings -C "user=$1,host=client.invalid,addr=192.0.2.1" |
       sed -n "/^authorizedkeysfile /{ s/^[^ ]* //; s|%h/||g; s/%u/$1/g; s/%U/$(id -u -- "$1")/g; p; }"
   ); do
     case $c3x_file in /*) ;; *) c3x_file=$c3x_home/$c3x_file ;; esac

@@ -33,6 +33,7 @@ import {
   buildReferencesQuery,
   parseReferences,
 } from "../shared/accounts/references.ts";
+import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import credentialsLibrary from "./credentials.sh";
 import { isBlockedByProcesses } from "./differences.ts";
 import processesLibrary from "./processes.sh";
@@ -221,9 +222,8 @@ function buildUserReferencesQuery({ name, uid }: User, database: AccountDatabase
  * A script that prints the section `no-pam` if sshd does not use PAM. It tests for `usepam yes`, because `sshd -T` omits the
  * option entirely if sshd was built without PAM.
  */
-const pamQuery = script`if settings=$(sshd -T 2>/dev/null </dev/null); then
-  case $settings in *'usepam yes'*) ;; *) c3x_section no-pam ;; esac
-fi`;
+const pamQuery = script`${raw(sshdSettingsLibrary)}
+case $(c3x_print_sshd_settings) in '' | *'usepam yes'*) ;; *) c3x_section no-pam ;; esac`;
 
 /** Returns a script that reads the facts for the removal of a step that keeps its account. No hash leaves the host. */
 const buildAccessQuery = ({ name, home }: User): Script =>

@@ -1,4 +1,4 @@
-# Prints the names that sudo, doas and sshd admit, and the login user. Needs c3x_section from query-output-sections.ts.
+# Prints the names that sudo, doas and sshd admit, and the login user. Needs c3x_section and sshd-settings.sh.
 # The sections "sudo" and "nopasswd" list the users and %groups of the rules that allow every command. Aliases are not resolved.
 [ -w /etc/group ] || [ "$(id -u)" = 0 ] || c3x_section unprivileged
 c3x_section login "${c3x_login:-$(id -u)}"
@@ -10,4 +10,4 @@ for c3x_tag in sudo nopasswd; do
     !/^[ \t]*(#|Defaults|[A-Za-z]+_Alias)/ && /=(.*[ \t:)])?ALL[ \t]*$/ { gsub(/[ \t]*,[ \t]*/, ","); gsub(/"/, ""); gsub(/,/, "\n", $1); print $1 }'
 done
 c3x_section ssh
-sshd -T 2>/dev/null </dev/null | sed -n 's/^allowgroups /%/p'
+c3x_print_sshd_settings | sed -n 's/^allowgroups /%/p'

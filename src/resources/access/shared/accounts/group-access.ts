@@ -2,12 +2,14 @@
 
 import {
   type AccountDatabase,
+  lines,
   listUserGroups,
   raw,
   type Script,
   type Sections,
   subtractStrings,
 } from "../../../framework/index.ts";
+import sshdSettingsLibrary from "../openssh/sshd-settings.sh";
 import groupAccessScript from "./group-access.sh";
 
 /** The access that groups grant on a host. Names of groups start with `%`, as in sudoers(5). */
@@ -27,7 +29,7 @@ export interface GroupAccess {
 /** The groups that grant sudo or doas rights in the default configurations of Debian, RHEL, SUSE and Alpine. */
 const adminGroups = ["%sudo", "%wheel", "%admin"];
 
-export const groupAccessQuery: Script = raw(groupAccessScript);
+export const groupAccessQuery: Script = lines([raw(sshdSettingsLibrary), raw(groupAccessScript)]);
 
 export const parseGroupAccess = (sections: Sections): GroupAccess => ({
   isPrivileged: !sections.has("unprivileged"),
