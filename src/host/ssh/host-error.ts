@@ -99,6 +99,9 @@ export const programRefusedError = (host: string, subject: string): HostError =>
 /** The error for a sudo configuration that requires a terminal (`requiretty`). A retry with a terminal may succeed. */
 export class TerminalRequiredError extends HostError {}
 
+/** The error for a host that closed the connection during authentication, as sshd does if PAM denies the account. */
+export class LoginAbortedError extends HostError {}
+
 /** The error for a host that did not report the start or the result of a command in time. */
 export class UnresponsiveHostError extends HostError {}
 
@@ -118,6 +121,10 @@ export class UnusableKeyFileError extends HostError {}
 /** The hint that is added to error messages when a host has stopped responding. */
 export const unresponsiveHostAdvice =
   "Check that the host is running and reachable. The keepalive setting controls how long Conn3x waits for a response.";
+
+/** The hint for a host that closes new connections before the key exchange. sshd does not tell the client why. */
+export const droppedConnectionAdvice =
+  "After a few failed logins, sshd blocks the client's address for 15 s or longer (PerSourcePenalties). Try again in a minute, or set connect_timeout = 60 to keep trying. If the error persists, check the host's log: sshd may be overloaded (MaxStartups), or another program may be listening on that port.";
 
 /** Returns the error for a host that exceeded a limit on the data that it may send. */
 export const excessOutputError = (host: string, message: string, advice = ""): HostError =>

@@ -13,7 +13,7 @@ import { withRefusalAdvice } from "./auth-failure-advice.ts";
 import type { Fence } from "./fence/host-fence.ts";
 import type { HostSession } from "./host-session.ts";
 import { createHostSession } from "./host-session.ts";
-import type { SshLoginSettings } from "./login/login.ts";
+import { connectionKey, type SshLoginSettings } from "./login/login.ts";
 import { createServerState, type SharedSshdState, type SshdChange } from "./login/renewable-connection.ts";
 import type { RunAttribution, SessionPool } from "./session.ts";
 import { createRunId } from "./shell/command-marker.ts";
@@ -233,14 +233,6 @@ function deduplicateWarnings(
     reported.add(warning.text);
     report(warning);
   };
-}
-
-/**
- * Returns a cache key for sharing SSH connections. It includes every connection setting except the host's display name.
- */
-function connectionKey(login: SshLoginSettings): string {
-  const { host: _label, ...settings } = login;
-  return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 /**

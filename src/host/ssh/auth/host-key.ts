@@ -53,12 +53,17 @@ export interface HostKeyVerifier {
   readonly checkCertificate?: (certificate: Buffer) => HostError | undefined;
 }
 
+/** The type of the key that each pinned fingerprint has matched. sshd penalises every connection that tries another type. */
+const matchedKeyTypes = new Map<string, string>();
+
 /**
  * Returns the host key types to request in each successive connection attempt. A pinned fingerprint needs several
  * attempts, because it does not reveal the key type and a host presents only one key per connection.
  */
 export function keyTypeRounds(login: SshLoginSettings): readonly (readonly string[])[] {
   if (!login.hostKey?.trim().startsWith("SHA256:")) return [[]];
+  const matched = matchedKeyTypes.get(login.hostKey);
+  if (matched !== undefined) return [[matched]];
   return [
     ["ssh-ed25519"],
     ["ecdsa-sha2-nistp256", "ecdsa-sha2-nistp384", "ecdsa-sha2-nistp521"],
@@ -145,7 +150,11 @@ function pinnedKeyPolicy(login: SshLoginSettings, hostKey: string): HostKeyVerif
     return {
       preferred: [],
       recorded: nothingToRecord,
-      verify: (key) => (fingerprint(key) === wanted ? undefined : pinMismatchError(login, key, wanted)),
+      verify(key) {
+        if (fingerprint(key) !== wanted) return pinMismatchError(login, key, wanted);
+        matchedKeyTypes.set(hostKey, keyType(key));
+        return undefined;
+      },
     };
   }
   const wanted = Buffer.from(words[1] ?? "", "base64");

@@ -151,3 +151,11 @@ export type Bastion = Partial<
   >
 > &
   Pick<SshLoginSettings, "address">;
+
+/**
+ * Returns a cache key for sharing SSH connections. It includes every connection setting except the host's display name.
+ */
+export function connectionKey(login: Partial<SshLoginSettings>): string {
+  const { host: _label, ...settings } = login;
+  return JSON.stringify(Object.entries(settings).sort(([a], [b]) => (a < b ? -1 : 1)));
+}

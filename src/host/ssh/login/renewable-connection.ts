@@ -13,6 +13,7 @@ import {
 } from "../transport/reconnecting-connection.ts";
 import type { AuthenticatedSshIdentity, Transport } from "../transport/transport.ts";
 import type { SshLoginSettings } from "./login.ts";
+import { createLoginThrottle, type LoginThrottle } from "./login-throttle.ts";
 
 /** The settings that override the configured ones after an apply has changed sshd or the host's address. */
 export type SshdChange = Partial<Pick<SshLoginSettings, "port" | "movedAddress" | "hostKey">>;
@@ -20,6 +21,7 @@ export type SshdChange = Partial<Pick<SshLoginSettings, "port" | "movedAddress" 
 /** The state that all sessions to the same sshd share. */
 export interface SharedSshdState {
   readonly sessions: Set<SshReloginControl>;
+  readonly logIn: LoginThrottle;
   moved?: SshdChange | undefined;
   /** The host key that this run has installed. Only a pool that continues the run expects it. */
   newHostKey?: string;
@@ -27,7 +29,10 @@ export interface SharedSshdState {
   readonly passphrases?: PassphraseProvider;
 }
 
-export const createServerState = (): SharedSshdState => ({ sessions: new Set() });
+export const createServerState = (): SharedSshdState => ({
+  sessions: new Set(),
+  logIn: createLoginThrottle(),
+});
 
 export interface RenewableConnectionEvents extends ConnectionLifecycleEvents {
   /** Calls `then` as soon as the session has no pending requests. */
@@ -44,7 +49,7 @@ export function createRenewableLink(
   let authenticated: AuthenticatedSshIdentity | undefined;
   const via = (move: () => SshdChange | undefined): Transport => ({
     async connect(_, signal) {
-      const connection = await transport.connect(applySshdChange(login, move()), signal);
+      const connection = await server.logIn(transport, applySshdChange(login, move()), signal);
       authenticated = connection.authenticated;
       return connection;
     },

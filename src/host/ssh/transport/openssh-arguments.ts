@@ -65,6 +65,8 @@ export function opensshArguments(
     ...option("ServerAliveInterval", Math.ceil(effective.keepalive)),
     ...option("ServerAliveCountMax", effective.keepaliveCount),
     ...option("NumberOfPasswordPrompts", 1),
+    // Below this level, a newer `ssh` prints the same message for a connection that closes before or after the key exchange.
+    ...option("LogLevel", "VERBOSE"),
   ];
 }
 

@@ -1,6 +1,12 @@
 /** @module Translates the error output of a failed `ssh` connection attempt into a HostError. */
 
-import { HostError, type HostErrorCode, jumpHostAdvice } from "../host-error.ts";
+import {
+  droppedConnectionAdvice,
+  HostError,
+  type HostErrorCode,
+  jumpHostAdvice,
+  LoginAbortedError,
+} from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { jumpHostFailurePrefix } from "./openssh-command.ts";
 
@@ -28,23 +34,31 @@ function isRefused(stderr: string): boolean {
   );
 }
 
+/** Returns the lines that `ssh` wrote to stderr, without its framed warnings and its reports of progress. */
+export const listMessages = (stderr: string): string[] =>
+  stderr
+    .split("\n")
+    .map((line) => line.trim())
+    .filter((line) => !/^(?:$|[@*]|Authenticated to |Transferred: |Bytes per second: )/.test(line));
+
 /** Builds the error for a failed connection attempt from the last lines that `ssh` wrote to stderr. */
 export function opensshError(login: SshLoginSettings, stderr: string): HostError {
   const jumpHost = findFailedJumpHost(stderr);
   if (jumpHost !== undefined) return jumpHostError(login, jumpHost, stderr);
-  const lines = stderr
-    .split("\n")
-    .map((line) => line.trim())
-    .filter((line) => line !== "" && !/^[@*]+/.test(line));
+  const lines = listMessages(stderr);
   const last = lines.at(-1) ?? "ssh printed no error message";
   const kind = classifyFailure(login, stderr);
   if (stderr.includes("Too many authentication failures"))
     lines.push("To offer only the configured key, set identities_only = true.");
-  return new HostError(
+  const advice = [
+    ...(kind.detail ? lines.slice(-12) : []),
+    ...(isDroppedEarly(stderr) && login.proxyCommand === undefined ? [droppedConnectionAdvice] : []),
+  ];
+  return new (kind.type ?? HostError)(
     kind.code,
     login.host,
     `${kind.message(login)}: ${last}`,
-    kind.detail ? lines.slice(-12).join("\n") : "",
+    advice.join("\n"),
   );
 }
 
@@ -86,6 +100,7 @@ export function checkKeyRecorded(login: SshLoginSettings, stderr: string): HostE
 
 interface OpensshFailureKind {
   readonly code: HostErrorCode;
+  readonly type?: typeof HostError;
   readonly message: (login: SshLoginSettings) => string;
   /** Whether to append the last lines of the `ssh` output to the error message. */
   readonly detail?: true;
@@ -127,6 +142,7 @@ function classifyFailure(login: SshLoginSettings, stderr: string): OpensshFailur
   if (/Connection closed by .* port/.test(stderr) && !isDroppedEarly(stderr)) {
     return {
       code: "unreachable",
+      type: LoginAbortedError,
       message: ({ host }) => `${host} closed the connection during authentication`,
       detail: true,
     };

@@ -24,7 +24,7 @@ import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createPrivateAgentPool } from "./dedicated-ssh-agent.ts";
 import { type OpensshCredentialHelpers, prepareOpensshCommand } from "./openssh-command.ts";
-import { checkKeyRecorded, classifyTransientFailure, opensshError } from "./openssh-errors.ts";
+import { checkKeyRecorded, classifyTransientFailure, listMessages, opensshError } from "./openssh-errors.ts";
 import { createProcessChannel, type ProcessChannel, waitForSpawn } from "./process-channel.ts";
 import { canRetry, retryDelay, withAttemptCount } from "./retries.ts";
 import type { ChannelEvents, Connection, LoginSettingsWarning, Transport } from "./transport.ts";
@@ -191,7 +191,7 @@ function opensshConnection(
   let dead = false;
   const endError = (): HostError => {
     if (ending) return closedError(login);
-    const why = reported().trim().split("\n").at(-1)!.trim();
+    const why = listMessages(reported()).at(-1) ?? "";
     const reason = why === "" ? "the host closed it" : printableExcerpt(why);
     const advice = /^Timeout, server .* not responding/.test(why) ? unresponsiveHostAdvice : "";
     return new HostError("lost", login.host, `The connection to ${login.host} was lost: ${reason}`, advice);

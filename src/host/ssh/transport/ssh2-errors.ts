@@ -1,7 +1,7 @@
 /** @module Translates failures of an `ssh2` login attempt into errors for the user. */
 import type { AuthenticationState } from "../auth/authentication.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
-import { HostError, printableExcerpt } from "../host-error.ts";
+import { HostError, LoginAbortedError, printableExcerpt } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { algorithmMismatchError } from "./offered-algorithms.ts";
 
@@ -57,7 +57,12 @@ export function closedEarlyError(
   if (progress.wantsNewPassword) return passwordExpiredError(login, progress.reported);
   const message = `${login.host} closed the connection during authentication`;
   const { advice } = authentication.refusalError();
-  return new HostError("unreachable", login.host, withServerMessage(message, progress.reported), advice);
+  return new LoginAbortedError(
+    "unreachable",
+    login.host,
+    withServerMessage(message, progress.reported),
+    advice,
+  );
 }
 
 export function translateSsh2Error(
@@ -83,7 +88,7 @@ export function translateSsh2Error(
         undefined,
     );
   const message = `${login.host} closed the connection during authentication: ${describeSsh2Error(error)}`;
-  return new HostError("unreachable", login.host, withServerMessage(message, reported), "", false, {
+  return new LoginAbortedError("unreachable", login.host, withServerMessage(message, reported), "", false, {
     cause: error,
   });
 }

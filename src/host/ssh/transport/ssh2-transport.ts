@@ -6,7 +6,7 @@ import { keyTypeRounds } from "../auth/host-key.ts";
 import type { PassphraseProvider } from "../auth/passphrase-provider.ts";
 import { toTimerDelay } from "../concurrency.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
-import { HostError, jumpHostAdvice, programRefusedError } from "../host-error.ts";
+import { droppedConnectionAdvice, HostError, jumpHostAdvice, programRefusedError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
 import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
@@ -180,7 +180,7 @@ function handshakeDroppedError(login: SshLoginSettings, attempts: number, cause:
     "unreachable",
     login.host,
     `${login.address} port ${login.port} closed the connection ${attempts === 1 ? "" : `${attempts} times `}before keys were exchanged: ${cause.message}`,
-    "Either sshd is rejecting new connections (see MaxStartups), or another program is listening on that port.",
+    droppedConnectionAdvice,
     false,
     { cause },
   );
