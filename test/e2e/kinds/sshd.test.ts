@@ -72,13 +72,19 @@ describeLab("sshd", () => {
   });
 
   test.each<[PlainObject, string]>([
-    [{ Subsystem: "sftp internal-sftp" }, "Subsystem 'sftp' already defined"],
     [{ AuthorizedKeysCommand: "/bin/true" }, "without AuthorizedKeysCommandUser"],
     [{ SetEnv: "A=1\nB=2" }, "several values for setenv"],
   ])("rejects %j in the plan", async (settings, message) => {
     expect(await planProblems("sshd", { name: "a", settings })).toMatchObject([
       { severity: "error", detail: expect.stringContaining(message) },
     ]);
+  });
+
+  test("rejects a second definition of a subsystem only if the host's sshd does", async () => {
+    const { status } = await host().exec("sshd -t -o 'Subsystem sftp internal-sftp'");
+    const error = { severity: "error", detail: expect.stringContaining("Subsystem 'sftp' already defined") };
+    const problems = await planProblems("sshd", { name: "a", settings: { Subsystem: "sftp internal-sftp" } });
+    expect(problems).toMatchObject(status === 0 ? [] : [error]);
   });
 
   test("reports a host without sshd", async ({ onTestFinished }) => {
