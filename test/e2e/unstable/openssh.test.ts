@@ -4,7 +4,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createStepRunner } from "../claims/step-runner.ts";
 import { createKindFixtureOn } from "../kind-fixture.ts";
-import { useClientOf } from "../ssh/host-client.ts";
+import { useClientOf } from "./host-client.ts";
 
 describeLab("the newest OpenSSH", () => {
   const lab = labHosts(1);
