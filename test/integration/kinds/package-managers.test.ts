@@ -1,7 +1,7 @@
 /**
- * Tests the package managers other than apt by running the real scripts in real shells against fake tools. The output
- * of the fakes is derived from the manual pages and documented formats (rpm(8) query formats, dnf repoquery,
- * zypper search, apk policy and its database, pacman -Q and -Si).
+ * Tests yum, apk and pacman by running the real scripts in real shells against fake tools. The output of the fakes is
+ * derived from the manual pages and documented formats (rpm(8) query formats, yum list, apk policy and its database,
+ * pacman -Q and -Si). test/e2e/software/rpm tests dnf and zypper with the real programs.
  */
 import { spawnSync } from "node:child_process";
 import {
@@ -81,17 +81,6 @@ const rpm = `case "$*" in
 *--qf*) printf 'nginx\\tx86_64\\t2\\t1.24.0-1.el9\\nkernel\\tx86_64\\t0\\t5.14.0-1.el9\\nkernel\\tx86_64\\t0\\t5.14.0-9.el9\\nglibc\\ti686\\t0\\t2.34-60.el9\\n'
   echo 'package nosuch is not installed'; exit 2 ;;
 esac`;
-const repoquery = `case "$*" in
-*repoquery*) printf 'nginx\\tx86_64\\t2:1.24.0-1.el9\\n\\nnginx\\tx86_64\\t2:1.26.0-1.el9\\n' ;;
-esac`;
-const zypperSearch = `case "$*" in *search*) cat <<'END'
-S  | Name  | Type    | Version           | Arch   | Repository
----+-------+---------+-------------------+--------+-----------------
-i+ | nginx | package | 2:1.24.0-1.el9    | x86_64 | (System Packages)
-v  | nginx | package | 2:1.26.0-1.el9    | x86_64 | Main Repository
-   | nginx | srcpackage | 2:1.26.0-1.el9 | noarch | Main Repository
-END
-;; esac`;
 
 interface Case {
   readonly fakes: Readonly<Record<string, string>>;
@@ -101,18 +90,6 @@ interface Case {
 }
 
 const cases: Readonly<Record<string, Case>> = {
-  dnf: {
-    fakes: { dnf: repoquery, rpm },
-    names: ["nginx", "kernel", "glibc", "glibc:i686", "nosuch", "MTA"],
-    found: {
-      nginx: { state: "installed", version: "2:1.24.0-1.el9" },
-      kernel: { state: "installed", version: "5.14.0-9.el9" },
-      "glibc:i686": { state: "installed" },
-      nosuch: { state: "absent", version: null },
-      MTA: { state: "absent" },
-    },
-    more: { nginx: ["2:1.24.0-1.el9", "2:1.26.0-1.el9"], nosuch: [] },
-  },
   yum: {
     fakes: {
       rpm,
@@ -124,15 +101,15 @@ nginx.x86_64                 2:1.26.0-1.el9
 END
 ;; esac`,
     },
-    names: ["nginx", "nosuch"],
-    found: { nginx: { state: "installed" }, nosuch: { state: "absent" } },
+    names: ["nginx", "kernel", "glibc", "glibc:i686", "nosuch", "MTA"],
+    found: {
+      nginx: { state: "installed", version: "2:1.24.0-1.el9" },
+      kernel: { state: "installed", version: "5.14.0-9.el9" },
+      "glibc:i686": { state: "installed" },
+      nosuch: { state: "absent", version: null },
+      MTA: { state: "absent" },
+    },
     more: { nginx: ["2:1.24.0-1.el9", "2:1.26.0-1.el9"], nosuch: [] },
-  },
-  zypper: {
-    fakes: { zypper: zypperSearch, rpm, dnf: "exit 1" },
-    names: ["nginx", "nosuch", "MTA"],
-    found: { nginx: { state: "installed", version: "2:1.24.0-1.el9" }, nosuch: { state: "absent" } },
-    more: { nginx: ["2:1.26.0-1.el9"], nosuch: [] },
   },
   pacman: {
     fakes: {
@@ -257,10 +234,7 @@ describe("held packages", () => {
   const of = (name: string) => managers.find((one) => one.name === name)!;
   const rpmAnswer = "rpm\nnginx\tx86_64\t0\t1-1\nbash\tx86_64\t0\t5-1\nend\nlocks\n";
   test.each([
-    ["dnf", `${rpmAnswer}# Added locks\nnginx-0:1-1.*\n!bash-0:4-1.*\n`],
-    ["yum", `${rpmAnswer}0:nginx-1-1.*\n`],
-    ["dnf", `${rpmAnswer}version = "1.0"\n[[packages]]\nname = "nginx"\ncomment = "x"\n`],
-    ["zypper", `${rpmAnswer}nginx\n`],
+    ["yum", `${rpmAnswer}# Added locks\n0:nginx-1-1.*\n!0:bash-4-1.*\n`],
     ["pacman", "installed\nnginx 1-1\nbash 5-1\nstatus 0\nignored linux nginx\nend\n"],
   ])("are detected with %s", (name, answer) => {
     const { packages } = of(name).parse(answer, ["nginx", "bash"]);
@@ -301,35 +275,6 @@ describe("operations", () => {
   }
 
   test.each<[string, PlainObject, "installed" | "absent", string]>([
-    ["dnf", {}, "absent", "dnf -y -q --setopt=exit_on_lock=1 install p"],
-    ["dnf", { version: "2:1-1" }, "installed", "dnf -y -q --setopt=exit_on_lock=1 install p-2:1-1"],
-    [
-      "dnf",
-      { state: "absent" },
-      "installed",
-      "dnf -y -q --setopt=exit_on_lock=1 --setopt=clean_requirements_on_remove=0 remove p",
-    ],
-    [
-      "dnf",
-      { update_cache: true },
-      "absent",
-      "dnf -y -q --setopt=exit_on_lock=1 --setopt=skip_if_unavailable=0 makecache",
-    ],
-    ["dnf", { hold: true }, "installed", "dnf -y -q --setopt=exit_on_lock=1 versionlock add p"],
-    [
-      "zypper",
-      {},
-      "absent",
-      "zypper --non-interactive --quiet install --oldpackage --auto-agree-with-licenses -- p",
-    ],
-    [
-      "zypper",
-      { version: "1-2" },
-      "installed",
-      "zypper --non-interactive --quiet install --oldpackage --auto-agree-with-licenses -- p=1-2",
-    ],
-    ["zypper", { state: "absent" }, "installed", "zypper --non-interactive --quiet remove -- p"],
-    ["zypper", { hold: true }, "installed", "zypper --non-interactive --quiet addlock -- p"],
     ["apk", {}, "absent", "apk --no-progress add p"],
     ["apk", { version: "1.22.*" }, "absent", "apk --no-progress add p=~1.22"],
     ["apk", { state: "purged" }, "installed", "apk --no-progress del --purge p"],
@@ -339,27 +284,18 @@ describe("operations", () => {
     ["pacman", { update_cache: true }, "absent", "pacman --noconfirm --noprogressbar -Sy"],
   ])("runs the right %s command for %j", (name, object, state, command) => {
     shell = ["/bin/sh"];
-    fake("rpm", "echo p");
-    fake("dnf", "echo p");
-    for (const tool of ["zypper", "pacman"]) fake(tool, ":");
+    fake("pacman", ":");
     fake("apk", "case $1 in list) echo 'p-1-1 x86_64 {p} (MIT) [installed]' ;; esac");
     operate(name, object, state);
     expect(log()).toContain(command);
   });
 
   test.each([
-    ["dnf", "echo 'already running (exit_on_lock)'; exit 200"],
-    ["zypper", "exit 7"],
     ["apk", "echo 'ERROR: Unable to lock database: Resource temporarily unavailable'; exit 99"],
     ["pacman", "echo 'error: failed to init transaction (unable to lock database)'; exit 1"],
   ])("waits while another process holds the lock of %s", (name, busy) => {
     shell = ["/bin/sh"];
-    fake("rpm", "echo p");
-    fake(
-      name,
-      `case "$*" in *repoquery*) echo p; exit ;; esac
-[ "$(grep -c . '${root}/log')" -gt 4 ] || { ${busy}; }`,
-    );
+    fake(name, `[ "$(grep -c . '${root}/log')" -gt 4 ] || { ${busy}; }`);
     operate(name, {}, "absent");
     expect(log().length).toBeGreaterThan(4);
   });
@@ -379,7 +315,6 @@ describe("operations", () => {
       100,
       "hold -- p",
     ],
-    ["zypper", "zypper", "System management is locked by the application with pid 1 (zypper).", 7, "addlock"],
     ["apk", "apk", "ERROR: Unable to lock database: Resource temporarily unavailable", 99, "add p=1-1"],
   ])("waits for the lock when holding a package: %s, %s", (name, tool, complaint, status, words) => {
     shell = ["/bin/sh"];
@@ -393,21 +328,17 @@ describe("operations", () => {
     expect(log().length).toBeGreaterThan(2);
   });
 
-  test.each([
-    ["dnf", "repoquery --available --qf"],
-    ["yum", "list available"],
-  ])("queries %s once for all packages, and again only for names that are not packages", (name, question) => {
+  test("queries yum once for all packages, and again only for names that are not packages", () => {
     shell = ["/bin/sh"];
     fake("rpm", 'case "$*" in *there*) exit 0 ;; esac; exit 1');
     fake(
-      name,
+      "yum",
       `case "$*" in
-*whatprovides*|*provides*) echo postfix ;;
-*--qf*) printf 'nginx\\tx86_64\\t0:1.24-1\\nredis\\tnoarch\\t2:7-1\\n' ;;
+*provides*) echo postfix ;;
 *list*MTA*redis*) printf 'nginx.x86_64 1.24-1 epel\\nredis.noarch 2:7-1 epel\\n' ;;
 esac`,
     );
-    const manager = managers.find((one) => one.name === name)!;
+    const manager = managers.find((one) => one.name === "yum")!;
     const wanted = [
       { name: "there" },
       { name: "nginx", version: "1.24-1" },
@@ -416,8 +347,10 @@ esac`,
     ];
     const change = { verb: "install", packages: wanted, overridesHold: false } as const;
     run(buildTransactionScript(manager, change, { removable: [], listsAge: undefined }, { lockTimeout: 0 }));
-    const asked = log().filter((line) => line.startsWith(name) && !/ (?:install|downgrade) |mark/.test(line));
-    expect(asked[0]).toContain(question);
+    const asked = log().filter(
+      (line) => line.startsWith("yum") && !/ (?:install|downgrade) |mark/.test(line),
+    );
+    expect(asked[0]).toContain("list available");
     const together = log().filter((line) => line.endsWith(" nginx-1.24-1 MTA redis.noarch"));
     expect(together.filter((line) => !line.includes(" there "))).toHaveLength(1);
     expect(asked.slice(1).every((line) => line.endsWith(" MTA"))).toBe(true);
@@ -430,8 +363,7 @@ esac`,
     const of = (name: string) => managers.find((one) => one.name === name)!;
     const holding = (name: string) => withPackageManager(of(name), patience, of(name).hold(["p"]));
     expect(run(holding("pacman"), 1).stderr).toContain("IgnorePkg");
-    fake("dnf", "exit 1");
-    expect(run(holding("dnf"), 1).stderr).toContain("versionlock plugin for dnf");
+    fake("yum", "exit 1");
     fake("rpm", "exit 1");
     const doing = (name: string, verb: "install" | "remove") =>
       buildTransactionScript(
@@ -440,7 +372,7 @@ esac`,
         { removable: [], listsAge: undefined },
         patience,
       );
-    expect(run(doing("dnf", "install"), 1).stderr).toContain("the host's package lists do not contain p");
+    expect(run(doing("yum", "install"), 1).stderr).toContain("the host's package lists do not contain p");
     fake("id", "echo 1000");
     for (const { name } of managers)
       for (const script of [doing(name, "remove"), holding(name)])

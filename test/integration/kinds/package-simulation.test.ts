@@ -1,10 +1,9 @@
 /**
  * Tests how the side effects of a change are parsed from the output of each package manager.
  *
- * The fixtures were captured from apt 2.6.1, dnf 4.14.0, zypper 1.14.42 and pacman 6.0.2, in root directories with the
- * same packages. x-lib 1.0 is installed, and x-use1 and the other x-use packages depend on it. x-new requires x-lib
- * 2.0, and x-rival conflicts with x-use1. The output of yum 3 and apk is synthetic, based on yum(8) and the messages
- * of apk-tools.
+ * The fixtures were captured from apt 2.6.1 and pacman 6.0.2, in root directories with the same packages. x-lib 1.0 is
+ * installed, and x-use1 and the other x-use packages depend on it. x-new requires x-lib 2.0, and x-rival conflicts with
+ * x-use1. The output of yum 3 and apk is synthetic, based on yum(8) and the messages of apk-tools.
  */
 import { spawnSync } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -62,21 +61,6 @@ Remove  1 Package (+2 Dependent packages)
 Installed size: 0.0
 Exiting on user command`;
 
-/** dnf 5 lists the old version of each upgraded package, in the same form as an obsoleted package. */
-const dnf5 = `Package             Arch   Version Repository      Size
-Upgrading:
- x-lib              noarch 2.0-1   x            0.0   B
-   replacing x-lib  noarch 1.0-1   x            0.0   B
-Installing:
- x-new              noarch 1.0-1   x            0.0   B
-   replacing x-use1 noarch 1.0-1   x            0.0   B
-
-Transaction Summary:
- Installing:         1 package
- Upgrading:          1 package
- Replacing:          2 packages
-Operation aborted by the user.`;
-
 const tools: Readonly<Record<string, () => void>> = {
   apt() {
     fake(
@@ -87,32 +71,8 @@ const tools: Readonly<Record<string, () => void>> = {
     fake("apt-cache", `for p in "$@"; do echo "$p:"; done`);
     fake("dpkg", "echo amd64");
   },
-  dnf() {
-    fake(
-      "dnf",
-      `case "$*" in
-*repoquery*) printf 'x-new\\tnoarch\\t1.0-1\\nx-rival\\tnoarch\\t1.0-1\\n' ;;
-*assumeno*remove*) ${fixture("dnf-remove")}; exit 1 ;; *assumeno*) ${fixture("dnf-install")}; exit 1 ;; *) ${recordCall()} ;; esac`,
-    );
-    fake("rpm", "exit 1");
-  },
-  "dnf 5"() {
-    fake("rpm", "exit 1");
-    fake(
-      "dnf",
-      `case "$*" in
-*repoquery*) printf 'x-new\\tnoarch\\t1.0-1\\n' ;;
-*assumeno*) cat <<'E'\n${dnf5}\nE\nexit 1 ;; *) ${recordCall()} ;; esac`,
-    );
-  },
   yum() {
     fake("yum", `case "$*" in *assumeno*) cat <<'E'\n${yum}\nE\nexit 1 ;; *) ${recordCall()} ;; esac`);
-  },
-  zypper() {
-    fake(
-      "zypper",
-      `case "$*" in *remove*dry-run*) ${fixture("zypper-remove")} ;; *dry-run*) ${fixture("zypper-install")} ;; *) ${recordCall()} ;; esac`,
-    );
   },
   apk() {
     fake(
@@ -154,12 +114,7 @@ const expected: readonly (readonly [string, PackageChange, readonly string[]])[]
     change("install", "x-new", "x-rival"),
     ["removes x-use1 1.0", "changes x-lib from 1.0 to 2.0", "installs x-extra 1.0"],
   ],
-  ["dnf", change("remove", "x-lib"), two],
-  ["dnf", change("install", "x-new", "x-rival"), [two[0]!, "changes x-lib to 2.0-1"]],
-  ["dnf 5", change("install", "x-new"), [two[0]!, "changes x-lib to 2.0-1"]],
   ["yum", change("remove", "x-lib"), [two[0]!, "removes x-use2-with-a-name-that-is-too-long:i686 2:1.0-1"]],
-  ["zypper", change("remove", "x-lib"), two],
-  ["zypper", change("install", "x-new", "x-rival"), [two[0]!, "changes x-lib from 1.0-1 to 2.0-1"]],
   ["apk", change("remove", "x-lib"), ["removes x-use1 1.0-r0", "removes x-use2 1.0-r0"]],
   ["apk", change("remove", "x-use1"), ["removes x-lib 1.0-r0, which is no longer needed"]],
   [
@@ -176,7 +131,7 @@ describe.each(shells)("in %s", (...shell) => {
     "%s reports the side effects of %j and refuses removals that are not allowed",
     (name, packageChange, effects) => {
       tools[name]!();
-      const manager = managers.find((one) => one.name === name.split(" ")[0])!;
+      const manager = managers.find((one) => one.name === name)!;
       const simulated = run(querySimulation(manager, packageChange).text, shell);
       expect(simulated.stderr).toBe("");
       expect(listSideEffects(parseSimulation(simulated.stdout), [])?.text.toSorted()).toEqual(

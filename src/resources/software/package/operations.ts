@@ -72,12 +72,13 @@ export function changePackages(
     ];
   const { release, hold } = planHolds(desired, facts, change, prior);
   const keep = listPackagesToMarkManual(desired, facts, change);
+  const pending = change && { ...change, overridesHold: change.overridesHold && release.length === 0 };
   const operations = [
     ...(release.length > 0
       ? [tool(`release the hold on ${release.join(", ")}`, manager.unhold(release))]
       : []),
     ...(upgrade ??
-      (change === undefined ? [] : [runTransaction(desired, facts, change, removals, lockOptions)])),
+      (pending === undefined ? [] : [runTransaction(desired, facts, pending, removals, lockOptions)])),
     ...(keep.length > 0
       ? [tool(`mark ${keep.join(", ")} as manually installed`, manager.markManual(keep))]
       : []),

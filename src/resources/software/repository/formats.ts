@@ -152,7 +152,7 @@ const rpmFormat = (
 const dnf: RepositoryFileFormat = {
   ...rpmFormat("/etc/yum.repos.d", {}),
   refresh: ({ name }) =>
-    script`c3x_dnf ${["--disablerepo=*", `--enablerepo=${name}`, ...["skip_if_unavailable", "metadata_expire"].map((option) => `--setopt=${name}.${option}=0`)]} makecache`,
+    script`c3x_dnf -q ${["--disablerepo=*", `--enablerepo=${name}`, ...["skip_if_unavailable", "metadata_expire"].map((option) => `--setopt=${name}.${option}=0`)]} makecache`,
 };
 
 const zypper: RepositoryFileFormat = {

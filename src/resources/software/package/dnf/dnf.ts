@@ -21,13 +21,22 @@ import {
   queryRpm,
   toRpmName,
 } from "../shared/rpm.ts";
+import dnfLibrary from "./dnf.sh";
 import parseSimulationLibrary from "./parse-simulation.sh";
 import { createUpgradeScripts } from "./upgrade.ts";
 
-/** The files in which the versionlock plugins of yum, dnf 4 and dnf 5 store held packages. */
-const lockFiles = raw(
-  "/etc/yum/pluginconf.d/versionlock.list /etc/dnf/plugins/versionlock.list /etc/dnf/versionlock.toml",
-);
+/** A script that sets `$c3x_dnf5` if the command is dnf 5. `dnf --version` would have to start Python with dnf 4. */
+const detectVersion = script`# shellcheck disable=SC3013 # dash, bash and BusyBox have -ef, and POSIX has had it since 2024.
+if [ /usr/bin/dnf -ef /usr/bin/dnf5 ]; then c3x_dnf5=yes; else c3x_dnf5=; fi`;
+
+/** A script that prints the versionlock entries. dnf 5 ignores those that dnf 4 has left behind. */
+const printLocks = script`${detectVersion}
+if [ -n "$c3x_dnf5" ]; then cat /etc/dnf/versionlock.toml
+else cat /etc/yum/pluginconf.d/versionlock.list /etc/dnf/plugins/versionlock.list; fi 2>/dev/null; :`;
+
+/** Returns a `dnf repoquery` command that prints tab-separated fields. dnf 5 does not translate `\t`. */
+const queryFields = (options: readonly string[], ...fields: readonly string[]): Script =>
+  script`c3x_query_dnf -q repoquery ${options} --qf ${`${fields.map((name) => `%{${name}}`).join("\t")}\\n`}`;
 
 /**
  * Scripts that list the available packages as `NAME<tab>ARCHITECTURE<tab>VERSION`. yum 3 has no built-in `repoquery`,
@@ -36,7 +45,7 @@ const lockFiles = raw(
  * @param words the package names as shell words, with or without a version
  */
 const availableQueries: Readonly<Record<"dnf" | "yum", (words: Script) => Script>> = {
-  dnf: (words) => script`dnf -q repoquery --available --qf '%{name}\t%{arch}\t%{evr}\n' ${words} 2>/dev/null`,
+  dnf: (words) => script`${queryFields(["--available"], "name", "arch", "evr")} ${words} 2>/dev/null`,
   yum: (words) => script`yum -q --showduplicates list available ${words} 2>/dev/null |
   sed -n -e ':a' -e '$!{N;s/\n\([[:blank:]]\)/\1/;ta' -e '}' -e 'P;D' |
   awk 'NF == 3 { n = $1; sub(/\.[^.]*$/, "", n); a = $1; sub(/.*\./, "", a); print n "\t" a "\t" $2 }'`,
@@ -48,18 +57,20 @@ export const createDnfManager = (tool: "dnf" | "yum"): PackageManager => {
   const versionlock = (verb: "add" | "delete", names: readonly string[]): Script =>
     script`${program} -q versionlock --help >/dev/null 2>&1 || { echo 'holding a package requires the versionlock plugin for ${program}. Install it in an earlier step.' >&2; exit 1; }
 c3x_dnf versionlock ${verb} ${names.map(toRpmName)}`;
+  const library = lines([script`c3x_tool=${program}`, detectVersion, raw(dnfLibrary)]);
   return {
     name: tool,
+    enforcesHolds: true,
     needsDetailsForAutomatic: true,
-    ...(tool === "dnf" && { allNames: script`dnf -q -C repoquery --available --qf '%{name}\n'` }),
-    queryInstalled: (names) =>
-      lines([queryRpm(names), script`echo locks`, script`cat ${lockFiles} 2>/dev/null; :`]),
+    ...(tool === "dnf" && { allNames: queryFields(["-C", "--available"], "name") }),
+    queryInstalled: (names) => lines([queryRpm(names), script`echo locks`, printLocks]),
     parse(output, names) {
       const held = parseHeldNames(output.slice(output.indexOf("\nlocks\n") + 1));
       return { interrupted: false, packages: parseRpm(output, names, (name) => ({ held: held.has(name) })) };
     },
     queryDetails: (names, available) =>
       lines([
+        library,
         queryProviders(names),
         script`echo reasons`,
         installReasonQueries[tool],
@@ -72,24 +83,22 @@ c3x_dnf versionlock ${verb} ${names.map(toRpmName)}`;
     // dnf and yum run with `exit_on_lock`, so that they fail with one of these messages instead of waiting indefinitely
     // for the lock.
     lock: {
-      locked: raw("'200 '* | *'exit_on_lock'* | *'holding the yum lock'* | *'.rpm.lock'*"),
+      locked: raw(
+        "'200 '* | *'exit_on_lock'* | *'holding the yum lock'* | *'.rpm.lock'* | *'Failed to obtain rpm transaction lock'*",
+      ),
       // A successful dry run with `--assumeno` exits with an error, so treat its "aborted" messages as success too.
       succeeded: raw("'0 '* | *'Operation aborted'* | *'Exiting on user command'*"),
     },
-    functions: script`export LC_ALL=C
-unset LANGUAGE
-c3x_dnf() { c3x_try ${program} -y -q --setopt=exit_on_lock=1 "$@"; }
-c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 \${c3x_plans:+-C} "$@"; }
-${raw(parseSimulationLibrary)}`,
+    functions: lines([library, raw(parseSimulationLibrary)]),
     lists: {
       // Conn3x touches this file after each successful metadata refresh, and uses it to check the age of the cache.
       stamp: "/var/cache/dnf/.conn3x-refreshed",
       sources: raw("/etc/yum.repos.d /etc/yum.repos.d/*"),
-      refresh: script`${program} -q -y --setopt=exit_on_lock=1 --setopt=skip_if_unavailable=0 clean expire-cache >/dev/null 2>&1
-c3x_dnf --setopt=skip_if_unavailable=0 makecache || { c3x_complaint=$c3x_out; c3x_dnf makecache; return 1; }
+      refresh: script`c3x_run_dnf -q -y clean expire-cache >/dev/null 2>&1
+c3x_dnf -q --setopt=skip_if_unavailable=0 makecache || { c3x_dnf -q makecache; return 1; }
 case "$c3x_out" in *Error:* | *'Failed to '* | *'Cannot download'*) c3x_print_output "$c3x_out"; return 1 ;; esac`,
       retryableErrors: raw(
-        "*'Unable to find a match'* | *'No match for argument'* | *'No package '* | *'404'* | *'Cannot download'* | *'No more mirrors'*",
+        "*'Unable to find a match'* | *'No match for argument'* | *'No package '* | *'Cannot download'* | *'No more mirrors'*",
       ),
     },
     transaction: (change) => buildTransaction(tool, change),
@@ -99,7 +108,7 @@ ${versionlock("add", names)}`,
     unhold: (names) => versionlock("delete", names),
     markManual: (names) =>
       tool === "dnf"
-        ? script`case $(dnf --version 2>/dev/null) in dnf5*) set -- user ;; *) set -- install ;; esac
+        ? script`if [ -n "$c3x_dnf5" ]; then set -- user; else set -- install; fi
 c3x_dnf mark "$1" ${names.map(toRpmName)}`
         : script`c3x_try yumdb set reason user ${names.map(toRpmName)}`,
     upgrades: createUpgradeScripts(tool),
@@ -111,7 +120,7 @@ c3x_dnf mark "$1" ${names.map(toRpmName)}`
  * part of the initial package query.
  */
 const installReasonQueries: Readonly<Record<"dnf" | "yum", Script>> = {
-  dnf: raw("dnf -q -C repoquery --installed --qf '%{name}\\t%{reason}\\n' 2>/dev/null"),
+  dnf: script`${queryFields(["-C", "--installed"], "name", "reason")} 2>/dev/null`,
   yum: raw(
     'yumdb get reason 2>/dev/null | awk \'/^[^ ]/ { n = $1 } / reason = dep/ { sub(/-[^-]*-[^-]*$/, "", n); print n "\\tdep" }\'',
   ),
@@ -145,7 +154,7 @@ function applyInstallReasons(output: string, inventory: InstalledPackageSnapshot
  */
 const fallbackQueries: Readonly<Record<"dnf" | "yum", Script>> = {
   dnf: raw(
-    'dnf -q repoquery --available --whatprovides "$p" 2>/dev/null; dnf -q repoquery --available "$p" 2>/dev/null',
+    'c3x_query_dnf -q repoquery --available --whatprovides "$p" 2>/dev/null; c3x_query_dnf -q repoquery --available "$p" 2>/dev/null',
   ),
   yum: raw('yum -q list available "$p" 2>/dev/null; yum -q provides "$p" 2>/dev/null'),
 };
@@ -159,14 +168,12 @@ function buildTransaction(
   { verb, packages, overridesHold, path, reinstalls }: PackageChange,
 ): PackageTransactionScripts {
   const specs = packages.map(formatPackageSpec);
-  const holdOption = overridesHold ? " --disableplugin=versionlock" : "";
+  const dryRun = overridesHold ? script`c3x_dry_run \${c3x_plans:+"$c3x_ignore_holds"}` : script`c3x_dry_run`;
+  const simulate = (words: Script) => script`${dryRun} ${words} || return
+printf '%s\n' "$c3x_out" | c3x_parse_simulation`;
   if (verb !== "install") {
-    const words = script`--setopt=clean_requirements_on_remove=0${raw(holdOption)} remove ${packages.map(({ name }) => toRpmName(name))}`;
-    return {
-      simulate: script`c3x_dry_run ${words} || return
-printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
-      apply: script`c3x_dnf ${words}`,
-    };
+    const words = script`--setopt=clean_requirements_on_remove=0 remove ${packages.map(({ name }) => toRpmName(name))}`;
+    return { simulate: simulate(words), apply: script`c3x_dnf ${words}` };
   }
   const isExact = tool === "yum" && !reinstalls && packages.some(({ version }) => version !== undefined);
   const install = raw(reinstalls ? "reinstall" : "install");
@@ -174,14 +181,13 @@ printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
   const erasing = tool === "dnf" ? raw(" --allowerasing") : raw("");
   return {
     ...(!path && { checkNames: checkPackageNames(tool, specs) }),
-    simulate: script`c3x_dry_run${raw(holdOption)}${erasing} ${install} ${targets} || return
-printf '%s\n' "$c3x_out" | c3x_parse_simulation`,
+    simulate: simulate(script`${install}${erasing} ${targets}`),
     apply: lines([
       script`if [ -n "$c3x_removes" ]; then set --${erasing}; else set --; fi`,
       isExact
         ? script`# shellcheck disable=SC2015 # A downgrade is needed if the installation fails or leaves another version.
-c3x_dnf "$@"${raw(holdOption)} install ${targets} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf${raw(holdOption)} downgrade ${targets}`
-        : script`c3x_dnf "$@"${raw(holdOption)} ${install} ${targets}`,
+c3x_dnf install ${targets} && rpm -q -- ${specs.map(withoutEpoch)} >/dev/null || c3x_dnf downgrade ${targets}`
+        : script`c3x_dnf ${install} "$@" ${targets}`,
     ]),
   };
 }
@@ -215,11 +221,13 @@ const withoutEpoch = (spec: string): string => spec.replace(/-\d+:/, "-");
 
 /**
  * Parses the names of the held packages from the versionlock files. The entries look like `nginx-1:1.24.0-1.el9.*` (dnf
- * 4), `1:nginx-1.24.0-1.el7.*` (yum) or `name = "nginx"` (dnf 5). An entry that starts with `!` excludes a version and
- * is not a hold.
+ * 4), `1:nginx-1.24.0-1.el7.*` (yum) or `name = "nginx"` (dnf 5). An entry with `!` at its start or in its comparator
+ * excludes a version and is not a hold.
  */
 function parseHeldNames(text: string): ReadonlySet<string> {
-  const names = text.split("\n").flatMap((line) => {
+  const entries = text.split("[[packages]]").filter((entry) => !entry.includes('"!="'));
+  const rows = entries.flatMap((entry) => entry.split("\n"));
+  const names = rows.flatMap((line) => {
     const toml = /^name\s*=\s*"([^"]+)"/.exec(line)?.[1];
     const listed = /^(?:\d+:)?([^!#\s][^\s]*)-(?:\d+:)?[^-\s]+-[^-\s]+$/.exec(line)?.[1];
     return toml ?? listed ?? [];

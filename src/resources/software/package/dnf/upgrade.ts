@@ -14,18 +14,19 @@ export function createUpgradeScripts(tool: "dnf" | "yum"): PackageUpgradeScripts
   const program = raw(tool);
   return {
     supportsSecurityOnly: true,
+    // With --cacheonly, a dry run would ignore the temporary lists, and find no upgrades after "dnf clean all".
     prepare: script`c3x_cache=
-${program}() { command ${program} --setopt=logdir="$c3x_tmp" \${c3x_cache:+--setopt=cachedir="$c3x_cache"} "$@"; }`,
-    // The dry run must not use --cacheonly here, because dnf would then read the cache of the system.
+${program}() { command ${program} --setopt=logdir="$c3x_tmp" \${c3x_cache:+--setopt=cachedir="$c3x_cache"} "$@"; }
+c3x_dry_run() { c3x_try c3x_run_dnf --assumeno --setopt=metadata_expire=-1 "$@"; }`,
+    // dnf 5 copies the cache of the system by itself.
     fetchTemporaryLists: script`c3x_cache=$c3x_tmp/cache
-cp -pR /var/cache/${program} "$c3x_cache" 2>/dev/null
-c3x_dry_run() { c3x_try ${program} --assumeno --setopt=exit_on_lock=1 --setopt=metadata_expire=-1 "$@"; }
-c3x_dnf clean expire-cache && c3x_dnf --setopt=skip_if_unavailable=0 makecache`,
+[ -n "$c3x_dnf5" ] || cp -pR /var/cache/${program} "$c3x_cache" 2>/dev/null
+c3x_dnf -q clean expire-cache && c3x_dnf -q --setopt=skip_if_unavailable=0 makecache`,
     // With best=1, the default of RHEL, one package with broken dependencies would fail the whole upgrade.
     simulate: (scope) => script`${convertRpmArguments}
 c3x_dry_run ${tool === "dnf" ? "--setopt=best=0" : "--skip-broken"} ${
       "names" in scope
-        ? [...(scope.overridesHold ? ["--disableplugin=versionlock"] : []), "upgrade"]
+        ? raw(scope.overridesHold ? '"$c3x_ignore_holds" upgrade' : "upgrade")
         : [
             ...scope.exclude.map((pattern) => `--exclude=${toRpmName(pattern)}`),
             "upgrade",
@@ -35,7 +36,7 @@ c3x_dry_run ${tool === "dnf" ? "--setopt=best=0" : "--skip-broken"} ${
 printf '%s\n' "$c3x_out" | c3x_skipped=blocked c3x_parse_simulation | ${addOldVersions}`,
     markAutomatic: (names) =>
       tool === "dnf"
-        ? script`case $(dnf --version 2>/dev/null) in dnf5*) set -- dependency ;; *) set -- remove ;; esac
+        ? script`if [ -n "$c3x_dnf5" ]; then set -- dependency; else set -- remove; fi
 c3x_dnf mark "$1" ${names.map(toRpmName)}`
         : script`c3x_try yumdb set reason dep ${names.map(toRpmName)}`,
   };

@@ -10,9 +10,12 @@ import {
   warningDiagnostic,
 } from "../../../framework/index.ts";
 
-/** Prints one `NEEDRESTART-SVC` line per service, as the batch mode of needrestart does, or `unchecked`. */
+/**
+ * Prints one `NEEDRESTART-SVC` line per service, as the batch mode of needrestart does, or `unchecked`. dnf 5 exits with 1
+ * if it finds services, and would load the repositories.
+ */
 const listServices = `if command -v needrestart >/dev/null; then needrestart -b -l -r l || echo unchecked
-elif c3x_units=$(dnf -q -C needs-restarting -s); then printf '%s\\n' "$c3x_units" | sed 's/^/NEEDRESTART-SVC: /'
+elif c3x_units=$(dnf -q -C --disablerepo='*' needs-restarting -s) || [ -n "$c3x_units" ]; then printf '%s\\n' "$c3x_units" | sed 's/^/NEEDRESTART-SVC: /'
 else echo unchecked; fi </dev/null 2>/dev/null`;
 
 /** The check for a host on which apt ran while needrestart was suspended. Without needrestart, it reports nothing. */

@@ -149,6 +149,8 @@ export interface PackageManager {
    * automatically as dependencies.
    */
   readonly needsDetailsForAutomatic?: true;
+  /** Set if no option overrides the hold of a single package, so that an apply must release it for the transaction. */
+  readonly enforcesHolds?: true;
   /**
    * Parses the output of `queryInstalled`.
    *

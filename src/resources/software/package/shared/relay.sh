@@ -3,14 +3,15 @@
 
 exec 8>&1 9>&2
 
-# c3x_report_kept_file LINE
-# Prints a warning if a line of output shows that an edited configuration file was kept instead of its new version.
-# dpkg names the file on one line and gives the reason on the next. rpm and pacman print a complete warning.
-c3x_report_kept_file() {
+# c3x_report_warning LINE
+# Prints a warning if a line of output shows that an edited configuration file was kept instead of its new version,
+# or that a scriptlet failed, which rpm 4 does not always count as an error. dpkg names the file on one line and gives
+# the reason on the next.
+c3x_report_warning() {
   case $1 in
     "Configuration file '"*) c3x_kept=${1#*\'}; c3x_kept=${c3x_kept%%\'*} ;;
     ' ==> Modified '*) printf '%s\n' "The edited file $c3x_kept was kept. Compare it with the package's version, $c3x_kept.dpkg-dist." ;;
-    *'warning: '*.rpmnew | *'warning: '*.pacnew) printf '%s\n' "$1" ;;
+    *' created as '*.rpmnew | *'warning: '*.pacnew | *'scriptlet failed'* | *'lua script failed'*) printf '%s\n' "$1" ;;
   esac
 }
 
@@ -28,7 +29,7 @@ c3x_relay() {
       esac
       printf '%s\n' "$c3x_line"
       printf '%s\n' "$c3x_line" >&8 2>/dev/null
-      c3x_report_kept_file "$c3x_line" >&9 2>/dev/null
+      c3x_report_warning "$c3x_line" >&9 2>/dev/null
     done
     exit "$c3x_status"
   )

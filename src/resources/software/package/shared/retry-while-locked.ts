@@ -40,6 +40,8 @@ c3x_try() {
       ${locked})
         c3x_now=$(date +%s)
         if [ "$c3x_now" -lt "\${c3x_deadline:=$((c3x_now + ${lockTimeout}))}" ]; then sleep 1; continue; fi
+        # An error shows only the last lines, and dnf prints the whole transaction before it takes the lock.
+        c3x_out=$(printf '%s\n' "$c3x_out" | tail -n 10)
         echo 'another process holds the package manager lock' >&2 ;;
     esac
     c3x_print_output "$c3x_out"

@@ -190,16 +190,29 @@ export function buildTransactionScript(
     simulationFunctions(manager, change),
     script`c3x_may_go() { case "$1" in ${removablePattern}) ;; *) return 1 ;; esac; }
 ${raw(sideEffectsLibrary)}
-c3x_attempt() {
+c3x_change() {
   ${guarded === undefined ? raw("") : tryGuarded(guarded)}
   ${checkNames === undefined ? raw(":") : script`{ ${checkNames}; } || return`}
   c3x_list=$(c3x_simulate) || return
   c3x_list=$(printf '%s\n' "$c3x_list" | c3x_others)
   c3x_check_side_effects || return
   ${apply}
+}
+c3x_attempt() {
+  ${change.overridesHold && manager.enforcesHolds ? changeWithoutHolds(manager, change) : raw("c3x_change")}
 }`,
     fetches ? withListUpdate(manager, listsAge) : raw("c3x_attempt"),
   ]);
+}
+
+/** Returns a script that releases the holds for `c3x_change`. It restores them after a failure, and the step after a success. */
+function changeWithoutHolds({ hold, unhold }: PackageManager, { packages }: PackageChange): Script {
+  const names = packages.map(({ name }) => name);
+  return script`(${unhold(names)}) || return
+  c3x_change && return
+  c3x_done=$?
+  (${hold(names)})
+  return "$c3x_done"`;
 }
 
 /**

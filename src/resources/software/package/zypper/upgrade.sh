@@ -10,6 +10,13 @@ c3x_fetch_temporary_lists() {
   c3x_zypper refresh && [ "$c3x_status" != 106 ]
 }
 
+# c3x_ignore_locks
+# Makes later commands ignore the package locks, for which zypper has no option. See zypp.conf(5).
+c3x_ignore_locks() {
+  { cat /etc/zypp/zypp.conf 2>/dev/null; printf '\n[main]\nlocksfile.apply = false\n'; } >"$c3x_tmp/zypp.conf"
+  export ZYPP_CONF="$c3x_tmp/zypp.conf"
+}
+
 # c3x_simulate_upgrade COMMAND...
 # Prints the changes of "zypper update" or "zypper patch". Neither command can exclude packages, so the result comes
 # from a second simulation, which installs the remaining versions.

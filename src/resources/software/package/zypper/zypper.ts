@@ -26,6 +26,7 @@ const search = script`ZYPP_LOGFILE=/dev/null ZYPP_READONLY_HACK=1 zypper --non-i
 
 export const zypper: PackageManager = {
   name: "zypper",
+  enforcesHolds: true,
   queryInstalled: (names) =>
     lines([
       queryRpm(names),
@@ -67,7 +68,7 @@ export const zypper: PackageManager = {
     refresh: script`c3x_zypper refresh || return
 case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not refresh'* | *Error*) c3x_print_output "$c3x_out"; return 1 ;; esac`,
     retryableErrors: raw(
-      "*'No provider of'* | *'not found in package names'* | *'404'* | *'not found on medium'* | *'Failed to provide'*",
+      "*'No provider of'* | *'not found in package names'* | *'not found on medium'* | *'Failed to provide'*",
     ),
   },
   transaction: buildTransaction,
@@ -82,6 +83,7 @@ case "$c3x_status $c3x_out" in '106 '* | *Warning* | *Skipping* | *'Could not re
     simulate: (scope) =>
       "names" in scope
         ? script`${convertRpmArguments}
+${raw(scope.overridesHold ? "c3x_ignore_locks" : "")}
 c3x_dry_run update --dry-run --auto-agree-with-licenses -- "$@"`
         : script`c3x_simulate_upgrade ${scope.securityOnly ? ["patch", "--category", "security"] : ["update"]}`,
     markAutomatic: (names) => script`for p in ${names.map(stripArchitecture)}; do
@@ -95,7 +97,7 @@ const autoInstalledPath = "/var/lib/zypp/AutoInstalled";
 
 /**
  * Builds the scripts that install or remove packages. A package lock (`zypper addlock`) blocks even an explicit
- * request, so it is lifted during the change. `--force-resolution` is only used if the dry run showed that other
+ * request, so a plan cannot simulate that change. `--force-resolution` is only used if the dry run showed that other
  * packages must be removed and the step allows it.
  */
 function buildTransaction({
@@ -105,7 +107,6 @@ function buildTransaction({
   path,
   reinstalls,
 }: PackageChange): PackageTransactionScripts {
-  const names = packages.map(({ name }) => stripArchitecture(name));
   const versions = (name: string) =>
     script`${search} -s --match-exact -- ${stripArchitecture(name)} | cut -s -d '|' -f 4`;
   const wanted = packages.map(({ name, version }) =>
@@ -121,21 +122,12 @@ function buildTransaction({
       : script`-- ${packages.map(({ name }) => toRpmName(name))}`;
   const word = raw(verb === "install" ? "install" : "remove");
   const resolving = verb === "install" ? raw(" --force-resolution") : raw("");
-  const apply = script`if [ -n "$c3x_removes" ]; then set --${resolving}; else set --; fi
-c3x_zypper ${word} "$@" ${words}`;
-  if (!overridesHold) return { simulate: script`c3x_dry_run ${word} --dry-run${resolving} ${words}`, apply };
   return {
-    simulate: script`[ -z "$c3x_plans" ] || return 0
-c3x_zypper removelock -- ${names} || return
-c3x_dry_run ${word} --dry-run${resolving} ${words}
-c3x_done=$?
-c3x_zypper addlock -- ${names}
-return "$c3x_done"`,
-    apply: script`c3x_zypper removelock -- ${names} || return
-${apply}
-c3x_done=$?
-${verb === "install" ? script`c3x_zypper addlock -- ${names}` : script`[ "$c3x_done" = 0 ] || c3x_zypper addlock -- ${names}`}
-return "$c3x_done"`,
+    simulate: script`${raw(overridesHold ? '[ -z "$c3x_plans" ] || return 0' : "")}
+c3x_dry_run ${word} --dry-run${resolving} ${words}`,
+    // --quiet would hide the output of scriptlets and the warnings of rpm.
+    apply: script`if [ -n "$c3x_removes" ]; then set --${resolving}; else set --; fi
+c3x_try zypper --non-interactive ${word} "$@" ${words}`,
   };
 }
 
