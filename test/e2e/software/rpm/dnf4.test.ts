@@ -1,0 +1,4 @@
+/** Runs the life cycles of the package kinds with dnf 4. */
+import { defineRpmManagerTests } from "./rpm-manager-tests.ts";
+
+defineRpmManagerTests("dnf 4");
