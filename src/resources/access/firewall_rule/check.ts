@@ -90,7 +90,7 @@ export function checkActions(
   setting: string,
   rules: readonly FirewallRule[],
   facts: FirewallFacts | null,
-): Problems {
+): readonly Diagnostic[] {
   if (facts === null || facts.backend === "ufw" || rules.every(({ action }) => action !== "limit")) return [];
   const detail = `Only ufw supports the action "limit", but this step configures ${facts.backend}. Use "allow" instead.`;
   return [errorAt(setting, "conflicting-settings", "Conflicting settings", detail)];

@@ -5,6 +5,10 @@
 c3x_needs_reboot() {
   if [ -e /run/reboot-required ] || [ -e /var/run/reboot-required ] || [ -e /run/reboot-needed ]; then return 0; fi
   if command -v needs-restarting >/dev/null 2>&1 && ! needs-restarting -r >/dev/null 2>&1; then return 0; fi
+  # Without yum-utils, the check is only a subcommand of dnf, which also exits with 1 if that subcommand is missing.
+  if ! command -v needs-restarting >/dev/null 2>&1 && command -v dnf >/dev/null 2>&1; then
+    LC_ALL=C dnf -q -C --disablerepo='*' needs-restarting -r 2>/dev/null | grep -q '^Reboot is required' && return 0
+  fi
   c3x_has_newer_kernel "$(uname -r)" /boot /lib/modules
 }
 

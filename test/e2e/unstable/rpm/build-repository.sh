@@ -41,7 +41,7 @@ printf '[Service]\nExecStart=/usr/bin/u-daemon -c "sleep infinity; :"\n' >%build
 END
     if [ $version = 1.0 ]; then
       package base 'Provides: glibc'
-      for name in o-old m-tool; do package $name; done
+      for name in o-old m-tool linux-firmware; do package $name; done
       package x-app 'Requires: x-lib'
       package x-rival 'Conflicts: x-app'
       package e-epoch 'Epoch: 2'

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { createProvider } from "../../../../src/core/create-provider.ts";
 import { createSessionPool } from "../../../../src/host/ssh/session-pool.ts";
+import rebootLibrary from "../../../../src/resources/framework/system/reboot-required.sh";
 import { createDriver } from "../../../../src/sdk/testing/engine-simulator.ts";
 import { type PlainObject, toPlain } from "../../../../src/values/plain-data.ts";
 import { describeLab } from "../../../support/lab/for-tests.ts";
@@ -16,7 +17,7 @@ import {
   serverUrl,
   setUpSoftwareTests,
   startServerScript,
-} from "../software-fixture.ts";
+} from "../../software/software-fixture.ts";
 
 const dnf = {
   program: "dnf",
@@ -304,6 +305,14 @@ ${readFileSync(join(import.meta.dirname, "build-repository.sh"), "utf8")}`);
 gpg -u vendor --yes --detach-sign --armor repodata/repomd.xml`);
         await made("package", { name: "t-moved" });
         expect(await installed("t-*")).toBe("t-moved 1.0-1");
+      });
+
+      test.runIf(program === "dnf" && hasPlugins)("detects that a new core library needs a reboot", async () => {
+        const needsReboot = () => sh(`${rebootLibrary}\nc3x_needs_reboot && echo yes || echo no`);
+        await sh("rm -f /usr/bin/needs-restarting /run/reboot-required");
+        expect(await needsReboot()).toBe("no");
+        await preinstall("linux", "firmware-1.0");
+        expect(await needsReboot()).toBe("yes");
       });
 
       test("reports a kept configuration file, and a service that runs old code", async () => {
