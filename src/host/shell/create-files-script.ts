@@ -12,7 +12,7 @@ import { formatMode } from "../../values/file-mode.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { PutFileRequest } from "./put-file-request.ts";
-import { hashContent, hasSelinux, newFileMode, putCommands, putFunctions } from "./put-file-script.ts";
+import { hashContent, newFileMode, putCommands, putFunctions } from "./put-file-script.ts";
 import renameNewLibrary from "./rename-new.sh";
 import { lines, raw, type Script, script } from "./script.ts";
 import { sweep, temporaryName } from "./temporary-files.ts";
@@ -74,7 +74,7 @@ function putAllAtOnce(files: readonly FileWithShellVariables[], run: string): Sc
   const directories = groupBy(files, ({ path }) => posix.dirname(removeExtraSlashes(path)));
   const sums = files.map(({ content, temporary }) => `${hashContent(content)}  $${temporary.text}`);
   const all = listTemporaryPaths(files);
-  return script`if ${hasSelinux}; then exit; fi
+  return script`if c3x_has_selinux; then exit; fi
 c3x_refuse() { exit; }
 ${lines([...directories.values()].map((siblings) => assignPaths(siblings, run)))}
 trap 'rm -f -- ${all}' EXIT

@@ -167,13 +167,7 @@ ${inPlace ? raw("") : copyAttributes(request)}
 ${dropInheritedAcl(request)}
 ${mode === undefined ? script`chmod -- "\${like_mode:-${newFileMode.toString(8)}}" "$held" || exit 1` : script`chmod -- ${formatMode(mode)} "$held" || exit 1`}
 ${inPlace ? raw("") : verifyModeAndOwner(request)}${request.mustBeReadable ? requireReadable : raw("")}
-${
-  inPlace
-    ? script`if [ -z "$old" ]; then
-${preserveSelinuxLabel}
-fi`
-    : preserveSelinuxLabel
-}
+if [ -z "$old" ]; then c3x_label f "$name" "$held"; ${inPlace ? raw("") : raw('else c3x_copy_label "$name" "$held"; ')}fi || exit ${refusedStatus}
 ${validate === undefined ? raw("") : raw("c3x_validate_in_place")}
 ${syncTemporary}
 ${original === undefined ? raw("") : beginFileEdit(path, original)}
@@ -315,27 +309,6 @@ else
 ${rename}
 fi`;
 }
-
-/** A shell condition that succeeds if SELinux is enabled. */
-export const hasSelinux = raw(
-  "{ command -v selinuxenabled >/dev/null 2>&1 && selinuxenabled; } || [ -e /sys/fs/selinux/enforce ]",
-);
-
-/**
- * Sets the SELinux label of the new file to that of the old file, or to the policy's default if there is no old file.
- *
- * File systems without label support are accepted. Any other failure aborts the write, because a wrong label could make
- * the file unusable. Sources: selinuxenabled(8), chcon(1), matchpathcon(8).
- */
-const preserveSelinuxLabel = registerFragment(script`if ${hasSelinux}; then
-  messages=
-  if [ -n "$old" ]; then messages=$(chcon --reference="$name" -- "$held" 2>&1)
-  elif context=$(matchpathcon -n "$c3x_reached/$c3x_name" 2>/dev/null); then messages=$(chcon -- "$context" "$held" 2>&1)
-  fi || case $messages in
-    *'not supported'*) ;;
-    *) refuse "its SELinux label cannot be set: $messages" ;;
-  esac
-fi`);
 
 /** Resets the group that a new file has inherited from a setgid directory, unless the file may keep it. */
 const resetInheritedGroup = (owner: string | undefined): Script => script`elif [ -g . ]; then

@@ -10,6 +10,7 @@ import ancestorsLibrary from "./ancestors.sh";
 import newDirectoryLibrary from "./new-directory.sh";
 import printErrorLibrary from "./print-error.sh";
 import safeWalkLibrary from "./safe-walk.sh";
+import selinuxLabelsLibrary from "./selinux-labels.sh";
 import squattersLibrary from "./squatters.sh";
 import userLinksLibrary from "./user-links.sh";
 import writersLibrary from "./writers.sh";
@@ -27,6 +28,7 @@ export const walkFunctions: Script = registerLibrary(
     raw(ancestorsLibrary),
     raw(userLinksLibrary),
     raw(newDirectoryLibrary),
+    raw(selinuxLabelsLibrary),
     raw(printErrorLibrary),
   ]),
 );

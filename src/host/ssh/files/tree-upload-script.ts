@@ -12,7 +12,6 @@ import { formatMode } from "../../../values/file-mode.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
 import { preserveFunctions } from "../../shell/preserve-attributes.ts";
-import { hasSelinux } from "../../shell/put-file-script.ts";
 import { lines, raw, type Script, script } from "../../shell/script.ts";
 import { splitArguments } from "../../shell/split-arguments.ts";
 import { sweep, sweepFunction, temporaryName } from "../../shell/temporary-files.ts";
@@ -67,8 +66,8 @@ export function buildTreeUpload(destination: TreeDestination, entries: readonly 
   return {
     // chmod clears the setgid bit of a directory only if the mode has five digits.
     script: script`exec 2>/dev/null
-if ${hasSelinux}; then exit; fi
 ${lines([walkFunctions, sweepFunction, preserveFunctions, raw(stagingLibrary)])}
+if c3x_has_selinux; then exit; fi
 c3x_refuse() { exit; }
 tree_owner=${owner} tree_group=${group}
 c3x_cd ${root} || exit

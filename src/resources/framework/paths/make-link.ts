@@ -39,7 +39,12 @@ ${enterParent(path, false, over === "new")}
 ${requireNoSquattedParent(directoryOwner)}
 t=${temporaryName(path)}
 trap 'rm -f -- "./$t"; c3x_remove_created' EXIT
-${kind === "hard" ? linkTarget : script`ln -s -- ${target} "./$t"`}
+${
+  kind === "hard"
+    ? linkTarget
+    : script`ln -s -- ${target} "./$t"
+${raw(over === "link" ? "c3x_copy_label" : "c3x_label l")} "./$c3x_name" -h "./$t"`
+}
 ${over === "directory" ? raw('rmdir -- "./$c3x_name"') : raw("")}
 ${over === "new" ? raw('if [ -e "./$c3x_name" ] || [ -L "./$c3x_name" ]; then c3x_refuse "already exists"; fi') : raw("")}
 ${renameOver}

@@ -51,8 +51,11 @@ export function writeUnitFile(
   if (home === undefined) return writeText(old, text, { ...systemFile(path), mode });
   const options = { path, follow: true, mode, directoryOwner: home.owner };
   if (old.content !== undefined) return writeText(old, text, options);
+  const directory = posix.dirname(path);
+  // -Z sets the SELinux labels. Not every mkdir has that option.
+  const create = script`if [ -e /sys/fs/selinux/enforce ]; then mkdir -pZ -- ${directory}; else mkdir -p -- ${directory}; fi`;
   return [
-    slowScript(`create ${posix.dirname(path)}`, script`mkdir -p -- ${posix.dirname(path)}`),
+    slowScript(`create ${directory}`, create),
     ...writeText(old, text, { ...options, mode: mode ?? "0644", owner: home.owner, group: home.group }),
   ];
 }

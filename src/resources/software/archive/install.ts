@@ -176,6 +176,7 @@ c3x_mkdir 077 "$stage" || exit
   c3x_drop_inherited ${owner ?? ""}
 ${fetchArchive(desired, prefetched ?? (desired.source === null ? undefined : uploadPath(manifest)))}
 ${extract(desired)}
+  c3x_label_tree tree "$c3x_root" || exit
   [ -z "$owners" ] || chown -hR -- "$owners" tree || exit
   wanted=$(c3x_stat %u:%g tree)
   ${desired.allow_external_links === true ? raw("") : script`if [ -O tree ] || c3x_is_protected "\${wanted%:*}"; then ${refuseExternalLinks}; fi`}

@@ -185,6 +185,7 @@ c3x_drop_inherited ${owner ?? ""}
 ${url === null ? takeUpload(desired, upload) : downloadToFile({ ...desired, url }, file)}
 ${verifyChecksum(url === null ? desired.checksum : null, file)}
 ${extract({ ...desired, path: directory, host_source: null, include: null })}
+c3x_label_tree tree "\${PWD%/*/*}"/${version} || exit
 ${owner === null ? raw("") : script`uid=$(id -u -- ${owner}) && chown -hR -- "$uid:$(id -g -- ${owner})" tree || exit`}
 ${desired.allow_external_links === true ? raw("") : script`if [ -O tree ] || c3x_is_protected "$(c3x_stat %u ./tree)"; then ${refuseExternalLinks}; fi`}
 chmod 755 tree && c3x_rename ./tree ${`../../${version}`}

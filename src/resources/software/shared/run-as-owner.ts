@@ -25,6 +25,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import findOwnerLibrary from "./find-owner.sh";
+import labelNewEntriesLibrary from "./label-new-entries.sh";
 import reportLocationLibrary from "./report-location.sh";
 import reportOwnerLibrary from "./report-owner.sh";
 
@@ -111,9 +112,10 @@ export function runAsOwner(
     programCheckFunctions,
     enterOrCreate(path, owner),
     asOwnerFunctions,
+    raw(labelNewEntriesLibrary),
     ...(owner === null ? [] : [chownIfEmpty(owner)]),
     script`c3x_find_owner ${owner ?? ""}
-c3x_as_user ${lines([programCheckFunctions, raw("umask 022"), body]).text} || exit
+c3x_run_and_label ${lines([programCheckFunctions, raw("umask 022"), body]).text} || exit
 trap - EXIT`,
   ]);
 }

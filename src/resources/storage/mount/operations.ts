@@ -133,7 +133,7 @@ const createMountPoint = ({ path }: FstabEntry): Operation =>
     `create the mount point ${path}`,
     script`[ ! -e ${path} ] || exit 0
 ${enterParentDirectory(path, true, true)}
-mkdir -- "./$c3x_name"`,
+c3x_mkdir 022 "./$c3x_name"`,
   );
 
 /** Returns whether another file system is mounted on the path, and `drift.ignore` says to leave it there. */

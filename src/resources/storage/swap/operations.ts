@@ -123,7 +123,7 @@ chattr +C "$new" 2>/dev/null
 set -- $(stat -f -c '%f %S' .)
 [ $(($1 * $2)) -gt ${bytes} ] || c3x_refuse "does not fit: its file system has only $(($1 * $2 / ${mebibyte})) MiB free"
 fallocate -l ${bytes} "$new" 2>/dev/null || dd if=/dev/zero of="$new" bs=${mebibyte} count=${bytes / mebibyte} || exit
-mkswap "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" "./$c3x_name"`;
+mkswap "$new" && c3x_label f "$c3x_name" -h "$new" ${isInUse ? script`&& swapoff ${path}` : []} && mv -f -- "$new" "./$c3x_name"`;
 
 const activate = (path: string, priority: number): Script =>
   script`swapon ${priority < 0 ? [] : ["-p", String(priority)]} ${path}`;

@@ -10,7 +10,7 @@ const suite = "trixie";
 /** The virtual machine has no internet access, and installing under emulation is slow, so everything is preinstalled. */
 const packages = [
   "linux-image-cloud-amd64 initramfs-tools zstd kmod udev systemd systemd-sysv dbus",
-  "openssh-server sudo procps iproute2 tzdata ca-certificates busybox-static acl attr",
+  "openssh-server sudo procps iproute2 tzdata ca-certificates busybox-static acl attr git curl",
   "e2fsprogs xfsprogs btrfs-progs dosfstools fdisk lvm2 thin-provisioning-tools",
   "apparmor selinux-basics selinux-policy-default policycoreutils-python-utils",
   "nftables iptables ufw",

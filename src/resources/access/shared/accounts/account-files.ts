@@ -124,6 +124,7 @@ export const createHome = (home: string, owner: string | Script): Script =>
     script`c3x_mkdir 077 "./$c3x_name" && c3x_cd_entry || exit
 { c3x_is_new_directory 077 && chmod 0700 . && c3x_is_empty; } || c3x_refuse "$c3x_reason"
 [ ! -d /etc/skel ] || cp -RP /etc/skel/. . || exit
+c3x_label_tree . "$PWD" || exit
 find . -depth -exec chown -h ${owner} {} +`,
   )}`;
 
