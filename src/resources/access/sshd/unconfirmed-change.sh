@@ -32,3 +32,16 @@ c3x_restart() {
   elif [ -x /etc/init.d/ssh ]; then /etc/init.d/ssh restart >/dev/null
   else read -r pid </run/sshd.pid && kill -HUP "$pid" && sleep 1; fi
 }
+
+# c3x_check_port_labels PORT...
+# Fails with a message if SELinux is enforcing and nothing listens on a port. sshd still starts if it can bind another port.
+# The label is not queried, because semanage is slow and would delay the rollback.
+c3x_check_port_labels() {
+  [ -z "$c3x_image" ] && [ -e /sys/fs/selinux/enforce ] && grep -q 1 /sys/fs/selinux/enforce || return 0
+  for port do
+    ! grep -qsi ":$(printf %04x "$port") 0*:0000 0A " /proc/net/tcp /proc/net/tcp6 || continue
+    echo "sshd does not listen on port $port, and SELinux allows that only if the port has the label ssh_port_t." \
+      "To label it, add an earlier selinux step with port = \"$port/tcp\" and type = \"ssh_port_t\"." >&2
+    return 1
+  done
+}

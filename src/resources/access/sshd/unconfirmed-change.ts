@@ -35,6 +35,7 @@ export function buildUnconfirmedChange(
   after: SshdConfigLinesByPath,
 ): UnconfirmedChangeOperation {
   const ifAddingInclude = (step: Script) => (before.get(mainFile) === after.get(mainFile) ? [] : [step]);
+  const newPorts = getListeningPorts(after).filter((port) => !getListeningPorts(before).includes(port));
   return {
     do: "trial",
     purpose: "change the sshd settings",
@@ -45,7 +46,8 @@ export function buildUnconfirmedChange(
       ...ifAddingInclude(
         script`printf '%s\n' ${includeLine} | c3x_replace ${mainFile} cat - ${mainFile} || exit`,
       ),
-      script`c3x_restart`,
+      script`c3x_restart; status=$?`,
+      script`c3x_check_port_labels ${newPorts.map(String)} && exit $status`,
     ]),
     undo: lines([
       functions,
