@@ -1,6 +1,7 @@
 # Saves the addresses, routes or ruleset that the kernel has, and loads them again. Repeating an action with the old files
 # is not enough if those files never described that state. The functions use the working directory.
 
+# Prints the names of the interfaces that match the arguments of "ip link show".
 c3x_list_links() { ip -o link show "$@" | sed 's/^[0-9]*: //; s/[@:].*//'; }
 
 # Prints the static addresses and the default routes, as arguments of ip.
@@ -9,6 +10,7 @@ c3x_list_entries() {
   for c3x_x in -4 -6; do ip $c3x_x route show default | awk '$2 == "via" { print "route delete", $1, $2, $3, $4, $5 }'; done
 }
 
+# Saves the interfaces, addresses and routes.
 c3x_save_network() {
   c3x_list_entries >entries
   c3x_list_links >all-links
@@ -43,6 +45,7 @@ c3x_save_firewall() {
   for c3x_x in iptables ip6tables; do "$c3x_x-save" >"$c3x_x"; done
 }
 
+# Replaces all tables with those that c3x_save_firewall has saved.
 c3x_restore_firewall() {
   for c3x_x in iptables ip6tables; do
     # The legacy tables are not part of the ruleset of nft.
