@@ -39,7 +39,7 @@ export const testsByFolder = {
   "circuits/wireguard": ["integration/cli/circuits", "e2e/circuits/wireguard"],
   "circuits/worker": ["integration/cli/circuits", "e2e/circuits/worker"],
   docs: ["repo", "integration/cli/guides", "integration/cli/tutorial"],
-  "docs/guides/editors.md": ["repo", "engines/lsp-neovim"],
+  "docs/guides/install.md": ["repo", "engines/lsp-neovim"],
   editors: ["repo"],
   examples: ["integration/cli/examples", "e2e/examples"],
   "package-lock.json": ["repo", "contract/wire", "integration/cli/loaded-code", "e2e/engines/embedded"],

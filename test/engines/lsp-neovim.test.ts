@@ -1,4 +1,4 @@
-/** @module Drives `conn3x lsp` through headless Neovim, with the configuration from docs/guides/editors.md. */
+/** @module Drives `conn3x lsp` through headless Neovim, with the configuration from docs/guides/install.md. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -7,7 +7,7 @@ import { builtProgram } from "../support/program.ts";
 import { findTestProgram } from "./programs.ts";
 
 const nvim = findTestProgram("nvim");
-const guide = readFileSync(join(import.meta.dirname, "../../docs/guides/editors.md"), "utf8");
+const guide = readFileSync(join(import.meta.dirname, "../../docs/guides/install.md"), "utf8");
 
 const circuit = `circuit "web" {
   hosts = { web1 = "192.0.2.1" }
