@@ -43,7 +43,7 @@ const substitute = (text: string): string =>
 
 test("the commands in the tutorial print the documented output", async () => {
   const env: Record<string, string> = {};
-  const commands = await followPage("tutorials/getting-started.md", {
+  const commands = await followPage("tutorial.md", {
     directory,
     ours: substitute,
     async run(args) {
