@@ -83,6 +83,7 @@ describeLab("a cluster behind HAProxy", { timeout: 3_000_000 }, () => {
     const statuses = [0, 0, 1, 2, 0];
     const addresses: Record<string, LabHost> = { 2: balancer(), 5: web(1), 6: web(2) };
     await followPage("guides/deploy.md", {
+      section: "Deploy without downtime",
       directory: project.directory,
       ours: (text) => text.replace(/192\.0\.2\.(\d)/g, (_, last) => addresses[last]!.address),
       run: (args) => project.run(statuses.shift()!, ...args),

@@ -10,14 +10,15 @@ import { createLabProject } from "../circuits/lab-project.ts";
 describeLab("guides", { timeout: 600_000 }, () => {
   const lab = labHosts(3);
 
-  /** Runs a page, in which the given addresses stand for the lab's hosts. */
+  /** Runs a page or its section (`PAGE#HEADING`), in which the given addresses stand for the lab's hosts. */
   async function follow(page: string, addresses: readonly string[], adapt = (text: string) => text) {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-guides-"));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
     const project = createLabProject(directory, lab.lab);
     const ours = (text: string) =>
       adapt(text).replace(/(?<=")[\d.]+(?=")/g, (one) => lab.hosts[addresses.indexOf(one)]?.address ?? one);
-    await followPage(`guides/${page}`, { directory, ours, run: (args) => project.run(0, ...args) });
+    const [name, section] = page.split("#");
+    await followPage(`guides/${name}`, { section, directory, ours, run: (args) => project.run(0, ...args) });
     return project;
   }
 
@@ -64,7 +65,7 @@ done`;
       host.must(
         `cd /; runuser -u postgres -- psql -XAtc "select user_name[1] from pg_hba_file_rules order by line_number limit 3" | xargs`,
       );
-    const project = await follow("keep-entries-in-order.md", ["198.51.100.5"]);
+    const project = await follow("files.md#Keep entries in order", ["198.51.100.5"]);
     expect(await listUsers()).toBe("intruder all postgres\n");
     const text = project.read("main.circuit.hcl");
     project.write("main.circuit.hcl", text.replace('reject",', 'reject",\n"host shop backup all trust",'));

@@ -105,7 +105,7 @@ const guides: readonly Guide[] = [
     statuses: [0, 0, 0, 0, 0, 0, 0],
     prepare: (_, hostRoot) => mkdirSync(join(hostRoot, "etc/shop"), { recursive: true }),
   },
-  { name: "rollout-and-rollback", statuses: [0, 1, 0] },
+  { name: "rollout", part: { page: "deploy", section: "Roll out in batches" }, statuses: [0, 1, 0] },
   {
     name: "run-and-fetch",
     statuses: [1, 0, 0],
@@ -116,15 +116,17 @@ const guides: readonly Guide[] = [
   },
   {
     name: "jinja-templates",
+    part: { page: "files", section: "Render a Jinja template" },
     statuses: [0, 0],
     prepare(directory, hostRoot) {
       mkdirSync(join(hostRoot, "etc"), { recursive: true });
       for (const name of ["templates/shop.conf.j2", "templates/backends.j2"])
-        write(join(directory, name), readBlocks("jinja-templates", `jinja ${name}`)[0]!);
+        write(join(directory, name), readBlocks("files", `jinja ${name}`)[0]!);
     },
   },
   { name: "workspaces", part: { page: "state", section: "Use workspaces" }, statuses: [0, 0, 0, 0, 0, 0] },
-  { name: "modules", statuses: [0, 0, 0, 0] },
+  { name: "modules", part: { page: "modules", section: "Write and call a module" }, statuses: [0] },
+  { name: "ready-made", part: { page: "modules", section: "Use a ready-made circuit" }, statuses: [0, 0, 0] },
 ];
 
 test.each(guides)("the commands in the guide $name print the documented output", async (guide) => {
@@ -176,7 +178,7 @@ const examples = [
   "change-ssh-access",
   "change-the-network",
   "inventory",
-  "jinja-templates",
+  "files",
   "modules",
   "secrets",
   "select-hosts-and-steps",

@@ -11,7 +11,8 @@ test("the commands of the guide to sharing circuits work as shown", async () => 
   const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/modules.md"), "utf8");
   const [, site = ""] = /```hcl modules\/site\/site\.circuit\.hcl\n(.*?)```/s.exec(guide) ?? [];
   publish(join(project.served, "ops/circuits.git"), { "site/site.circuit.hcl": site }, "v1.0.0");
-  const commands = await followPage("guides/share-circuits.md", {
+  const commands = await followPage("guides/modules.md", {
+    section: "Share a module",
     directory: project.directory,
     ours: (text) => text.replaceAll("git.example.org", project.server.host),
     async run(args) {
