@@ -36,8 +36,8 @@ const languagePages = readdirSync(join(import.meta.dirname, "../../docs/referenc
 );
 
 describe.each([
-  ["docs/concepts/circuits.md", ["docs/concepts/circuits.md"]],
-  ["the language reference", ["docs/reference/language.md", ...languagePages]],
+  ["docs/concepts.md", ["docs/concepts.md"]],
+  ["the language reference", ["docs/reference/language.md", "docs/reference/lifecycle.md", ...languagePages]],
 ])("examples of %s", (_, pages) => {
   const examples = [
     ...pages

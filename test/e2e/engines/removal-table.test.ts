@@ -1,4 +1,4 @@
-/** Checks each row of the table in docs/reference/removal.md. The results are read from the host. */
+/** Checks each row of the table in docs/reference/lifecycle.md. The results are read from the host. */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -35,7 +35,9 @@ const events: Readonly<Record<string, RemovalEvent>> = {
   },
 };
 
-const rows = readFileSync(join(import.meta.dirname, "../../../docs/reference/removal.md"), "utf8")
+const rows = readFileSync(join(import.meta.dirname, "../../../docs/reference/lifecycle.md"), "utf8")
+  .split(/^#+ /m)
+  .find((section) => section.startsWith("Removal\n"))!
   .split("\n")
   .filter((line) => line.startsWith("| "))
   .slice(1)

@@ -1,5 +1,5 @@
 /**
- * Tests the exit codes that docs/concepts/plans.md guarantees. Each command runs with an unreadable host in three ways:
+ * Tests the exit codes that docs/reference/lifecycle.md guarantees. Each command runs with an unreadable host in three ways:
  * together with a healthy host, alone, and excluded by `-limit`.
  */
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
@@ -66,7 +66,10 @@ test("refresh exits with 1 if a host was not read", { timeout: 60_000 }, async (
 });
 
 test("the documentation lists the exit codes of every tested command", () => {
-  const documentation = readFileSync(join(import.meta.dirname, "../../../docs/concepts/plans.md"), "utf8");
+  const documentation = readFileSync(
+    join(import.meta.dirname, "../../../docs/reference/lifecycle.md"),
+    "utf8",
+  );
   for (const [command] of rows) {
     const words = command.filter((word) => !/^-(?:auto|var|-)|^true$/.test(word));
     expect(documentation).toContain(`| \`${words.join(" ")}\``);

@@ -1,4 +1,4 @@
-/** Checks the table of revisions in docs/concepts/revisions-and-handlers.md against the state and the handler runs of real applies. */
+/** Checks the table of revisions in docs/concepts.md against the state and the handler runs of real applies. */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -59,10 +59,7 @@ test("matches the documented revisions", { timeout: 120_000 }, async () => {
     return [...on("web1"), ...new Set(on("web2")), read("reloaded").trim().split("\n").sort().join(", ")];
   }
 
-  const page = readFileSync(
-    join(import.meta.dirname, "../../../docs/concepts/revisions-and-handlers.md"),
-    "utf8",
-  );
+  const page = readFileSync(join(import.meta.dirname, "../../../docs/concepts.md"), "utf8");
   const table = page
     .match(/(?<=^\| [^|]+\| )[A-E] \|.*(?=\|$)/gm)
     ?.map((line) => line.split("|").map((cell) => cell.trim()));

@@ -207,7 +207,7 @@ function listCircuitMembers(module: Module, type: "circuit" | "procedure"): read
       describeBody(blockContents.maintenance, ["maintenance"], { before: action, after: action }),
     ),
     module: named((call) => [
-      ...describeBody(blockContents.moduleInCircuit, ["Modules in a circuit"]),
+      ...describeBody(blockContents.moduleInCircuit, ["module"]),
       ...listInputs(module, call),
     ]),
   });

@@ -357,9 +357,13 @@ test.each([
 });
 
 test("the documentation quotes the current screens", () => {
-  const documentation = readFileSync(join(import.meta.dirname, "../../../../docs/concepts/plans.md"), "utf8");
-  for (const screen of ["drift-on-one-of-sixty/100.txt", "everything/120.txt"])
-    expect(documentation).toContain(readFileSync(join(screensDirectory, screen), "utf8").trim());
+  for (const [page, screen] of [
+    ["concepts.md", "drift-on-one-of-sixty/100.txt"],
+    ["reference/lifecycle.md", "everything/120.txt"],
+  ] as const)
+    expect(readFileSync(join(import.meta.dirname, "../../../../docs", page), "utf8")).toContain(
+      readFileSync(join(screensDirectory, screen), "utf8").trim(),
+    );
 });
 
 test("shows only the changed entries of a large map", () => {
