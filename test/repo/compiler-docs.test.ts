@@ -67,9 +67,11 @@ describe.each([
   });
 });
 
-it("docs/reference/language/ssh.md lists every login setting", () => {
-  const rows = readPage("docs/reference/language/ssh.md").matchAll(/^\| `([a-z_]+)/gm);
+it("docs/reference/ssh.md lists every login setting", () => {
+  const rows = readPage("docs/reference/ssh.md")
+    .split("\n## ")[0]!
+    .matchAll(/^\| `([a-z_]+)/gm);
   const { ssh } = kinds.get("conn3x_file")!.schema.blocks;
-  const settings = Object.keys(ssh!.attributes).filter((name) => name !== "address" && name !== "login");
+  const settings = Object.keys(ssh!.attributes);
   expect([...rows].map(([, name]) => name).sort()).toEqual([...settings].sort());
 });

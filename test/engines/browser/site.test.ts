@@ -77,7 +77,7 @@ describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { tim
     ["inventory", "docs/guides/inventory.html"],
     ["role", "docs/guides/migrate-from-ansible.html"],
     ["vault", "docs/guides/secrets.html"],
-    ["bastion", "docs/guides/bastion.html"],
+    ["bastion", "docs/guides/connections.html"],
     ["import", "docs/guides/import.html"],
   ])("a search for %j ranks %s first", async (query, expected) => {
     const page = await openPage();

@@ -194,7 +194,7 @@ function listCircuitMembers(module: Module, type: "circuit" | "procedure"): read
   const step = named((block) => listStepMembers("step", "step", block));
   const action = named((block) => listStepMembers("action", "action", block));
   const host = () =>
-    describeBody({ attributes: hostSettings }, ["ssh", "hosts"]).map(
+    describeBody({ attributes: hostSettings }, ["Define and select hosts"]).map(
       (one): Entry => ({ ...one, ...selectSshSettings([one.name])[0], role: "argument" }),
     );
   return describeBody(blockContents[type], [type, "circuit"], {

@@ -1,13 +1,12 @@
 /** @module Reads the descriptions of the language's blocks, arguments and named values from the reference pages. */
-import fleet from "../../../../docs/reference/language/fleet.md?raw" with { type: "text" };
-import hosts from "../../../../docs/reference/language/hosts.md?raw" with { type: "text" };
-import maintenance from "../../../../docs/reference/language/maintenance.md?raw" with { type: "text" };
-import ssh from "../../../../docs/reference/language/ssh.md?raw" with { type: "text" };
+import hosts from "../../../../docs/guides/inventory.md?raw" with { type: "text" };
+import maintenance from "../../../../docs/guides/patching.md?raw" with { type: "text" };
+import tests from "../../../../docs/guides/testing.md?raw" with { type: "text" };
 import language from "../../../../docs/reference/language.md?raw" with { type: "text" };
-import tests from "../../../../docs/reference/tests.md?raw" with { type: "text" };
+import fleet from "../../../../docs/reference/workers.md?raw" with { type: "text" };
 import { once } from "../../../values/memoize.ts";
 
-const pages = [language, fleet, hosts, maintenance, ssh, tests];
+const pages = [language, fleet, hosts, maintenance, tests];
 
 /**
  * Maps each name in the first column of a table to its description. The key is `HEADING/NAME`, for both the page's

@@ -20,6 +20,8 @@ describe("findHover", () => {
     [withStep("file {\nback‸up = true\n}"), /backup \(bool\).*Defaults to `false`/s],
     [withStep("run_o‸nce = true"), /the step runs on one host only/],
     ['circuit "a" {\n  han‸dler "b" {}\n}', /runs after a step has made a change/],
+    ['circuit "a" {\n  hosts = { web1 = { gro‸ups = [] } }\n}', /The host's groups/],
+    ['circuit "a" {\n  hosts = { web1 = { po‸rt = 22 } }\n}', /The TCP port of the SSH server/],
     [withStep("when = host.facts.init_sy‸stem"), /init_system \(string\).*The init system/s],
     [withStep("when = var.po‸rt"), /port \(number\).*The TCP port.*8080/s],
     ['module "a" {\n  source = "./app"\n  po‸rt = 1\n}', /port \(number\).*The TCP port.*8080/s],
