@@ -53,21 +53,36 @@ async function openProject() {
 test("the guide encrypts an existing project, rotates its key and decrypts it again", {
   timeout,
 }, async () => {
-  const { directory, run, findClearText, path } = await openProject();
+  const { directory, run, put, findClearText, path } = await openProject();
   await run("apply -auto-approve");
   expect(findClearText()).toContain("terraform.tfstate");
   const outputs: string[] = [];
   const exposed: number[] = [];
-  await followPage("guides/state.md", {
-    section: "Encrypt the state",
-    directory,
-    ours: (text) => text,
-    async run(args) {
-      outputs.push(await run(args.join(" ")));
-      exposed.push(findClearText().length);
-      return outputs.at(-1)!;
-    },
-  });
+  const record = async (command: string): Promise<string> => {
+    outputs.push(await run(command));
+    exposed.push(findClearText().length);
+    return outputs.at(-1)!;
+  };
+  const follow = (section: string) =>
+    followPage("guides/state.md", {
+      section,
+      directory,
+      ours: (text) => text,
+      run: (args) => record(args.join(" ")),
+    });
+  await follow("Encrypt the state");
+  const migrating = readFileSync(path("encryption.tf"), "utf8");
+  put(
+    "encryption.tf",
+    migrating.replace(/fallback \{.*?\}/s, "").replace(/(state|plan) \{/g, "$&\nenforced = true"),
+  );
+  await record("state list -var-file=keys.tfvars");
+  await record("history -var-file=keys.tfvars");
+  await follow("Rotate the key");
+  // The guide turns encryption off by swapping the method and the fallback.
+  const methods = /(method\.aes_gcm\.second)(.*?)(method\.unencrypted\.migrate)/s;
+  put("encryption.tf", migrating.replaceAll("first", "second").replace(methods, "$3$2$1"));
+  await record("apply -auto-approve -var-file=keys.tfvars");
   // Disabling encryption writes the state and its backup in clear text.
   expect(exposed).toEqual([0, 0, 0, 0, 2]);
   expect(outputs.map((text) => text.includes("Unencrypted state is still accepted")).indexOf(false)).toBe(1);
