@@ -1,4 +1,4 @@
-/** @module A fixture that applies the examples of docs/guides/change-the-network.md, and inspects the host without Conn3x. */
+/** @module A fixture that applies the examples of docs/guides/network-changes.md, and inspects the host without Conn3x. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -59,7 +59,7 @@ export const beforeCommand =
 
 /** Returns the first example below a heading of the guide. */
 export function readExample(heading: string): string {
-  const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/change-the-network.md"), "utf8");
+  const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/network-changes.md"), "utf8");
   return /```hcl\n(.*?)```/s.exec(guide.split(`# ${heading}\n`)[1]!)![1]!;
 }
 

@@ -30,7 +30,15 @@ describeLab("guides", { timeout: 600_000 }, () => {
       "cat >/usr/bin/shop-pool && chmod +x /usr/bin/shop-pool",
       '#!/bin/sh\necho "$@" >>/srv/pool\n',
     );
-    await follow("decommission-hosts.md", ["192.0.2.2", "192.0.2.5", "192.0.2.6"]);
+    const project = await follow("replace-hosts.md", ["192.0.2.2", "192.0.2.5", "192.0.2.6"]);
+    const forgetting = 'hosts = {}\non_host_removed = "forget"';
+    project.write(
+      "main.circuit.hcl",
+      project.read("main.circuit.hcl").replace("hosts = local.app", forgetting),
+    );
+    expect(await project.run(0, "apply", "-auto-approve")).toContain(
+      'will be forgotten without connecting to the host (on_host_removed is "forget"); it stays in effect',
+    );
     expect(await removed.must("nft list ruleset")).toBe("");
     expect(await forgotten.must("nft list ruleset")).toContain("tcp dport 9100 drop");
     expect(await balancer.must("grep drain /srv/pool")).toBe("drain web2\ndrain web1\n");

@@ -174,16 +174,13 @@ test.each(guides)("the commands in the guide $name print the documented output",
 });
 
 const examples = [
-  "bastion",
-  "change-ssh-access",
-  "change-the-network",
+  "connections",
   "inventory",
   "files",
   "modules",
+  "network-changes",
+  "offboarding",
   "secrets",
-  "select-hosts-and-steps",
-  "../reference/ansible-inventory",
-  "../reference/language/secrets",
 ].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
 // The later examples of this guide are excerpts of the output of `conn3x migrate`.
 examples.push({
@@ -196,13 +193,12 @@ test.each(examples)(
   "example $index of the page $name is valid and formatted",
   async ({ name, index, example }) => {
     const directory = join(workspace, `${basename(name)}-${index}`);
-    const configuration = example.startsWith("step")
+    const configuration = /^(step|module "firewall")/.test(example)
       ? `circuit "web" {\nhosts = { web1 = "192.0.2.5" }\n${example}}\n`
       : example.replace("~/.ssh/config", "ssh_config");
     write(join(directory, "main.circuit.hcl"), configuration);
     write(join(directory, "inventory"), "web1\n");
     cpSync(join(sopsFixture, "secrets.yaml"), join(directory, "secrets.yaml"));
-    for (const name of ["tls.key.age", "krb5.keytab.enc", "vars/vault.yml"]) write(join(directory, name), "");
     write(join(directory, "templates/haproxy.cfg.j2"), "{{ groups.all }}\n");
     write(join(directory, "ssh_config"), "Host web1\n");
     write(join(directory, "keys/backup.pub"), `${host.hostKey}\n`);
