@@ -182,6 +182,8 @@ const examples = [
   "offboarding",
   "secrets",
 ].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
+// The first example of this guide needs another provider.
+examples.push({ name: "replace-hosts", index: 1, example: readBlocks("replace-hosts", "hcl")[1]! });
 // The later examples of this guide are excerpts of the output of `conn3x migrate`.
 examples.push({
   name: "migrate-from-ansible",
