@@ -251,11 +251,12 @@ describe("on a host", () => {
   });
 });
 
-test("the CI example of docs/guides/pull-requests.md plans a change", async () => {
-  const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/pull-requests.md"), "utf8");
-  const [, script] = /^```sh\n([\s\S]*?)^```$/m.exec(page)!;
+test("a pull request is checked and planned against a copy of the state", async () => {
+  const script = `set -e
+    conn3x -chdir=base state pull >state.json
+    conn3x -chdir=pr lint -untrusted -findings="$PWD/findings.sarif"
+    conn3x -chdir=pr plan -untrusted -state="$PWD/state.json" -format=markdown >plan.md`;
   add({ "base/main.circuit.hcl": circuit(motd("before")), "pr/main.circuit.hcl": circuit(motd("after")) });
-  await run(["fmt", "pr"]);
   expect(await run(["-chdir=base", "apply", "-auto-approve"])).toMatchObject({ status: 0 });
   const conn3x = `conn3x() { "${process.execPath}" "${program().file}" "$@"; }`;
   const options = { cwd: path("."), env: { HOME: path("../home") } };
