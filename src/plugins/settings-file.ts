@@ -25,7 +25,7 @@ export interface PluginSettings {
   readonly history?: HistorySettings;
 }
 
-/** The settings of the run history, which `docs/reference/history.md` describes. */
+/** The settings of the run history, which `docs/guides/drift-and-history.md` describes. */
 interface HistorySettings {
   readonly enabled?: boolean;
   readonly directory?: string;

@@ -1,6 +1,7 @@
 /**
- * @module Detects a plan that would undo the work of a run whose commit the checkout lacks. The rules are in
- * `docs/reference/history.md`.
+ * @module Detects a plan that would undo the work of a run whose commit the checkout lacks. For each edited step
+ * and host, the latest run that changed it is compared with `HEAD`. Conn3x never fetches, so a commit that the clone
+ * lacks counts as included only if the run's Git trees are in the history of `HEAD`, as after a squash merge.
  */
 import { hostname } from "node:os";
 import { relative } from "node:path";

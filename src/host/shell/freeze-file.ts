@@ -1,5 +1,5 @@
 /**
- * @module Reads, writes and deletes the file that freezes a host (rule P8). `docs/reference/freeze.md` describes its format.
+ * @module Reads, writes and deletes the file that freezes a host (rule P8). `docs/reference/formats.md` describes its format.
  */
 
 import { type Script, script } from "./script.ts";

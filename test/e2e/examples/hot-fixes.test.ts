@@ -1,4 +1,4 @@
-/** Follows docs/guides/hot-fixes.md, and tests the limits of its options on real hosts. */
+/** Follows docs/guides/drift-and-history.md, and tests the limits of its options on real hosts. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
 
 describeLab("hot-fixes", { timeout: 300_000 }, () => {
-  const lab = labHosts(2);
+  const lab = labHosts(3);
 
   function createProject() {
     const directory = mkdtempSync(join(tmpdir(), "conn3x-hot-fix-"));
@@ -33,18 +33,32 @@ ${body}
   test("the guide works as written, and its timer runs the repair", async () => {
     const [web1, web2] = lab.hosts;
     const project = createProject();
-    const statuses = [0, 0, 4, 2, 0, 0, 0, 0, 0, 4];
-    await followPage("guides/hot-fixes.md", {
-      directory: project.directory,
-      ours: (text) => text.replace("192.0.2.5", web1.address).replace("192.0.2.6", web2.address),
-      run: (args) => project.run(statuses.shift()!, ...args),
-      programs: { ssh: ([, command]) => web1.must(command!) },
-    });
+    const statuses = [0, 2, 0, 0, 0, 4, 2, 0, 0, 0, 0, 0];
+    const sections = [
+      "Example configuration",
+      "Check for drift",
+      "Repair drift on a schedule",
+      "Handle a hot-fix",
+    ];
+    for (const section of sections)
+      await followPage("guides/drift-and-history.md", {
+        section,
+        directory: project.directory,
+        ours: (text) => text.replace(/192\.0\.2\.(\d)/g, (_, last) => lab.hosts[last - 5]!.address),
+        run: (args) => project.run(statuses.shift()!, ...args),
+        programs: { ssh: ([name, command]) => lab.hosts[Number(name!.at(3)) - 1]!.must(command!) },
+      });
     expect(statuses).toEqual([]);
+
+    // Only web1 has the new number of workers, so the other hosts need a review.
+    await web1.must("chmod 644 /etc/app.conf");
+    expect(await project.run(4, "apply", "-drift-only", "-auto-approve")).toMatch(
+      /- web2.*web \/ config has a configuration change.*1 of 1 host changed\. 1 updated; 1 handler ran\./s,
+    );
     const show = "stat -c %a /etc/app.conf; head -n 1 /etc/app.conf; wc -l </var/log/app-reloads.log";
     expect([await web1.must(show), await web2.must(show)]).toEqual([
       "640\nworkers = 16\n3\n",
-      "640\nworkers = 4\n1\n",
+      "640\nworkers = 4\n2\n",
     ]);
 
     const [service, timer] = ["service", "timer"].map((type) => project.read(`conn3x-repair.${type}`));
@@ -62,7 +76,7 @@ ${body}
     project.write("incident.auto.tfvars", 'workers = 16\nheld = ["web2"]\n');
     await web2.must("echo hot-fix >>/etc/app.conf");
     const [engine] = findEngines();
-    expect(await project.apply(`-engine=${engine!.program}`)).toContain("0 of 2 hosts changed");
+    expect(await project.apply(`-engine=${engine!.program}`)).toContain("0 of 3 hosts changed");
     await project.expectSettled();
     expect(await web2.must("tail -n 1 /etc/app.conf")).toBe("hot-fix\n");
   });

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { findEngines } from "../../engines/engine.ts";
-import { followPage } from "../../integration/cli/follow-page.ts";
+import { followPage, type PageEnvironment } from "../../integration/cli/follow-page.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createLabProject } from "../circuits/lab-project.ts";
 import { conn3x } from "../conn3x.ts";
@@ -21,7 +21,7 @@ describeLab("drift -unmanaged", { timeout: 300_000 }, () => {
   test("works as the guide describes", async () => {
     const { directory } = createProject();
     const statuses: number[] = [];
-    await followPage("guides/unmanaged-changes.md", {
+    const reader: PageEnvironment = {
       directory,
       ours: (text) => text.replace(/192\.0\.2\.(\d)/g, (_, last) => lab.hosts[last - 5]!.address),
       async run(args) {
@@ -30,8 +30,22 @@ describeLab("drift -unmanaged", { timeout: 300_000 }, () => {
         return output;
       },
       programs: { ssh: ([name, ...words]) => lab.hosts[Number(name!.at(3)) - 1]!.must(words.join(" ")) },
-    });
-    expect(statuses).toEqual([2, 0, 0, 2, 0, 2]);
+    };
+    for (const section of ["Example configuration", "Find unmanaged changes"])
+      await followPage("guides/drift-and-history.md", { ...reader, section });
+    expect(await reader.run(["drift", "-unmanaged"])).toContain("No new unmanaged objects found on 3 hosts.");
+
+    await lab.hosts[0]!.must("mkdir /srv/shop && touch /srv/shop/debug.php /srv/shop/error.log");
+    expect(await reader.run(["drift", "-unmanaged"])).toMatch(
+      /Other unmanaged objects\s+\+ file +\/srv\/shop\/debug\.php +on web1: new\n.*Unmanaged: 1 object on 1 of 3 hosts/s,
+    );
+    await lab.hosts[1]!.must("useradd -G sudo alice");
+    expect(await reader.run(["drift", "-unmanaged", "-limit=web2"])).toContain("of which 2 grant access");
+    expect(await reader.run(["status"])).toContain(
+      "web/(unmanaged) on web2: unmanaged objects that grant access",
+    );
+    await lab.hosts[1]!.must("userdel alice");
+    expect(statuses).toEqual([2, 0, 2, 0, 0, 2, 2]);
   });
 
   test("treats a failed survey like a failed read, without hiding the host's drift", async () => {

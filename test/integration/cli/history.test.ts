@@ -1,4 +1,4 @@
-/** Tests that commands are recorded, and runs the commands of `docs/guides/history.md`. */
+/** Tests that commands are recorded, and runs the history commands of `docs/guides/drift-and-history.md`. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -9,7 +9,7 @@ import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { openPlan } from "../../../src/sdk/api/open-plan.ts";
 import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
-import { followPage } from "./follow-page.ts";
+import { followPage, type PageEnvironment } from "./follow-page.ts";
 import { openSite, type Site } from "./site.ts";
 
 vi.setConfig({ testTimeout: 180_000 });
@@ -43,7 +43,7 @@ const addCommand = (run: string): void =>
     ),
   );
 
-test("the commands in history.md print the documented output", async () => {
+test("the history commands in the guide print the documented output", async () => {
   const host = await startDemoHost({ units: ["shop.service"] });
   onTestFinished(() => host.close());
   const directory = join(site.directory, "guide");
@@ -57,13 +57,15 @@ test("the commands in history.md print the documented output", async () => {
   const commit =
     "git init -q .; git add *.hcl *.tf; git -c user.name=a -c user.email=a@b commit -qm one --allow-empty";
   let newest = "";
-  const commands = await followPage("guides/history.md", {
+  const reader: PageEnvironment = {
     directory,
     ours: (text) =>
       normalize(text.replaceAll("alice", userInfo().username))
         .replace("laptop", hostname())
-        .replace("192.0.2.5", host.address)
-        .replace("/etc/", `${host.root}/etc/`),
+        // The demo host is one machine, and has no sudo.
+        .replace(/"192\.0\.2\.5".*? }/, `"${host.address}" }`)
+        .replace(/^ {2}ssh \{.*?\}/ms, "")
+        .replace(/\/(etc|var\/log)\//g, `${host.root}/etc/`),
     async run(args) {
       if (args[0] === "apply") execFileSync("sh", ["-ec", commit], { cwd: directory });
       const given = args.map((argument) => (argument === "3f9a1c" ? newest.slice(0, 6) : argument));
@@ -72,8 +74,12 @@ test("the commands in history.md print the documented output", async () => {
       newest = /^[0-9a-f]{12}/m.exec(stdout)?.[0] ?? newest;
       return normalize(stdout);
     },
-  });
-  expect(commands).toBe(8);
+  };
+  const follow = (section: string) => followPage("guides/drift-and-history.md", { ...reader, section });
+  expect([await follow("Example configuration"), await follow("Review the history")]).toEqual([1, 3]);
+  expect(await reader.run(["history"])).toMatch(/^ID .*\n(HASH .* apply +succeeded +1 +2 +HASH\n){2}$/);
+  expect(await reader.run(["history", "show", "latest", "-format=html"])).toMatch(/^<!doctype html>/);
+  expect(JSON.parse(await reader.run(["history", "-json"])).runs).toHaveLength(2);
 });
 
 test("a failed run records each result and the approver, but no value and no output", async () => {

@@ -110,7 +110,7 @@ describe.skipIf(programs === undefined)("the pg backend", () => {
     vi.stubEnv("PG_SKIP_TABLE_CREATION", "true");
     const location = await createProject(files);
     expect(await recordRun(location, 1)).toMatchObject([{ code: "history-write-failed" }]);
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/history.md"), "utf8");
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/reference/formats.md"), "utf8");
     await witness.query(/```sql\n([^`]+)/.exec(page)![1]!);
     expect(await recordRun(location, 2)).toEqual([]);
     expect(await listRuns(location)).toEqual([2]);
