@@ -77,7 +77,7 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
           '"http://${host.address}:8080/"\nhealth_url_from = "controller"',
         );
     const reader = { directory: project.directory, ours: forCluster, run };
-    const guide = followPage("guides/patch-hosts.md", reader).finally(() => {
+    const guide = followPage("guides/patching.md", reader).finally(() => {
       isPatching = false;
     });
     await Promise.all([guide, browse()]);

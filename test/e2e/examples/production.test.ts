@@ -146,7 +146,7 @@ describeLab("the production example", { timeout: 1_500_000 }, () => {
     const countTargets = async () => (await prometheus("targets")).match(/"health":"up"/g)?.length;
     await expect.poll(countTargets, { timeout: 120_000, interval: 2000 }).toBe(4);
 
-    const guide = readFileSync(join(repositoryRoot, "docs/guides/patch-hosts.md"), "utf8");
+    const guide = readFileSync(join(repositoryRoot, "docs/guides/patching.md"), "utf8");
     const inLab: Record<string, string> = {
       "192.0.2.2": lb.address,
       "192.0.2.5": app1.address,

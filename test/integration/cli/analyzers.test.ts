@@ -104,7 +104,7 @@ test(
   "runs the analyzers from the documentation, and runs code analyzers only if they are trusted",
   slow,
   async () => {
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/analyzers.md"), "utf8");
+    const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/testing.md"), "utf8");
     const block = (language: string): string => page.split(`\`\`\`${language}\n`)[1]!.split("```")[0]!;
     write(".git/HEAD", "");
     write("my infra/house.yaml", block("yaml"));

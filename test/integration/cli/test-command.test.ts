@@ -185,7 +185,7 @@ test("fmt formats test files", async () => {
 
 test("the guide finds a missing notify", async () => {
   const statuses: unknown[] = [];
-  await followPage("guides/test-modules.md", {
+  await followPage("guides/testing.md", {
     directory,
     ours: (text) => text,
     async run(args) {

@@ -252,10 +252,10 @@ function listTestFileMembers(module: Module): readonly Entry[] {
   });
   const hostType = (schema: TestBodySchema, details: Details = {}) => ({
     oneOf: "type",
-    listMembers: () => describeTestBody(schema, "Hosts", details),
+    listMembers: () => describeTestBody(schema, "Test hosts", details),
   });
   const step = named(() => [...listKinds("step"), ...describeBody({ attributes: ["hosts"] })]);
-  return describeTestBody(file, "Tests", {
+  return describeTestBody(file, "Test files", {
     variables: variables(),
     host: named(() =>
       describeTestBody(host, "hosts", {
