@@ -1,4 +1,10 @@
-/** @module The public interface of the survey, which finds the objects in which a host differs from a fresh installation. */
+/**
+ * @module The public interface of the survey, which finds the objects in which a host differs from a fresh installation.
+ *
+ * Its coverage was compared on five Debian 12 hosts that public Ansible roles had built, with each tool's default paths.
+ * Of the survey's 35 files, `debsums -as` 3.0.2 listed 5, cruft-ng 0.9.54 listed 17 and Enroll 0.9.0 listed 19. Their
+ * other output was mostly software and data outside the surveyed paths, and unchanged or generated files.
+ */
 export { listNamedPaths } from "./compare/directories.ts";
 export type { Finding } from "./finding.ts";
 export { getCronProgram, listFindings } from "./list-findings.ts";

@@ -1,4 +1,4 @@
-/** Runs the recipes of `docs/guides/use-results.md` on real hosts. */
+/** Runs the recipes of `docs/guides/commands.md` on real hosts. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
@@ -8,8 +8,9 @@ import type { LabHost } from "../../support/lab/host.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 
-const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/use-results.md"), "utf8");
-const [token, password, keys, cloudInit] = [...guide.matchAll(/^```hcl\n(.*?)^```/gms)].map(
+const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/commands.md"), "utf8");
+const recipes = guide.split("\n## Pass a result to other hosts\n")[1]!;
+const [token, password, keys, cloudInit] = [...recipes.matchAll(/^```hcl\n(.*?)^```/gms)].map(
   ([, text]) => text!,
 );
 

@@ -5,8 +5,8 @@ import { expect, test } from "vitest";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { createCircuitFixture } from "../circuit-fixture.ts";
 
-const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/read-from-hosts.md"), "utf8");
-const guideSteps = /^ {2}step .*?(?=^}\n```)/ms.exec(guide)![0];
+const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/commands.md"), "utf8");
+const guideSteps = /^ {2}step .*?(?=^}\n```)/ms.exec(guide.split("\n## Read from a host\n")[1]!)![0];
 
 const step = (name: string, kind: string, settings: string, args = "") =>
   `step "${name}" {\n${args}\n${kind} {\n${settings.replaceAll("; ", "\n")}\n}\n}\n`;

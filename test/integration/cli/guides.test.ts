@@ -92,7 +92,7 @@ const guides: readonly Guide[] = [
     },
   },
   {
-    name: "import",
+    name: "existing-hosts",
     statuses: [0, 0, 0, 0],
     prepare(_, hostRoot) {
       write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n");
@@ -107,7 +107,7 @@ const guides: readonly Guide[] = [
   },
   { name: "rollout", part: { page: "deploy", section: "Roll out in batches" }, statuses: [0, 1, 0] },
   {
-    name: "run-and-fetch",
+    name: "commands",
     statuses: [1, 0, 0],
     prepare(_, hostRoot) {
       write(join(hostRoot, "srv/shop/log/error.log"), "out of memory\n");
@@ -174,12 +174,14 @@ test.each(guides)("the commands in the guide $name print the documented output",
 });
 
 const examples = [
+  "commands",
   "connections",
   "inventory",
   "files",
   "modules",
   "network-changes",
   "offboarding",
+  "patching",
   "secrets",
 ].flatMap((name) => readBlocks(name, "hcl").map((example, index) => ({ name, index, example })));
 // The first example of this guide needs another provider.
