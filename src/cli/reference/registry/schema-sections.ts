@@ -69,7 +69,8 @@ function getGroup(name: string, attribute: AttributeSchema): (typeof groups)[num
 /** The compiler also sets `when`, but that argument is just as useful in a handwritten resource. */
 const isSetByCompiler = (name: string, attribute: AttributeSchema): boolean =>
   (compilerSettings.includes(name) && name !== "when") ||
-  /^(circuit_.+|maintenance|maintenance_actions|sensitive_values|execution)$/.test(name) ||
+  isServerArgument(name) ||
+  /^(circuit_.+|maintenance|maintenance_actions)$/.test(name) ||
   attribute === sshBlock.attributes.login;
 
 function describeAttribute(name: string, attribute: AttributeSchema): string {
