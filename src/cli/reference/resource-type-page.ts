@@ -25,7 +25,6 @@ export const isMaintenanceRecord = ({ type }: KindReference): boolean => type ==
 
 /** Returns the title of the reference page for a step or handler type, such as "Step `file`" or "Handler `service`". */
 export function formatKindTitle(kind: KindReference): string {
-  if (isMaintenanceRecord(kind)) return `Record of a ${code("maintenance")} block`;
   if (isFacts(kind)) return `Facts: ${code("host.facts")}`;
   const { name, role } = kind;
   return role === "action" ? `Handler ${code(getHandlerBlockName(name))}` : `Step ${code(name)}`;
@@ -40,7 +39,6 @@ export const firstSentence = (text: string): string =>
 
 export function getKindPagePath(kind: KindReference): string {
   if (isFacts(kind)) return "facts.md";
-  if (isMaintenanceRecord(kind)) return "maintenance.md";
   const { name, role } = kind;
   return role === "action" ? `handlers/${getHandlerBlockName(name)}.md` : `steps/${name}.md`;
 }
@@ -65,7 +63,7 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
     : role === "action"
       ? [...compilerSettings, "triggers", "maintenance", "restore_on_failure"]
       : compilerSettings;
-  // The language reference describes the generated settings once, instead of each kind's page.
+  // The generated settings are internal, so no page describes them.
   const select = (isResourceOnly: boolean): ResourceSchema => ({
     ...schema,
     attributes: Object.fromEntries(
@@ -79,23 +77,30 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
 
 /** Returns the path and the content of each kind's page, and of the page with the settings that many kinds share. */
 export function renderKindPages(kinds: readonly KindReference[]): readonly [string, string][] {
-  const shared = findSharedEntries(
-    kinds.map((kind) => [
-      kind.role === "action" ? `the ${code(getHandlerBlockName(kind.name))} handler` : code(kind.name),
-      [...listSettings(kind.schema), ...listAttributes(kind.schema)]
-        // A page must show everything that its kind needs, including whether the object is to be present.
-        .filter(
-          ({ name, isRequired }) => !isRequired && name !== "state" && !generatedSettings.includes(name),
-        )
-        .map(toEntry),
-    ]),
-    6,
-  );
+  const findShared = (part: "block" | "resourceOnly", minimumPages: number): SharedEntries =>
+    findSharedEntries(
+      kinds.map((kind) => {
+        const schema = splitSettings(kind)[part];
+        return [
+          kind.role === "action" ? `the ${code(getHandlerBlockName(kind.name))} handler` : code(kind.name),
+          [...listSettings(schema), ...listAttributes(schema)]
+            // A page must show everything that its kind needs, including whether the object is to be present.
+            .filter(({ name, isRequired }) => !isRequired && name !== "state")
+            .map(toEntry),
+        ];
+      }),
+      minimumPages,
+    );
+  const shared = findShared("block", 6);
   const sharedPage = page(
     "# Shared settings and attributes",
     "These settings and read-only attributes have the same meaning in many [kinds](README.md#steps-and-handlers). The page of each kind links to those that it has. If that page describes a name itself, its description applies instead.",
     "Set `when` in the enclosing [`step` block](language/step.md). The [`ssh`](ssh.md) block configures the connection to the host, and the [`drift`](drift.md) block controls how changes made outside Conn3x are handled. The [`check` and `verify`](language/handler.md) blocks of a handler run before and after its action.",
+    "## Settings and attributes of kinds",
     ...shared.sections,
+    "## Settings that Conn3x fills in",
+    "Only the compiled resources have these settings. In a circuit, you cannot set them in the block of a kind.",
+    ...findShared("resourceOnly", 1).sections,
   );
   return [
     ["settings.md", sharedPage],
@@ -118,8 +123,8 @@ const blockPages = Object.entries({
 
 function renderKindPage(kind: KindReference, shared: SharedEntries): string {
   const { schema, example } = kind;
-  const { block, resourceOnly } = splitSettings(kind);
-  const root = isFacts(kind) || isMaintenanceRecord(kind) ? "" : "../";
+  const { block } = splitSettings(kind);
+  const root = isFacts(kind) ? "" : "../";
   const limits = kind.role === "step" ? kindLimits[kind.name] : undefined;
   const isShared = (row: SchemaRow): boolean => !row.isRequired && shared.has(toEntry(row));
   const describeRows = (title: string, label: string, rows: readonly SchemaRow[]): readonly string[] => [
@@ -147,19 +152,11 @@ function renderKindPage(kind: KindReference, shared: SharedEntries): string {
     "## Read-only attributes",
     ...describeRows("Attribute", "Shared attributes", listAttributes(schema)),
     describeCompiledResource(kind),
-    ...describeRows(
-      "Setting that Conn3x fills in",
-      "Shared settings that Conn3x fills in",
-      listSettings(resourceOnly),
-    ),
   );
 }
 
 function describeCompiledResource(kind: KindReference): string {
-  if (isMaintenanceRecord(kind))
-    return `Conn3x adds a ${code(kind.type)} resource for each [${code("maintenance")} block](language/maintenance.md). The settings on this page belong to that resource.`;
   if (isFacts(kind))
     return `You do not need to declare a step to gather facts. If a circuit references ${code("host.facts")}, Conn3x automatically adds a ${code(kind.type)} resource for each host of the circuit. The settings on this page belong to that resource.`;
-  const subject = kind.role === "action" ? "each notified handler" : "this step";
-  return `Conn3x compiles ${subject} into an OpenTofu resource of type ${code(kind.type)} ${kind.compiledAs ?? "with the same settings"}.`;
+  return `The compiled resource is a ${code(kind.type)} ${kind.compiledAs ?? "with the same settings"}.`;
 }

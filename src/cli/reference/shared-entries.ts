@@ -39,7 +39,7 @@ export function findSharedEntries(
     const variants = shared.filter((use) => use.name === name);
     const usual = variants.pop()!;
     return [
-      `## ${code(name)}`,
+      `### ${code(name)}`,
       ...variants.map(({ text, titles }) => `For ${titles.join(", ")}:\n${text}`),
       variants.length === 0 ? usual.text : `Otherwise:\n${usual.text}`,
     ];
@@ -47,8 +47,8 @@ export function findSharedEntries(
   return { has, sections };
 }
 
-/** Renders a label with links to sections of the shared page at `path`. Returns an empty string if there are no names. */
-export const formatSharedLinks = (label: string, names: readonly string[], path: string): string =>
+/** Renders a label with links to sections of the page at `path`, or of the same page. Returns an empty string if there are no names. */
+export const formatSharedLinks = (label: string, names: readonly string[], path: string = ""): string =>
   names.length === 0
     ? ""
     : `${label}: ${names.map((name) => `[${code(name)}](${path}#${name})`).join(", ")}.`;

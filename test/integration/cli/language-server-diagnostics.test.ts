@@ -66,8 +66,8 @@ test("reports the problems of unsaved files and templates, links them, and clear
   await edit("new.circuit.hcl", 'variable "nope" {}\n');
   await expectCodes("other.circuit.hcl");
   await expectCodes(main, "analyzer-finding");
-  const page = join(program().file, "../../docs/reference/rules/world-writable.md");
-  expect(list(main)[0]!.codeDescription).toEqual({ href: pathToFileURL(page).href });
+  const page = join(program().file, "../../docs/reference/rules.md");
+  expect(list(main)[0]!.codeDescription).toEqual({ href: `${pathToFileURL(page).href}#world-writable` });
   await edit("motd.tftpl", "${name}");
   await expectCodes(main, "function-call-failed");
   await edit("tests/a.circuittest.hcl", 'rnu "a" {}\n');

@@ -5,11 +5,11 @@ import { readyMadeDirectory } from "../../../compiler/index.ts";
 import { explainedCodes } from "../../explain/explained-codes.ts";
 import type { Problem } from "./problem.ts";
 
-/** Returns the URL of the rule's page or the code's explanation, or undefined if the problem has neither. */
+/** Returns the URL of the explanation of the rule or the code, or undefined if the problem has none. */
 export function getDocumentationLink({ code, message }: Problem): string | undefined {
   const link = (page: string): string =>
     pathToFileURL(join(readyMadeDirectory("."), "../docs/reference", page)).href;
   const rule = code === "analyzer-finding" ? /([a-z-]+)\]$/m.exec(message)?.[1] : undefined;
-  if (rule !== undefined) return link(`rules/${rule}.md`);
+  if (rule !== undefined) return `${link("rules.md")}#${rule}`;
   return explainedCodes.some((one) => one === code) ? `${link("errors.md")}#${code}` : undefined;
 }
