@@ -1,7 +1,7 @@
 /** @module The known limits of step kinds, which their reference pages list. */
 
 const replacementLimit =
-  "If `path` changes, the embedded engine [fetches the new content first](../language/lifecycle.md#replacements-that-fetch-content). OpenTofu and Terraform delete the old version first, unless you set `create_before_destroy = true` in the step's `lifecycle` block.";
+  "If `path` changes, Conn3x fetches the new content before it deletes the old version. [Other engines differ](../engines.md#removals-and-adoption).";
 
 /** Markdown paragraphs by the name of the step kind. */
 export const kindLimits: Readonly<Record<string, readonly string[]>> = {
@@ -17,6 +17,7 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     replacementLimit,
     "The plan does not test the `url`.",
     "Put this step before a `directory` step with `recurse` for the same path. Otherwise, the extracted files get their owner only in the next apply, and a `mode` can make the two steps undo each other.",
+    "If two steps deliver the same file, removing one of them deletes the file until the next apply.",
   ],
   authorized_key: [
     "The search for other accounts that a revoked key opens covers the accounts in `/etc/passwd` that have a home directory, and key files of up to 256 KiB that Conn3x can read safely.",
@@ -26,6 +27,11 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "A step with `path` does not warn about an owner or mode that makes sshd ignore the key. A key in its file stays if you delete that key from a step without `path`.",
     "Move a key to another step in a single apply. If it stays in both steps at first, deleting it from the old step can remove it from the host until the next apply. This happens with plain OpenTofu or Terraform, and with `-engine` and a saved plan or a selection of steps.",
     'If you move a key to a new step that runs before the old one, set `on_remove = "delete"` on the new step. An external engine or a saved plan may otherwise record the key as pre-existing, so that removing the step would not revoke it.',
+    'While the user\'s directory service is unreachable, or the home directory is an empty mount point, the user or the key appears not to exist. Deleting the step then leaves the key on the host. To revoke a key reliably, set `state = "absent"` and keep the step, which reports the key as drift when it reappears. Removing the step fails while the home directory is missing.',
+    'If Conn3x is killed during an update that has added a key, going back to the previous configuration does not revoke that key. Use `state = "absent"` or `exclusive`.',
+  ],
+  certificate: [
+    '`on_remove = "delete"` deletes a generated key even if a service\'s configuration refers to it. The plan reports data loss even if another `certificate` step keeps the key.',
   ],
   compose: [
     "The host needs Compose 2.17 or later, which the [`docker`](../../../circuits/docker/README.md) module installs. It is tested with 2.26. With Podman, install the same program and start `podman.socket`. `podman-compose` is not supported.",
@@ -38,18 +44,33 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "If the adoption of a project fails, the step restores `.env` and `compose.yaml`, or deletes them if they are new. It then starts the services that were running from their original files, such as `docker-compose.yml`, unless an untrusted user can modify those files. Variables that only the original shell had are not set.",
     "Restoring the previous services rebuilds their images. It does not undo changes to a build context or to the data in volumes.",
   ],
+  container: [
+    "The plan can warn about the anonymous volumes that an image declares only once the image is on the host.",
+  ],
   cron: ["The warning about a stopped or disabled cron service requires systemd or OpenRC."],
   download: [
     replacementLimit,
     "Without a checksum, the plan shows the adoption of an existing file as an update, because only the apply can compare it.",
+    "A redirect from HTTPS to HTTP is refused. GNU wget still sends the request, but its response is discarded. BusyBox wget cannot prevent it, so an HTTPS download then requires `checksum`.",
+  ],
+  file: [
+    "A step that ignores the drift of `mode` writes `secret_content` to an adopted file without restricting its mode.",
+    "On BusyBox, the ACLs and extended attributes of an edited file are preserved only if the `acl` and `attr` packages are installed.",
+  ],
+  filesystem: [
+    "A new step can adopt, relabel or grow a file system of the configured type on another disk than you intended, and data without a UUID is overwritten by its type alone. A step also counts as new after its `when` was false, or after a rename that is not a move. Use a device name from `/dev/disk/by-id`.",
   ],
   git: [
     replacementLimit,
     "The step warns about a deleted branch, a moved tag and a changed default branch, but does not follow them.",
     "The plan does not test the `url` if `ref` is a commit.",
   ],
+  ini: [
+    "A trailing backslash in a value is an error only in the standard files of systemd, Samba and Git, and a warning elsewhere.",
+  ],
   known_host: [
     'With `state = "absent"`, a line with a wildcard that still matches the host causes no warning.',
+    "If the file already had the host name before the first apply, removing the step leaves all keys for that name. The step does not check the other files that `UserKnownHostsFile` or `GlobalKnownHostsFile` lists.",
   ],
   limits: ["The warning about a later file that overrides a limit covers only lines for the same domain."],
   locale: ["Removing the step does not restore the previous default locale."],
@@ -57,6 +78,8 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "A mounted tmpfs keeps its mode, owner and group until the next boot. Most file systems also keep an option of their own that you remove, such as `size` or `compress`. To turn one off at once, set its opposite, such as `compress=no`. Only the plan that changes these options reports this.",
     "The step cannot distinguish its own tmpfs from another one at the same path.",
     "Unmounting an `rbind` mount unmounts everything below it.",
+    'After you change `path` to another name of the same directory, the mount counts as pre-existing, and removing the step keeps it unless you set `on_remove = "delete"`.',
+    "The step does not verify network file systems, `x-systemd.*` dependencies, or that a source such as `/dev/loop0` will exist after a reboot.",
   ],
   mysql_grant: [
     "The step warns about a grant on the same database name with other escaping, such as `my_app` for `my\\_app`. It does not compare other matching patterns, such as `my%`, or grants at another level.",
@@ -64,10 +87,14 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   package: [
     'With `state = "latest"`, the step fails if it finds no upgrade and cannot download the list of a repository that offers the package. With apt, the failure of any other repository is only a warning.',
     'A package with `state = "absent"` is compared with the dependencies of a new package only with apt, and only within one circuit. If a later step installs it as a recommended package, the next apply removes it.',
+    "A plan cannot list the dependencies of a `host_source` file that is not on the host yet. Set `hold = true` if a repository also offers the package.",
   ],
   package_upgrade: [
     "If an earlier step of the same run adds a repository, the next plan can list more upgrades.",
     "A version that another circuit or module pins is protected only by `hold = true`.",
+  ],
+  postgresql_role: [
+    "The step's own login can still lock itself out through a future `valid_until` or an unusual parameter in `settings`. The logins of other steps are not protected.",
   ],
   python_environment: [
     "If `path` changes, the old environment is deleted first, unless you set `create_before_destroy = true` in the step's `lifecycle` block.",
@@ -96,6 +123,10 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
   sysctl: [
     "With `ignore_missing = true`, a parameter that has disappeared is not drift. If a run loads its module again, the next run sets the value.",
   ],
+  tree: [
+    "If two steps deliver the same file, removing one of them deletes the file until the next apply.",
+    "The plan lists a file as deleted even if it stays because another step declares it.",
+  ],
   user: [
     "The warning about a kept account does not consider sudo rules that name the user, SSH certificates, or key files other than `~/.ssh/authorized_keys`.",
     "Conn3x sets the ageing fields in `/etc/shadow`, and the login program enforces them. BusyBox's `login` and Dropbear ignore them, and OpenSSH without PAM checks them only for password logins.",
@@ -106,5 +137,8 @@ export const kindLimits: Readonly<Record<string, readonly string[]>> = {
     "The plan does not predict the UID and GID that the host assigns to a new account. A later step that declares the same ID fails, so put the steps with explicit IDs first.",
     "The plan warns about the running processes of a user that it deletes, even if the same run stops their service first.",
     "If two steps with `append = true` declare one user, removing one of them keeps the memberships that it added. To revoke them, first apply that step with `groups = []`.",
+    "If an update with `append` is interrupted after it has added a group, going back to the previous configuration does not revoke the membership. Set a complete list of `groups`.",
+    'A new step with `state = "absent"` and `remove_home` deletes the home directory even if other steps declare paths in it. The plan reports the data loss.',
+    "The shadow utilities, such as `useradd`, do not preserve the ACLs and extended attributes of the account files.",
   ],
 };
