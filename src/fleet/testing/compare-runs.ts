@@ -183,7 +183,7 @@ function takeChanges({ done, hosts }: MemoryHosts, { policy, used }: Story) {
   return { changes: lines.toSorted(), order: steps.map((step) => step.sort()), circuits, things };
 }
 
-/** With `-limit`, the totals omit the removed hosts and steps of unopened shards, as `docs/guides/fleets.md` states. */
+/** With `-limit`, the totals omit the removed hosts and steps of unopened shards, as `docs/reference/workers.md` states. */
 function withoutTotals(result: RunResult): RunResult {
   const coverage = result.plan?.coverage;
   if (coverage === undefined) return result;
@@ -196,7 +196,7 @@ function withoutTotals(result: RunResult): RunResult {
 
 /**
  * With `-limit`, an unopened shard cannot show that its `run_once` step is up to date, so a sharded run may also warn
- * where a single process does not. `docs/guides/fleets.md` states this.
+ * where a single process does not. `docs/reference/workers.md` states this.
  */
 const withoutCautiousWarnings = (sharded: RunResult, single: RunResult): RunResult => ({
   ...sharded,

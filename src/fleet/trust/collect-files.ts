@@ -1,4 +1,4 @@
-/** @module Selects and reads the files of a bundle. `docs/guides/fleets.md` describes the rules. */
+/** @module Selects and reads the files of a bundle. `docs/reference/workers.md` describes the rules. */
 import { existsSync, lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { type Configuration, collectConfigurations, packagesDirectory } from "../../compiler/index.ts";

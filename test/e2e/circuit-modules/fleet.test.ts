@@ -1,5 +1,5 @@
 /**
- * Runs `examples/fleet` and the tutorial about modules on real hosts. The hosts share this machine's clock,
+ * Runs `examples/fleet` and a rollout with a canary on real hosts. The hosts share this machine's clock,
  * so their timestamps are comparable.
  */
 import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -86,11 +86,11 @@ describeLab("a fleet with modules", { timeout: 600_000 }, () => {
     expect(await left()).toBe("/etc/motd\n");
   });
 
-  test("follows the fleet tutorial", async () => {
+  test("stops a bad change at the canary, and returns that host to service in the next apply", async () => {
     const expected = [0, 0, 1, 0, 0];
     const directory = createConfigDirectory("tutorial");
     const statuses: number[] = [];
-    await followPage("tutorials/fleet.md", {
+    await followPage("../test/fixtures/canary-rollout.md", {
       directory,
       ours: (text) => text.replace(/192\.0\.2\.([5-7])/g, (_, last) => lab.hosts[Number(last) - 5]!.address),
       async run(args) {

@@ -20,7 +20,7 @@ const oddValue = 'HUSH "a" \\n $HOME `b` %h\nsecond line\\';
 
 /** Returns the blocks that the guide tells users to add. */
 function readEncryptionBlocks(): string {
-  const page = readFileSync(join(repositoryRoot, "docs/guides/fleets.md"), "utf8");
+  const page = readFileSync(join(repositoryRoot, "docs/guides/workers.md"), "utf8");
   return /^### Encrypt the state\n.*?^```hcl\n(.*?)^```/ms.exec(page)![1]!;
 }
 

@@ -1,4 +1,4 @@
-/** Follows "Try it on one machine" in docs/guides/fleets.md as an ordinary user, with a lab host in the zone `dmz`. */
+/** Follows "Try it on one machine" in docs/guides/workers.md as an ordinary user, with a lab host in the zone `dmz`. */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import {
@@ -27,7 +27,7 @@ import { builtProgram } from "../../support/program.ts";
 import { renderHostBlocks } from "../faults/interrupted-circuit.ts";
 import { hasFleetServers, patiently } from "./worker-fixture.ts";
 
-const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/fleets.md"), "utf8");
+const guide = readFileSync(join(import.meta.dirname, "../../../docs/guides/workers.md"), "utf8");
 const section = /^## Try it on one machine\n(.*?)^## /ms.exec(guide)![1]!;
 const [startLine, blocks, clientLines] = [...section.matchAll(/^```\w+\n(.*?)^```/gms)].map(
   ([, code]) => code!,
