@@ -8,8 +8,30 @@ import { createCircuitFixture } from "../circuit-fixture.ts";
 import { createKindFixture } from "../kind-fixture.ts";
 import { labContractSuite } from "../lab-contract.ts";
 
-const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");
+const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/extending.md"), "utf8");
 const workedCases = [...page.matchAll(/```hcl\n(.*?)```/gs)].map(([, text]) => text!);
+
+const loopAndSubset = `step "limits" {
+  for_each = { TasksMax = "200", CPUWeight = "50" }
+  custom {
+    name        = "\${each.key} of cron"
+    environment = { KEY = each.key }
+    read        = "systemctl show cron --value -p $KEY"
+    want        = each.value
+    update      = "systemctl set-property cron $KEY=$CONN3X_WANT"
+  }
+}
+step "blackhole" {
+  custom {
+    name    = "198.51.100.0/24"
+    read    = "ip -json route show $CONN3X_NAME | grep dst"
+    want    = jsonencode([{ type = "blackhole" }])
+    compare = "json_subset"
+    create  = "ip route replace blackhole $CONN3X_NAME"
+    delete  = "ip route delete $CONN3X_NAME"
+  }
+}
+`;
 
 const api = `server {
   listen 8080;
@@ -32,12 +54,12 @@ describeLab("script-based kinds", () => {
 
   labContractSuite(lab, import.meta.filename);
 
-  test("applies, repairs and destroys the guide's examples whose tools are installed", async () => {
+  test("applies, repairs and destroys the guide's examples, a loop and a JSON subset", async () => {
     const examples = ["custom_facts", "http_request"].map((name) => kinds.get(`conn3x_${name}`)!.example);
     const token = 'variable "token" {\n  sensitive = true\n  default = "HUSH-token"\n}';
     const { run, state } = createCircuitFixture(
       lab,
-      [...workedCases.slice(0, 6), ...examples].join("\n"),
+      [...workedCases, loopAndSubset, ...examples].join("\n"),
       token,
     );
     await host().must(`echo '{"rack": 7}' >/etc/site.json`);

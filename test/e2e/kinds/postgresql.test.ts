@@ -1,6 +1,4 @@
 /** Tests the PostgreSQL kinds against Debian's server. */
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { beforeAll, expect, test } from "vitest";
 import { quote } from "../../../src/host/shell/script.ts";
 import {
@@ -193,11 +191,22 @@ describeLab("PostgreSQL", () => {
   });
 
   test("the documented examples grant access to later tables and keep the data on destroy", async () => {
-    // This is the guide's example for `custom`. Its role will own a table, so it must be kept.
-    const page = readFileSync(join(import.meta.dirname, "../../../docs/guides/custom-steps.md"), "utf8");
-    const reporting = /^step "reporting".*?^}/ms
-      .exec(page)![0]
-      .replace("custom {", 'custom {\non_remove = "keep"');
+    // This role will own a table, so it must be kept.
+    const reporting = `step "reporting" {
+  custom {
+    on_remove = "keep"
+    name   = "role reporting"
+    user   = "postgres"
+    read   = <<-EOT
+      limit=$(psql -Atc "SELECT rolconnlimit FROM pg_roles WHERE rolname = 'reporting'") || exit 2
+      [ -n "$limit" ] && echo "$limit"
+    EOT
+    want   = "5"
+    create = "psql -c \\"CREATE ROLE reporting CONNECTION LIMIT $CONN3X_WANT\\""
+    update = "psql -c \\"ALTER ROLE reporting CONNECTION LIMIT $CONN3X_WANT\\""
+    delete = "psql -c 'DROP ROLE reporting'"
+  }
+}`;
     const steps = ["role", "database", "grant"].map(
       (name) => kinds.get(`conn3x_postgresql_${name}`)!.example,
     );
