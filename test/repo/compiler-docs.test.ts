@@ -27,13 +27,14 @@ const nginxModule = compileFiles(
 );
 
 function configurationWith(example: string): string {
+  if (example.startsWith('output "config_sha256"')) return configurationWith(overriddenStep) + example;
   if (example.startsWith("resource")) return locals + example;
   return /^(step|handler|module "nginx")/.test(example) ? `circuit "web" {\n${hosts}${example}}\n` : example;
 }
 
-const languagePages = readdirSync(join(import.meta.dirname, "../../docs/reference/language")).map(
-  (name) => `docs/reference/language/${name}`,
-);
+const languagePages = readdirSync(join(import.meta.dirname, "../../docs/reference/language"))
+  .map((name) => `docs/reference/language/${name}`)
+  .concat("docs/reference/engines.md", "docs/guides/workers.md");
 
 describe.each([
   ["docs/concepts.md", ["docs/concepts.md"]],

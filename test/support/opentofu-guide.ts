@@ -11,6 +11,8 @@ import { builtProgram } from "./program.ts";
 
 const pages = ["guides/opentofu.md", "reference/engines.md"]
   .map((page) => readFileSync(join(import.meta.dirname, "../../docs", page), "utf8"))
+  // test/e2e/engines/ci-guide.test.ts runs the last section of the guide.
+  .map((text) => text.split("\n## Run OpenTofu in CI\n")[0])
   .join("\n");
 const blocks = [...pages.matchAll(/^```sh\n(.*?)^```$/gms)].map(([, text]) => text!);
 const releaseCommand = /^npm run release.*\n/m.exec(blocks.join(""))![0];

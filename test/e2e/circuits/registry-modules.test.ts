@@ -1,4 +1,4 @@
-/** Tests the published modules and the example of `docs/guides/terraform-modules.md` with a loopback registry. */
+/** Tests the published modules and the example of `docs/guides/plain-resources.md` with a loopback registry. */
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Runs the jobs of `docs/guides/opentofu-in-ci.md` as written, each in a fresh clone. */
+/** Runs the CI jobs of `docs/guides/opentofu.md` as written, each in a fresh clone. */
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
@@ -11,7 +11,9 @@ import { run } from "../../support/lab/run.ts";
 import { readPackagedRuntime } from "../../support/packaged-node.ts";
 
 const root = join(import.meta.dirname, "../../..");
-const page = readFileSync(join(root, "docs/guides/opentofu-in-ci.md"), "utf8");
+const page = readFileSync(join(root, "docs/guides/opentofu.md"), "utf8").split(
+  "\n## Run OpenTofu in CI\n",
+)[1]!;
 const listBlocks = (language: string): string[] =>
   [...page.matchAll(new RegExp(`^\`\`\`${language}\\n(.*?)^\`\`\`$`, "gms"))].map(([, text]) => text!);
 
@@ -32,7 +34,7 @@ resource "conn3x_file" "note" {
 }
 `;
 
-describeLab("docs/guides/opentofu-in-ci.md", () => {
+describeLab("the CI jobs of docs/guides/opentofu.md", () => {
   const lab = labHosts(2);
 
   test.for(findEngines())("works as written with $name", { timeout: 300_000 }, async (engine) => {

@@ -1,5 +1,5 @@
 /**
- * Follows `docs/tutorials/plain-resources.md` with each engine. The tutorial's own `curl` and `ssh` commands check the
+ * Follows `docs/guides/plain-resources.md` with each engine. The tutorial's own `curl` and `ssh` commands check the
  * host.
  */
 import { readFileSync } from "node:fs";
@@ -12,7 +12,9 @@ import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { run } from "../../support/lab/run.ts";
 import { repositoryRoot } from "../circuits/lab-project.ts";
 
-const page = readFileSync(join(repositoryRoot, "docs/tutorials/plain-resources.md"), "utf8");
+const page = readFileSync(join(repositoryRoot, "docs/guides/plain-resources.md"), "utf8").split(
+  "\n## Call a ready-made module\n",
+)[0]!;
 const engines = findEngines();
 
 describeLab("the tutorial for plain resources", { timeout: 400_000 }, () => {

@@ -62,7 +62,7 @@ describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { tim
     const firstPages = await page.locator(".part-title + li > span > a[href]").all();
     expect(await Promise.all(firstPages.map((link) => link.getAttribute("href")))).toEqual([
       "docs/guides/install.html",
-      "docs/tutorials/plain-resources.html",
+      "docs/guides/plain-resources.html",
       "docs/guides/editors.html",
       "docs/concepts/how-it-works.html",
       "docs/reference/language.html",

@@ -130,8 +130,8 @@ describe.each(withTitles(findEngines()))("%s", (_, engine) => {
     async () => {
       const files: Record<string, string> = { "main.tf": getExample(pages.get("index.md")!) };
       for (const [path, text] of pages) {
-        // The guides that are copies of Conn3x's own documentation have their own tests.
-        if (/^(index|guides\/(plain-resources|terraform-modules))\.md$/.test(path)) continue;
+        // The guide that is a copy of Conn3x's own documentation has its own tests.
+        if (/^(index|guides\/plain-resources)\.md$/.test(path)) continue;
         const name = path.slice(0, -".md".length);
         if (!isGuide(path))
           expect(getExample(text), path).toMatch(new RegExp(`conn3x(_|::)${name.split("/")[1]}\\b`));

@@ -1,5 +1,5 @@
 /**
- * Compares the table in docs/reference/opentofu-settings.md with OpenTofu's variables, with our source and with the program's behaviour.
+ * Compares the table of settings in docs/reference/engines.md with OpenTofu's variables, with our source and with the program's behaviour.
  */
 
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -13,8 +13,12 @@ import { bundleProgram, type Program } from "../../support/program.ts";
 const root = join(import.meta.dirname, "../../..");
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
 
-const table = [...read("docs/reference/opentofu-settings.md").matchAll(/^\| (`.*?) \| (\w+) \|/gm)].flatMap(
-  ([, names, status]) => names!.split(", ").map((name) => ({ name: name.replaceAll("`", ""), status })),
+const table = [
+  ...read("docs/reference/engines.md")
+    .split("\n### Settings and environment variables\n")[1]!
+    .matchAll(/^\| (`.*?) \| (\w+) \|/gm),
+].flatMap(([, names, status]) =>
+  names!.split(", ").map((name) => ({ name: name.replaceAll("`", ""), status })),
 );
 const documentedStatus = (variable: string): string | undefined =>
   table.find(({ name }) => new RegExp(`^${name.replace("*", ".*")}$`).test(variable))?.status;

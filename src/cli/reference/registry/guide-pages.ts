@@ -1,19 +1,13 @@
 /** @module Generates the guides of the registry documentation, whose readers write resources by hand. */
-import { posix } from "node:path";
 import { sshBlock } from "../../../host/login/index.ts";
 import { page } from "../markdown.ts";
 import { renderFrontMatter } from "./front-matter.ts";
 import { renderSchemaSections } from "./schema-sections.ts";
 
-/** The pages of Conn3x's own documentation that are also published as guides. */
-const sharedPages = ["tutorials/plain-resources.md", "guides/terraform-modules.md"];
-
 /** Returns the path and the content of each guide. */
 export function guidePages(readPage: (path: string) => string): readonly [string, string][] {
   const guides: (readonly [string, string])[] = [
-    ...sharedPages.map(
-      (path) => [posix.basename(path), readPage(path).replace(/^```hcl.*/gm, "```terraform")] as const,
-    ),
+    ["plain-resources.md", readPage("guides/plain-resources.md").replace(/^```hcl.*/gm, "```terraform")],
     ["ssh.md", page(sshGuide, ...renderSchemaSections(sshBlock))],
     ["triggers.md", triggersGuide],
     ["existing-objects.md", importGuide],

@@ -121,7 +121,7 @@ const indexDescription = `The Conn3x provider configures Linux hosts over SSH, w
 
 You can write the resources by hand, or generate them from circuits with \`conn3x compile\`. A circuit is an ordered list of steps and handlers for a group of hosts. On these pages, a *step* is a resource, and a *handler* is a resource that runs when its \`triggers\` change.
 
-Start with the [ten-minute tutorial](guides/plain-resources.md). Other guides cover [ready-made modules](guides/terraform-modules.md), [SSH settings](guides/ssh.md), [handlers and triggers](guides/triggers.md) and [existing objects](guides/existing-objects.md).`;
+Start with the [ten-minute tutorial](guides/plain-resources.md), which also covers the ready-made modules. Other guides cover [SSH settings](guides/ssh.md), [handlers and triggers](guides/triggers.md) and [existing objects](guides/existing-objects.md).`;
 
 const indexExample = `terraform {
   required_providers {
