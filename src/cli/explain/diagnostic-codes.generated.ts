@@ -200,6 +200,7 @@ export const diagnosticCodes: readonly string[] = [
   "firewall-not-found",
   "firewall-rule-allows-everything",
   "firewall-rule-ineffective",
+  "firewall-zone-unused",
   "flat-repository-with-components",
   "fleet-backend-unsupported",
   "fleet-block-missing",
