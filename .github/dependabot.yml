@@ -12,7 +12,7 @@ updates:
     # The bundles also contain the dependencies of our dependencies.
     allow:
       - dependency-type: all
-    # Many major versions drop Node.js 20, so they are adopted by hand.
+    # Many major versions drop Node.js 20, so Dependabot does not propose them.
     ignore:
       - dependency-name: "*"
         update-types: ["version-update:semver-major"]

@@ -1,5 +1,5 @@
 /**
- * Tests the output and exit codes of commands (docs/concepts/plans.md) for real hosts that were configured manually,
+ * Tests the output and exit codes of commands (docs/reference/lifecycle.md) for real hosts that were configured manually,
  * changed manually, or cannot be read.
  */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";

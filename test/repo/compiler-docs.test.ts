@@ -32,13 +32,16 @@ function configurationWith(example: string): string {
   return /^(step|handler|module "nginx")/.test(example) ? `circuit "web" {\n${hosts}${example}}\n` : example;
 }
 
-const languagePages = readdirSync(join(import.meta.dirname, "../../docs/reference/language"))
-  .map((name) => `docs/reference/language/${name}`)
-  .concat("docs/reference/engines.md", "docs/guides/workers.md");
+const languagePages = [
+  "docs/reference/language.md",
+  "docs/reference/lifecycle.md",
+  "docs/reference/engines.md",
+  "docs/guides/workers.md",
+];
 
 describe.each([
   ["docs/concepts.md", ["docs/concepts.md"]],
-  ["the language reference", ["docs/reference/language.md", "docs/reference/lifecycle.md", ...languagePages]],
+  ["the language reference", languagePages],
 ])("examples of %s", (_, pages) => {
   const examples = [
     ...pages

@@ -93,10 +93,10 @@ test("the reference lists every command, and the README links to that list", () 
   expect(readFileSync(join(root, "README.md"), "utf8")).toContain("](docs/reference/README.md#commands)");
 });
 
-test("the documentation index lists every tutorial, guide and concept page", () => {
+test("the documentation index lists every page that is not generated", () => {
   const index = readFileSync(join(root, "docs/README.md"), "utf8");
   const unlisted = pages
-    .filter((page) => /^docs\/(tutorials|guides|concepts)\//.test(page))
+    .filter((page) => page.startsWith("docs/") && page !== "docs/README.md")
     .filter((page) => !index.includes(`](${page.slice("docs/".length)})`));
   expect(unlisted).toEqual([]);
 });

@@ -244,7 +244,7 @@ class StoryRun {
     const plan = await this.plan("-out=saved.plan", "-destroy");
     if (plan === undefined) throw new Violation("G4 the destroy plan fails", [this.errorSummary]);
     await this.apply(plan);
-    // The first apply of a handler always runs it (docs/concepts/circuits.md).
+    // The first apply of a handler always runs it (docs/concepts.md).
     this.mayHavePendingHandler = true;
     const left = (await compareSnapshots(this.stage.inspector, this.first, this.latest)).filter(
       (difference) => !(difference.key in this.manualChanges) && !this.isExpected(difference),

@@ -2,7 +2,7 @@
  * @module Generated from `proto/analyzer.proto` by `npm run protobuf`. Do not edit.
  */
 // The gRPC service of an analyzer plug-in, protocol version 1. An executable named conn3x-analyzer-NAME uses it to check plans.
-// docs/guides/write-a-plugin.md describes how Conn3x starts the plug-in, and docs/reference/analyzers.md describes its input.
+// docs/reference/kind-api.md#plug-in-protocol describes how Conn3x starts the plug-in, and docs/reference/formats.md#policies describes its input.
 //
 // Any gRPC status other than OK fails the run. Calls may be concurrent. The snapshot of a large fleet exceeds gRPC's default limit of 4 MiB.
 

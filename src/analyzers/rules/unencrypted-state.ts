@@ -12,7 +12,7 @@ export const unencryptedState: BuiltInRule = {
   severity: "warning",
   help:
     "Marking a value as sensitive hides it in plans, but the state still stores it in clear text. " +
-    "Use a [write-only setting](../guides/secrets.md) such as `secret_content`, which is never stored, or [encrypt the state](../../guides/state.md#encrypt-the-state). " +
+    "Use a [write-only setting](../guides/secrets.md) such as `secret_content`, which is never stored, or [encrypt the state](../guides/state.md#encrypt-the-state). " +
     "The rule checks the settings of steps and the outputs of the root module. It accepts an `encryption` block or `TF_ENCRYPTION` that encrypts the state. " +
     "Server-side encryption of a bucket does not count, because it does not hide the state from anyone who can read the bucket. " +
     "To list the secrets that an existing state contains, run `conn3x state list -secrets`. Backups of the state, such as `terraform.tfstate.backup`, keep a secret after you remove it.",

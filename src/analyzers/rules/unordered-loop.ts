@@ -25,7 +25,7 @@ export const unorderedLoop: BuiltInRule = {
     "`for_each` sorts its keys, and OpenTofu applies the instances in parallel. The order on the host therefore does not follow the order in the configuration. " +
     "This check reports a `line`, `block`, `firewall_rule`, `sudoers` or `ssh_config_option` step with `for_each` if two of its instances can apply to the same request with different results. " +
     "It checks `line` and `block` only in files that are known to be order-sensitive, such as `pg_hba.conf` and the files in `/etc/pam.d`. " +
-    "Put the whole list in one step, as described in [Keep entries in order](../guides/keep-entries-in-order.md).",
+    "Put the whole list in one step, as described in [Keep entries in order](../guides/files.md#keep-entries-in-order).",
   example: {
     wrong: `step "access" {
   for_each = toset(${hbaRules})

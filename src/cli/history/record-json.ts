@@ -1,4 +1,4 @@
-/** @module Renders recorded runs as JSON. `docs/reference/history.md` describes the fields. */
+/** @module Renders recorded runs as JSON. `docs/reference/formats.md#history-records` describes the fields. */
 import type { RunRecord, RunSummary } from "../../engine/history/index.ts";
 import { describeReasons } from "./record-text.ts";
 

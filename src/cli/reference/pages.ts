@@ -82,7 +82,7 @@ function indexPage(all: readonly KindReference[]): string {
         `${command.summary}.`,
       ]),
     ),
-    "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply` and `destroy` exit with code 1 if a host could not be read. With `-drift-only`, `plan` and `apply` exit with code 4 if a host needs a review. `apply`, `destroy` and `procedure` exit with code 4 if they have left out the changes of [a frozen host](freeze.md).",
+    "Commands exit with code 0 on success and 1 on error. `plan -detailed-exitcode` and `drift` exit with code 2 if they find changes, and with code 3 if they find no changes but could not read a host. `fmt -check` exits with code 3 if a file needs formatting. `apply` and `destroy` exit with code 1 if a host could not be read. With `-drift-only`, `plan` and `apply` exit with code 4 if a host needs a review. `apply`, `destroy` and `procedure` exit with code 4 if they have left out the changes of [a frozen host](../guides/drift-and-history.md#freeze-the-host).",
   );
 }
 
@@ -105,7 +105,7 @@ const dataPage = (): string =>
 const ephemeralPage = (): string =>
   page(
     "# Ephemeral resources",
-    "An `ephemeral` block reads a secret on the machine that runs Conn3x. Its values are never stored in a state or a plan. [The language reference](language/secrets.md#ephemeral-resources) describes where you can use them and when they are read.",
+    "An `ephemeral` block reads a secret on the machine that runs Conn3x. Its values are never stored in a state or a plan. [Manage secrets](../guides/secrets.md#read-secrets-from-hashicorp-vault-or-openbao) describes where you can use them and when they are read.",
     ...[...ephemeralResourceTypes.values()].flatMap(({ type, schema, example }) => [
       `## ${code(type)}`,
       schema.description,
@@ -140,7 +140,7 @@ function section({ name, description, example, params, variadic }: ProviderFunct
 const holdsSection = `## Holds
 
 The modes \`warn\` and \`disabled\` *hold* a step: a difference on the host causes no operation, even if the object was deleted.
-Ending the hold repairs the object and runs its handlers. [Handle a hot-fix](../guides/hot-fixes.md) has an example.
+Ending the hold repairs the object and runs its handlers. [Handle a hot-fix](../guides/drift-and-history.md#handle-a-hot-fix) has an example.
 
 - Changed settings, source files, secrets, triggers and conditions still apply, and so do \`-replace\` and unfinished work. Under \`warn\`,
   the plan warns if an edit overwrites a change or creates a missing object. The \`drift\` block is not an edit, and \`moved\` keeps the hold.

@@ -95,7 +95,7 @@ export function renderKindPages(kinds: readonly KindReference[]): readonly [stri
   const sharedPage = page(
     "# Shared settings and attributes",
     "These settings and read-only attributes have the same meaning in many [kinds](README.md#steps-and-handlers). The page of each kind links to those that it has. If that page describes a name itself, its description applies instead.",
-    "Set `when` in the enclosing [`step` block](language/step.md). The [`ssh`](ssh.md) block configures the connection to the host, and the [`drift`](drift.md) block controls how changes made outside Conn3x are handled. The [`check` and `verify`](language/handler.md) blocks of a handler run before and after its action.",
+    "Set `when` in the enclosing [`step` block](language.md#the-step-block). The [`ssh`](ssh.md) block configures the connection to the host, and the [`drift`](drift.md) block controls how changes made outside Conn3x are handled. The [`check` and `verify`](lifecycle.md#handlers) blocks of a handler run before and after its action.",
     "## Settings and attributes of kinds",
     ...shared.sections,
     "## Settings that Conn3x fills in",
@@ -117,8 +117,8 @@ const toEntry = ({ name, type, description }: SchemaRow): ReferenceEntry => ({
 const blockPages = Object.entries({
   ssh: "ssh.md",
   drift: "drift.md",
-  check: "language/handler.md",
-  verify: "language/handler.md",
+  check: "lifecycle.md#handlers",
+  verify: "lifecycle.md#handlers",
 });
 
 function renderKindPage(kind: KindReference, shared: SharedEntries): string {

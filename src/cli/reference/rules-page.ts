@@ -6,7 +6,7 @@ import { code, codeBlock, page } from "./markdown.ts";
 export const rulesPage = (): string =>
   page(
     "# Rules",
-    "The built-in [analyzers](../guides/analyzers.md) check these rules during a plan and in `conn3x lint`. The ID of a rule has the form `ANALYZER/RULE`. To accept a finding, add `allow_findings` to the step, handler, module or circuit, and give a reason:",
+    "The built-in [analyzers](../guides/testing.md#check-a-configuration) check these rules during a plan and in `conn3x lint`. The ID of a rule has the form `ANALYZER/RULE`. To accept a finding, add `allow_findings` to the step, handler, module or circuit, and give a reason:",
     codeBlock("hcl", 'allow_findings = { "security/world-writable" = "The reason for this exception." }'),
     ...[...builtInAnalyzers].flatMap(([name, rules]) => [
       `## Analyzer ${code(name)}`,

@@ -1,4 +1,4 @@
-/** @module Renders the status of a workspace as JSON. `docs/guides/status.md` describes the fields. */
+/** @module Renders the status of a workspace as JSON. `docs/reference/formats.md#status` describes the fields. */
 import { countHosts } from "../../engine/history/index.ts";
 import type { CheckResult, Schedule } from "../../fleet/index.ts";
 import { listSelectionArguments } from "./status-text.ts";

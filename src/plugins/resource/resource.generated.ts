@@ -2,7 +2,7 @@
  * @module Generated from `proto/resource.proto` by `npm run protobuf`. Do not edit.
  */
 // The gRPC service of a resource plug-in, protocol version 1. An executable named conn3x-resource-NAME provides the step kind NAME.
-// docs/reference/plugins.md describes how Conn3x starts the plug-in and validates its responses.
+// docs/reference/kind-api.md#plug-in-protocol describes how Conn3x starts the plug-in and validates its responses.
 //
 // Every method must be a pure function that returns the same response for the same request. A plug-in never connects to a host.
 

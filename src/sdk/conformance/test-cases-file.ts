@@ -1,4 +1,4 @@
-/** @module Reads `conformance.json`, which defines the test cases for a plug-in. See docs/guides/write-a-plugin.md. */
+/** @module Reads `conformance.json`, which defines the test cases for a plug-in. See docs/guides/extending.md#write-a-plug-in-in-another-language. */
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { didYouMean } from "../../diagnostics/suggestions.ts";

@@ -4,7 +4,7 @@
  *
  * A kind does not perform I/O itself. It declares settings, provides a POSIX `sh` script that inspects the host, parses
  * the script's output, and returns a list of operations. Conn3x connects to the host, computes the plan and runs the
- * operations. Start with {@link defineStep} or `docs/guides/write-a-kind.md`.
+ * operations. Start with {@link defineStep} or `docs/guides/extending.md#write-a-kind`.
  */
 export {
   type ActionDefinition,

@@ -53,32 +53,32 @@ describe.skipIf(skipBrowserTests || lacksMdbook)("the documentation site", { tim
     await page.goto(`file://${site}/toc.html`);
     expect(await page.locator(".part-title").allTextContents()).toEqual([
       "Start here",
-      "More tutorials",
-      "How-to guides",
-      "Concepts",
+      "Everyday tasks",
+      "Integrate and extend",
       "Reference",
-      "Project",
+      "Evaluate Conn3x",
+      "Contribute",
     ]);
     const firstPages = await page.locator(".part-title + li > span > a[href]").all();
     expect(await Promise.all(firstPages.map((link) => link.getAttribute("href")))).toEqual([
       "docs/guides/install.html",
-      "docs/guides/plain-resources.html",
-      "docs/guides/editors.html",
-      "docs/concepts/how-it-works.html",
-      "docs/reference/language.html",
-      "docs/compatibility.html",
+      "docs/guides/inventory.html",
+      "docs/guides/opentofu.html",
+      "docs/reference/index.html",
+      "docs/guarantees.html",
+      "CONTRIBUTING.html",
     ]);
   });
 
   test.each([
-    ["idempotent", "docs/concepts/how-it-works.html"],
-    ["rollback", "docs/guides/rollout-and-rollback.html"],
-    ["dry run", "docs/concepts/plans.html"],
+    ["idempotent", "docs/concepts.html"],
+    ["rollback", "docs/guides/deploy.html"],
+    ["dry run", "docs/concepts.html"],
     ["inventory", "docs/guides/inventory.html"],
     ["role", "docs/guides/migrate-from-ansible.html"],
     ["vault", "docs/guides/secrets.html"],
     ["bastion", "docs/guides/connections.html"],
-    ["import", "docs/guides/import.html"],
+    ["import", "docs/guides/existing-hosts.html"],
   ])("a search for %j ranks %s first", async (query, expected) => {
     const page = await openPage();
     await page.goto(`file://${site}/index.html?search=${encodeURIComponent(query)}`);

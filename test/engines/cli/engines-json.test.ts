@@ -240,7 +240,7 @@ const additions = new Set(["urn", "conn3x"]);
 /** The fields that differ between programs or that only Terraform prints. */
 const programSpecificFields = new Set(["terraform_version", "timestamp", "applyable", "complete"]);
 
-/** The embedded engine stores no resource identities (docs/reference/language/import.md). */
+/** The embedded engine stores no resource identities (docs/reference/formats.md). */
 const identityFields = new Set(["identity", "identity_schema_version", "before_identity", "after_identity"]);
 
 /** Checks whether a field is printed by OpenTofu but not by Terraform. */

@@ -1,4 +1,4 @@
-/** @module Recognises the exceptions to G3 that generated stories can reach. `docs/concepts/guarantees.md` links to them. */
+/** @module Recognises the exceptions to G3 that generated stories can reach. `docs/guarantees.md` links to them. */
 import { isDeepStrictEqual } from "node:util";
 import type { Step } from "../story.ts";
 import { getKind, modifiesHost, type PlannedChange } from "./planned-change.ts";

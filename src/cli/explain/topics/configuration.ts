@@ -41,7 +41,7 @@ export const configuration: ExplanationTopic = {
     keep  = ["monitoring.conf", "local-*"]
   }
 }`),
-      guide: "reference/language/directories.md",
+      guide: "reference/lifecycle.md",
     },
     {
       codes: ["dependency-cycle"],
@@ -69,7 +69,7 @@ export const configuration: ExplanationTopic = {
         "Remove the `rollout` block or the `order` setting, or move the steps that must finish on all hosts into a separate circuit. If you only need a value from the same host, use `step.NAME`, which refers to the step's instance on the current host:",
       ],
       example: hcl("content = step.version.stdout"),
-      guide: "reference/language/circuit.md",
+      guide: "reference/language.md",
     },
     {
       codes: ["handler-notified-too-late"],
@@ -94,7 +94,7 @@ step "ready" {
   }
   depends_on = [handler.restart]
 }`),
-      guide: "reference/language/handler.md",
+      guide: "reference/lifecycle.md",
     },
     {
       codes: ["handler-would-miss-removal"],

@@ -140,7 +140,7 @@ export const connections: ExplanationTopic = {
       example: hcl(`ssh {
   command_timeout = 900
 }`),
-      guide: "reference/language/ssh.md",
+      guide: "guides/connections.md",
     },
     {
       codes: ["host-output-too-large"],

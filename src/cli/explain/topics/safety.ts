@@ -25,7 +25,7 @@ export const safety: ExplanationTopic = {
         "Load the files with a handler that has neither `run_on` nor secrets. If a handler cannot cut the connection, such as one that sends a notification, set `rollback_timeout = 0` in its `command` or `service` block.",
       ],
       example: hcl('command {\n  run              = "notify-team"\n  rollback_timeout = 0\n}'),
-      guide: "guides/change-the-network.md",
+      guide: "guides/network-changes.md",
     },
     {
       codes: ["login-access-removed"],
@@ -50,7 +50,7 @@ export const safety: ExplanationTopic = {
         "For an invalid file, correct the line that the error quotes. The file must be valid after every step, so make changes that depend on each other in one step. For a change that cannot be verified, make sure that you have console access, and apply it to one host first:",
       ],
       example: shell("conn3x apply -limit=web1"),
-      guide: "reference/lockout-protection.md",
+      guide: "guides/network-changes.md",
     },
     {
       codes: ["secret-exposed"],
@@ -98,7 +98,7 @@ export const safety: ExplanationTopic = {
         "If you removed a host that keeps running, add this setting to the circuit to leave the host as it is:",
       ],
       example: hcl('on_host_removed = "forget"'),
-      guide: "guides/decommission-hosts.md",
+      guide: "guides/replace-hosts.md",
     },
     {
       codes: ["account-keeps-access"],
@@ -130,7 +130,7 @@ export const safety: ExplanationTopic = {
         "If machines come and go regularly, let their circuit forget them:",
       ],
       example: hcl(`on_host_removed = "forget"`),
-      guide: "reference/removal.md",
+      guide: "reference/lifecycle.md",
     },
     {
       codes: ["data-will-be-deleted"],
@@ -147,7 +147,7 @@ export const safety: ExplanationTopic = {
       example: hcl(`lifecycle {
   prevent_destroy = true
 }`),
-      guide: "concepts/plans.md",
+      guide: "concepts.md",
     },
     {
       codes: ["declared-object-deletion"],
@@ -219,7 +219,7 @@ export const safety: ExplanationTopic = {
         "Do not remove `-untrusted` from a CI job that runs unreviewed changes. Review the change first, and then plan without `-untrusted`. Until then, you can still run the checks that do not connect to hosts:",
       ],
       example: shell("conn3x -chdir=pr validate -untrusted", "conn3x -chdir=pr lint -untrusted"),
-      guide: "guides/pull-requests.md",
+      guide: "guides/ci.md",
     },
     {
       codes: ["untrusted-remote-backend", "untrusted-state-in-checkout"],
@@ -235,7 +235,7 @@ export const safety: ExplanationTopic = {
         "conn3x -chdir=base state pull >state.json",
         'conn3x -chdir=pr plan -untrusted -state="$PWD/state.json"',
       ),
-      guide: "guides/pull-requests.md",
+      guide: "guides/ci.md",
     },
     {
       codes: ["untrusted-path", "untrusted-state-path"],
@@ -247,7 +247,7 @@ export const safety: ExplanationTopic = {
         "Check where the path leads. If the target is the file that you intended, pass its real path on the command line:",
       ],
       example: shell("realpath terraform.tfstate", "conn3x state list -state=/srv/states/shop.tfstate"),
-      guide: "guides/pull-requests.md",
+      guide: "guides/ci.md",
     },
     {
       codes: ["plugins-not-allowed"],

@@ -50,7 +50,7 @@ export const factsSettings = {
     optional: true,
     hostEffect: false,
     description:
-      "Whether changeable facts are known only after apply if a `wait_for`, `reboot` or `hostname` that this resource depends on is pending on the host. Conn3x enables it automatically in modules and for a circuit with `depends_on`. See [when facts are gathered](language/expressions.md#when-facts-are-gathered). Defaults to `false`.",
+      "Whether changeable facts are known only after apply if a `wait_for`, `reboot` or `hostname` that this resource depends on is pending on the host. Conn3x enables it automatically in modules and for a circuit with `depends_on`. See [when facts are gathered](language.md#when-facts-are-gathered). Defaults to `false`.",
   }),
   os: ofType(
     objectOf({
