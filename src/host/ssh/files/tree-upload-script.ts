@@ -4,6 +4,10 @@
  *
  * The archive has a numbered folder for each `mv` command. A new directory is staged with all its entries and renamed as
  * a whole.
+ *
+ * The host leaves entries to the slower script for single files wherever a rename would give another result: with SELinux, a
+ * default ACL, an inherited group, another mount, or attributes that a replaced file must keep. It does the same if it lacks
+ * a tool, or room for all changed files at once.
  */
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
