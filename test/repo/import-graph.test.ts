@@ -229,8 +229,8 @@ describe("layers", () => {
     const forbidden = findImports(({ file, target }) => {
       const [from, to] = [findLayer(file), findLayer(target)];
       if (file === engineSelection.file && target === engineSelection.target) return false;
-      // The language server shows the text of the reference pages.
-      if (file.startsWith("src/cli/lsp/") && target.startsWith("docs/reference/")) return false;
+      // The language server shows the tables of the manual.
+      if (file.startsWith("src/cli/lsp/") && target.startsWith("docs/")) return false;
       return from !== to && !layers.get(from)?.includes(to);
     });
     expect(forbidden).toEqual([]);
