@@ -122,12 +122,14 @@ export {
   type InsertPositionSettings,
   insertionIndex,
   findUnmatchedAnchor,
+  findViolatedAnchor,
   unmatchedAnchorWarning,
 } from "./text/insert-position.ts";
 export {
   anchorSettings,
   checkEntryName,
   checkLineLength,
+  mysqlFiles,
   createSettings,
   partPresence,
   writeSettings,
@@ -148,12 +150,14 @@ export {
   replaceLine,
   spliceLines,
   splitLines,
+  splitText,
+  withText,
   type TextLine,
-  normalizeLineEndings,
+  normalizeText,
 } from "./text/lines.ts";
 export { findBlocks, keepOutsideBlocks, moveOutsideBlocks } from "./text/marked-blocks.ts";
 export { parseTextFile, printTextFileFunction } from "./text/read-dynamic-path.ts";
-export { defineTextQuery, defineTextFileQuery } from "./text/read.ts";
+export { defineEditedFileQuery, defineTextQuery, defineTextFileQuery } from "./text/read.ts";
 export { planRenderedText, renderedFileHooks, renderedText } from "./text/rendered-file.ts";
 export { editBatch, predictFile } from "./text/edit-batch.ts";
 export {

@@ -57,6 +57,11 @@ describeLab("diagnostic codes of file edits", () => {
     settings: `path = "/etc/login.defs"; line = "${"x".repeat(901)}"`,
     detail: "at most 900 bytes",
   });
+  triggers("line", "line-misplaced", {
+    setUp: "printf '[sshd]\\nenabled = true\\n[postfix]\\n' >/srv/jails",
+    settings: 'path = "/srv/jails"; line = "enabled = true"; insert_after = "postfix"',
+    detail: "use an ini or block step",
+  });
   triggers("line", "insertion-anchor-not-found", {
     setUp: "echo a >/srv/anchor",
     settings: 'path = "/srv/anchor"; line = "b"; insert_after = "^z"',

@@ -5,6 +5,7 @@ import {
   joinLines,
   spliceLines,
   splitLines,
+  splitText,
   type TextLine,
 } from "../../framework/index.ts";
 
@@ -66,7 +67,7 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
   holds: ["content"],
   anchoredAs: "block",
   find(file, block) {
-    const lines = splitLines(file);
+    const lines = splitText(file);
     const range = findMarkers(lines, block);
     if (range === undefined) return undefined;
     const found = joinWithNewlines(lines.slice(range[0] + 1, range[1]).map(({ text }) => text));
@@ -74,7 +75,7 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
     return { content: content !== null && isSameContent(content, found) ? content : found };
   },
   set(file, desired) {
-    const lines = splitLines(file);
+    const lines = splitText(file);
     const range = findMarkers(lines, desired);
     const body = splitContentLines(desired.content ?? "");
     if (range !== undefined)
@@ -83,7 +84,7 @@ export const blockPart: FilePart<BlockMarkerSettings, { readonly content: string
     return joinLines(spliceLines(lines, insertionIndex(lines, desired), 0, [begin, ...body, end]));
   },
   unset(file, block) {
-    const lines = splitLines(file);
+    const lines = splitText(file);
     const [begin, end] = findMarkers(lines, block)!;
     return joinLines(lines.toSpliced(begin, end - begin + 1));
   },

@@ -46,7 +46,8 @@ function findEntries(lines: readonly TextLine[], host: HostName): readonly Hosts
   const name = host.name.toLowerCase();
   return lines.flatMap((line) => {
     const fields = line.text.split("#", 1)[0]!.trimEnd();
-    const [address = "", ...names] = fields.trim().split(/\s+/);
+    // A byte order mark is not white space for the resolver, so it makes the address invalid.
+    const [address = "", ...names] = fields.match(/[^\t-\r ]+/g) ?? [];
     const comment = line.text.slice(fields.length);
     return names.some((one) => one.toLowerCase() === name) ? [{ line, address, names, comment }] : [];
   });

@@ -1,8 +1,14 @@
 /** @module Determines the syntax of an INI file from the step's settings and the program that reads the file. */
 
+import { mysqlFiles } from "../../framework/index.ts";
+
 export interface IniDialect {
   /** The character that separates a key from its value. A space means any whitespace. */
   readonly delimiter: "=" | ":" | " ";
+  /** Whether white space alone can separate a key from its value, although the delimiter is `=`. */
+  readonly isDelimiterOptional: boolean;
+  /** Whether no value can span several lines. */
+  readonly isSingleLine: boolean;
   readonly inlineComments: boolean;
   /**
    * Whether a line that is indented deeper than its key continues the value even if it looks like an assignment.
@@ -27,12 +33,59 @@ const freelyIndentedFiles = /\/(?:systemd|samba|mysql)\/|(?:[/.]gitconfig|git\/c
 
 const phpFiles = /\/php\.ini$|\/php(?:\d*\.d|\d*\/(?:.+\/)?(?:conf\.d|mods-available))\/[^/]+\.ini$/;
 
+const postgresqlFiles = /\/postgresql(?:\.auto)?\.conf$|\/(?:postgresql|pgsql)\/.*conf\.d\/[^/]+\.conf$/;
+
+const wireguardFiles = /\/wireguard\/[^/]+\.conf$|\/wg\d+\.conf$/;
+
+const lowerCase = (name: string): string => name.toLowerCase();
+
+/** The functions that convert the names of keys and sections to the form in which a program compares them. */
+export interface NameRules {
+  readonly key?: (name: string) => string;
+  readonly section?: (name: string) => string;
+}
+
+const nameRules: readonly (readonly [files: RegExp, NameRules])[] = [
+  [mysqlFiles, { key: (name) => name.replaceAll("-", "_").replace(/^loose_/, ""), section: lowerCase }],
+  [postgresqlFiles, { key: lowerCase }],
+  [wireguardFiles, { key: lowerCase, section: lowerCase }],
+  [/\/smb\.conf$/, { key: (name) => lowerCase(name).replace(/\s/g, ""), section: lowerCase }],
+  // The name of a subsection, which is quoted, is case-sensitive.
+  [
+    /(?:[/.]gitconfig|git\/config)$/,
+    { key: lowerCase, section: (name) => name.replace(/^[^"]*/, lowerCase) },
+  ],
+  [/\/yum\.repos\.d\//, {}],
+  [configparserFiles, { key: lowerCase }],
+];
+
+/** Returns the rules by which the program that reads a file compares names. */
+export const getNameRules = ({ path = "" }: IniDialectSettings): NameRules =>
+  nameRules.find(([files]) => files.test(path))?.[1] ?? {};
+
+const networkdFiles = /\.(?:network|netdev|link)(?:\.d\/[^/]+)?$/;
+
+/** Matches the sections of systemd.network(5), systemd.netdev(5) and systemd.link(5) that can be repeated. */
+const networkdRecords =
+  /^(?:Address|Route|RoutingPolicyRule|NextHop|Neighbor|IPv6(?:AddressLabel|\w*Prefix)|DHCPServerStaticLease|Bridge(?:FDB|MDB|VLAN)|SR-IOV|L2TPSession|MACsec\w+)$/;
+
+/** Checks whether each section with this name is a separate record. Most programs merge such sections. */
+export const isRecordSection = ({ path = "" }: IniDialectSettings, section: string): boolean =>
+  /^(?:WireGuard)?Peer$/i.test(section) || (networkdFiles.test(path) && networkdRecords.test(section));
+
 /** Returns the syntax rules for the file that a step edits. */
 export function getDialect({ path = "", separator, inline_comments }: IniDialectSettings): IniDialect {
   const delimiter = !separator || separator.includes("=") ? "=" : separator.includes(":") ? ":" : " ";
   const isFree = freelyIndentedFiles.test(path) || phpFiles.test(path);
   const indentContinues = configparserFiles.test(path) ? true : isFree ? false : undefined;
-  return { delimiter, inlineComments: inline_comments === true, indentContinues };
+  const isPostgresql = postgresqlFiles.test(path);
+  return {
+    delimiter: isPostgresql ? "=" : delimiter,
+    isDelimiterOptional: isPostgresql,
+    isSingleLine: isPostgresql || mysqlFiles.test(path),
+    inlineComments: inline_comments === true,
+    indentContinues,
+  };
 }
 
 /**

@@ -1,14 +1,28 @@
 import { isDeepStrictEqual } from "node:util";
 import {
+  EditError,
   type FilePart,
   joinLines,
   keepOutsideBlocks,
   spliceLines,
-  splitLines,
+  splitText,
   type TextLine,
 } from "../../framework/index.ts";
-import { getDialect, getScopeResolver, type IniDialectSettings } from "./dialect.ts";
-import { type IniEntry, type IniKeyValueLine, parseIni, parseSectionHeader } from "./syntax.ts";
+import {
+  getDialect,
+  getNameRules,
+  getScopeResolver,
+  type IniDialectSettings,
+  isRecordSection,
+  type NameRules,
+} from "./dialect.ts";
+import {
+  type IniEntry,
+  type IniKeyValueLine,
+  type IniSection,
+  parseIni,
+  parseSectionHeader,
+} from "./syntax.ts";
 
 /**
  * The settings that identify a key in an INI file. The booleans can be null, because this type is also used before
@@ -16,29 +30,54 @@ import { type IniEntry, type IniKeyValueLine, parseIni, parseSectionHeader } fro
  */
 type IniKey = IniDialectSettings & {
   readonly section: string | null;
+  readonly section_with: string | null;
   readonly key: string;
+  readonly state?: unknown;
   readonly ignore_case: boolean | null;
 };
 
 type IniValues = { readonly value: string | null; readonly values: readonly string[] | null };
 
+/** Splits `section_with` into its key and value. */
+const parseSelector = ({ section_with }: IniKey): readonly string[] | undefined =>
+  section_with?.split(/=(.*)/s, 2).map((part) => part.trim());
+
 /**
  * Parses an INI file and finds the section and the entries for a key. Sections with the same name are treated as one
- * section.
+ * section, unless they are records or `section_with` selects among them.
+ *
+ * @throws EditError if the key could belong to several records
  */
-function findKey(content: Buffer, settings: IniKey) {
-  const lines = splitLines(content);
+function findKey(content: Buffer, settings: IniKey & IniValues) {
+  const lines = splitText(content);
   const all = parseIni(lines, getDialect(settings));
-  const fold = (name: unknown) =>
-    settings.ignore_case === true && typeof name === "string" ? name.toLowerCase() : name;
-  const sections = all.filter(({ name }) => fold(name) === fold(settings.section));
+  const rules = getNameRules(settings);
+  const isSame = (kind: keyof NameRules, ...names: readonly (string | null)[]) => {
+    const [a, b] = names.map((name) => name && (rules[kind]?.(name) ?? name));
+    return settings.ignore_case === true ? a?.toLowerCase() === b?.toLowerCase() : a === b;
+  };
+  const isKey = ({ key }: IniEntry) => isSame("key", key, settings.key);
+  const selector = parseSelector(settings);
+  const isSelector = ({ key, value }: IniEntry) =>
+    isSame("key", key, selector![0]!) && value === selector![1];
+  const named = all.filter(
+    ({ name, entries }) =>
+      isSame("section", name, settings.section) && (!selector || entries.some(isSelector)),
+  );
+  const isRecord = isRecordSection(settings, settings.section ?? "");
+  const sections = isRecord ? selectRecord(named, isKey, settings) : named;
   const getScope = getScopeResolver(settings, all[1]?.name);
-  const scope = all.filter(({ name }) => fold(getScope(name)) === fold(getScope(settings.section)));
-  const isKey = ({ key }: IniEntry) => fold(key) === fold(settings.key);
+  const scope =
+    isRecord || selector
+      ? sections
+      : all.filter(({ name }) => isSame("section", getScope(name), getScope(settings.section)));
   return {
     lines,
     section: sections.at(-1),
     entries: scope.flatMap(({ entries }) => entries.filter(isKey)),
+    /** The entries that select the section. */
+    selectors: selector ? sections.flatMap(({ entries }) => entries.filter(isSelector)) : [],
+    setsSelector: selector !== undefined && isSame("key", selector[0]!, settings.key),
     disabled: (settings.section === null ? scope : sections)
       .flatMap(({ disabled }) => disabled.filter(isKey))
       .at(-1),
@@ -47,9 +86,29 @@ function findKey(content: Buffer, settings: IniKey) {
   };
 }
 
+/**
+ * Returns at most one of several records. If exactly one has the declared value, it is the step's own.
+ *
+ * @throws EditError if the step could mean another record
+ */
+function selectRecord(
+  records: readonly IniSection[],
+  isKey: (entry: IniEntry) => boolean,
+  { section, value, values, state }: IniKey & IniValues,
+): readonly IniSection[] {
+  if (records.length <= 1) return records;
+  const listValues = ({ entries }: IniSection) => entries.filter(isKey).map((entry) => entry.value);
+  if (state === "absent" && records.every((record) => listValues(record).length === 0)) return [];
+  const satisfied = records.filter((record) => isDeepStrictEqual(listValues(record), values ?? [value]));
+  if (satisfied.length === 1) return satisfied;
+  throw new EditError(
+    `has ${records.length} sections [${section}] that the step could mean, and each is a separate record. To select or add one, set section_with to a key and value that only this record has, in the form "KEY=VALUE"`,
+  );
+}
+
 /** The functions that find, write and remove a key in the content of an INI file. */
 export const iniPart: FilePart<IniKey, IniValues> = {
-  locatedBy: ["section", "key", "separator", "inline_comments", "ignore_case"],
+  locatedBy: ["section", "section_with", "key", "separator", "inline_comments", "ignore_case"],
   holds: ["value", "values"],
   find(content, settings) {
     const values = findKey(content, settings).entries.map(({ value }) => value);
@@ -58,8 +117,13 @@ export const iniPart: FilePart<IniKey, IniValues> = {
     return isList ? { values } : { value: values.join("\n") };
   },
   set(content, desired) {
-    const { lines, section, entries, disabled, model } = findKey(content, desired);
+    const { lines, section, entries, disabled, model, setsSelector } = findKey(content, desired);
     const values = desired.values ?? [desired.value ?? ""];
+    const selector = parseSelector(desired);
+    if (setsSelector && !values.includes(selector![1]!))
+      throw new EditError(
+        "would no longer match section_with after the edit. Select the section by another key",
+      );
     const separator = desired.separator ?? (model ?? disabled)?.separator.replace(/\s+/g, " ") ?? " = ";
     const [first, ...others] = entries;
     if (first !== undefined) {
@@ -71,12 +135,10 @@ export const iniPart: FilePart<IniKey, IniValues> = {
       );
     }
     // A line that is indented deeper than the key above it could be read as part of that key's value.
-    const indent = (section?.entries ?? [])
-      .reduce(
-        (least, entry) => (entry.indent.length < least.length ? entry.indent : least),
-        model?.indent ?? "",
-      )
-      .replace("\ufeff", "");
+    const indent = (section?.entries ?? []).reduce(
+      (least, entry) => (entry.indent.length < least.length ? entry.indent : least),
+      model?.indent ?? "",
+    );
     const added = values.map((value) => `${indent}${desired.key}${separator}${value}`.trimEnd());
     const index = disabled?.end ?? section?.entries.at(-1)?.end ?? section?.start;
     if (index !== undefined)
@@ -87,24 +149,34 @@ export const iniPart: FilePart<IniKey, IniValues> = {
         ),
       );
     const gap = lines.at(-1)?.text.trim() ? [""] : [];
-    return joinLines(spliceLines(lines, lines.length, 0, [...gap, `[${desired.section}]`, ...added]));
+    const selecting = selector && !setsSelector ? [indent + selector.join(separator)] : [];
+    return joinLines(
+      spliceLines(lines, lines.length, 0, [...gap, `[${desired.section}]`, ...selecting, ...added]),
+    );
   },
   unset(content, settings) {
-    const { lines, entries } = findKey(content, settings);
-    return joinLines(removeEntries(lines, entries));
+    const { lines, section, entries, setsSelector } = findKey(content, settings);
+    // A record without its selecting key is invalid, and no step could find it again.
+    return setsSelector && section ? removeSection(lines, section) : joinLines(removeEntries(lines, entries));
   },
   parents: (settings) =>
     settings.section
       ? [
           {
-            key: [`section:${settings.section}`],
+            key: [
+              `section:${[settings.section, ...(settings.section_with ? [settings.section_with] : [])].join(" ")}`,
+            ],
             exists: (content) => findKey(content, settings).section !== undefined,
-            removeIfEmpty: (content) => removeEmptySection(content, settings),
+            removeIfEmpty(content) {
+              const { lines, section, selectors } = findKey(content, settings);
+              const isEmpty = section?.entries.every((entry) => selectors.includes(entry));
+              return isEmpty ? removeSection(lines, section!) : content;
+            },
           },
         ]
       : [],
   isEmpty: (content) =>
-    splitLines(content).every(({ text }) => text === "" || parseSectionHeader(text) !== undefined),
+    splitText(content).every(({ text }) => text === "" || parseSectionHeader(text) !== undefined),
 };
 
 /**
@@ -121,16 +193,14 @@ function removeEntries(lines: readonly TextLine[], entries: readonly IniEntry[])
 }
 
 /**
- * Removes the key's section if it has no entries, together with the blank line that separates it from others. Comments
+ * Removes a section, together with the blank line that separates it from others. Comments
  * stay, because they may be the markers of a block that was appended to the file.
  */
-function removeEmptySection(content: Buffer, settings: IniKey): Buffer {
-  const { lines, section } = findKey(content, settings);
-  if (section === undefined) return content;
+function removeSection(original: readonly TextLine[], section: IniSection): Buffer {
+  const lines = removeEntries(original, section.entries);
   const header = section.start - 1;
   const findBelow = (pattern: RegExp) => lines.findIndex(({ text }, i) => i > header && pattern.test(text));
   const [next, statement] = [findBelow(/\S/), findBelow(/^\s*[^\s#;]/)];
-  if (statement >= 0 && parseSectionHeader(lines[statement]!.text) === undefined) return content;
   const isGapUnneeded = statement < 0 || (next < statement && lines[statement - 1]!.text === "");
   const start = isGapUnneeded && lines[header - 1]?.text === "" ? header - 1 : header;
   return joinLines(lines.filter((_, i) => i < start || (next >= 0 && i >= next)));

@@ -128,3 +128,47 @@ test("warns about a value that ends with a backslash", () => {
   expect(validateConfig(iniKind, { value: null, values: ["a", "b\\"] })).toMatchObject(warning);
   expect(validateConfig(iniKind, { value: "a\\b", values: null })).toEqual([]);
 });
+
+const routes =
+  "[Route]\nDestination=10.1.0.0/16\nGateway=10.0.0.1\n\n[Route]\nDestination=10.2.0.0/16\nGateway=10.0.0.1\n";
+const route = { path: "/etc/systemd/network/a.network", section: "Route", key: "Gateway" };
+
+test.each([{ value: "10.0.0.1" }, { value: "10.0.0.2" }, { state: "absent", value: null }])(
+  "refuses to choose among records for %j",
+  (settings) => expect(edit(routes, { ...route, ...settings })).toContain("set section_with"),
+);
+
+test("accepts a value that exactly one record has, and an absent key that none has", () => {
+  expect(edit(routes, { ...route, key: "Destination", value: "10.2.0.0/16" })).toBe("unchanged");
+  expect(edit(routes, { ...route, key: "Metric", state: "absent" })).toBe("unchanged");
+});
+
+test("edits, adds and removes the record that section_with selects", () => {
+  const select = (network: number) => ({
+    ...route,
+    section_with: `Destination=10.${network}.0.0/16`,
+    value: "gw",
+  });
+  expect(edit(routes, select(1))).toBe(routes.replace("10.0.0.1", "gw"));
+  expect(edit(routes, select(3))).toBe(`${routes}\n[Route]\nDestination=10.3.0.0/16\nGateway=gw\n`);
+  expect(createEditTester(iniKind).remove(edit(routes, select(3)), select(3))).toBe(routes);
+  expect(edit(routes, { ...select(2), key: "Destination", state: "absent" })).toBe(
+    `${routes.split("\n\n")[0]}\n`,
+  );
+  expect(edit(routes, { ...select(2), key: "Destination" })).toContain("another key");
+  expect(imported(routes, `${route.path}:[Route][Destination=10.2.0.0/16]Gateway`)).toMatchObject({
+    value: "10.0.0.1",
+  });
+});
+
+test.each([
+  ["/etc/mysql/my.cnf", "s", "a_b", "[S]\nx=1\n loose-a-b = 1\n", "[S]\nx=1\n loose-a-b = v\n"],
+  ["/etc/mysql/my.cnf", "s", "x", "[s]\nx=1\n skip-y\n", "[s]\nx=v\n skip-y\n"],
+  ["/etc/ssl/openssl.cnf", "s", "a_b", "[s]\na-b=1\n", "[s]\na-b=1\na_b=v\n"],
+  ["/etc/postgresql/15/main/postgresql.conf", null, "a_b", "# a_b is\nA_B  'x=1'\n", "# a_b is\nA_B  v\n"],
+  ["/etc/samba/smb.conf", "s", "read only", "[S]\nReadOnly = 1\n", "[S]\nReadOnly = v\n"],
+  ["/etc/gitconfig", 'a "b"', "k", '[A "b"]\nK=1\n[a "B"]\nk=1\n', '[A "b"]\nK=v\n[a "B"]\nk=1\n'],
+  ["/etc/fail2ban/jail.local", "s", "k", "[s]\nK=1\n", "[s]\nK=v\n"],
+])("compares names as the program of %s does", (path, section, key, before, after) => {
+  expect(edit(before, { path, section, key })).toBe(after);
+});

@@ -25,8 +25,12 @@ import {
 import { iniPart } from "./edit.ts";
 import { type IniSettings, iniSettings } from "./schema.ts";
 
-const formatName = ({ section, key }: Pick<Displayed<IniSettings>, "section" | "key">): string =>
-  section ? `[${section}]${key}` : `${key}`;
+const formatName = ({
+  section,
+  section_with,
+  key,
+}: Pick<Displayed<IniSettings>, "section" | "section_with" | "key">): string =>
+  [...[section, section_with].map((name) => (name ? `[${name}]` : "")), key].join("");
 
 const file = filePartHooks(iniPart);
 
@@ -45,6 +49,16 @@ export const iniKind = defineStep({
   settings: iniSettings,
   validate: ({ config }) => [
     ...checkPresence(config, ["value", "values"]),
+    ...(typeof config.section_with === "string" && config.section === null
+      ? [
+          errorAt(
+            "section_with",
+            "missing-argument",
+            "Missing section",
+            'The setting "section_with" requires "section".',
+          ),
+        ]
+      : []),
     ...checkContinuation(config),
     ...checkLengths(config),
   ],
@@ -52,16 +66,16 @@ export const iniKind = defineStep({
   occupies: {
     ...file.occupies,
     id: {
-      from: ["path", "section", "key"],
+      from: ["path", "section", "section_with", "key"],
       format: ({ settings }) => `${settings.path}:${formatName(settings)}`,
     },
   },
   import: {
-    format: "PATH:KEY or PATH:[SECTION]KEY",
+    format: "PATH:KEY, PATH:[SECTION]KEY or PATH:[SECTION][KEY=VALUE]KEY",
     parse({ id }) {
       const [path, name] = splitImportId(id);
-      const [, section, key = ""] = /^(?:\[(.*?)\])?(.*)$/s.exec(name)!;
-      return { path, key, section };
+      const [, section, section_with, key = ""] = /^(?:\[(.*?)\](?:\[(.*)\])?)?(.*)$/s.exec(name)!;
+      return { path, key, section, section_with };
     },
   },
   display: { title: ({ settings }) => `${formatName(settings)} in ${settings.path}` },

@@ -44,10 +44,19 @@ export const iniSettings = {
       "The name of the section, which is created if it does not exist. If this setting is omitted, the key is placed before the first section. PHP ignores all section headers except `[PATH=…]` and `[HOST=…]`, so in its configuration files an existing key is found in any other section. This does not apply to `extension` and `zend_extension`, which can be repeated.",
     check: checkSectionName,
   }),
+  section_with: string({
+    optional: true,
+    identity: true,
+    description:
+      "Selects the section that has this entry, such as `Destination=10.1.0.0/16`, among sections with the same name. If there is none, a section with this entry is added. Removing the entry's own key removes the whole section. You need this setting if a file of systemd-networkd or WireGuard repeats a section such as `[Route]` or `[Peer]`, because each is a separate record. In other files, sections with the same name count as one.",
+    check: (text) =>
+      /^[^#;[=\s][^=]*=\s*\S/.test(text) ? checkValue(text) : 'must have the form "KEY=VALUE"',
+  }),
   key: string({
     required: true,
     identity: true,
-    description: "The name of the key.",
+    description:
+      "The name of the key. In the usual files of MySQL, PostgreSQL, Samba, Git, WireGuard and known Python programs, names are compared as the program does, so that `max_connections` matches `max-connections` in `my.cnf`.",
     check: (key) =>
       /^[#;[]|=/.test(key) ? 'must not contain "=" or start with "#", ";" or "["' : checkEntryName(key),
   }),
@@ -90,7 +99,7 @@ export const iniSettings = {
     optional: true,
     default: false,
     description:
-      "Whether to match the section and the key case-insensitively, as Samba and Git do. Defaults to `false`.",
+      "Whether to match the section and the key case-insensitively in the file of a program that Conn3x does not know. Defaults to `false`.",
   }),
   state: partPresence(),
   ...createSettings,

@@ -49,11 +49,14 @@ export function parseIni(lines: readonly TextLine[], dialect: IniDialect): reado
     const name = parseSectionHeader(text);
     if (name !== undefined) sections.push({ name, start: end, entries: [], disabled: [] });
     else if (/^\s*[#;]/.test(text)) {
-      const assignment = parseAssignment(text.replace(/[#;]+\s*/, ""), dialect);
+      const assignment = parseAssignment(text.replace(/[#;]+\s*/, ""), {
+        ...dialect,
+        isDelimiterOptional: false,
+      });
       if (assignment.separator !== "") disabled.push({ ...assignment, start, end });
     } else if (text.trim() !== "") {
       const first = parseAssignment(text, dialect);
-      end = findEntryEnd(lines, start, first, dialect);
+      if (!dialect.isSingleLine) end = findEntryEnd(lines, start, first, dialect);
       const more = lines
         .slice(start + 1, end)
         .map((line) => line.text.trim())
@@ -115,10 +118,17 @@ function resemblesContinuation(
   return first.value === "" || first.value.endsWith(",") || isAligned || startsOptionList;
 }
 
-function parseAssignment(line: string, { delimiter, inlineComments }: IniDialect): IniKeyValueLine {
+function parseAssignment(
+  line: string,
+  { delimiter, isDelimiterOptional, inlineComments }: IniDialect,
+): IniKeyValueLine {
   const code = line.slice(0, inlineComments ? findCommentStart(line) : undefined).trimEnd();
   const body = code.trimStart();
-  const at = delimiter === " " ? body.search(/\s/) : body.indexOf(delimiter);
+  const at = isDelimiterOptional
+    ? body.search(/=|\s(?![\s=])/)
+    : delimiter === " "
+      ? body.search(/\s/)
+      : body.indexOf(delimiter);
   const key = at < 0 ? body : body.slice(0, at).trimEnd();
   const value = at < 0 ? "" : body.slice(at + 1).trimStart();
   return {

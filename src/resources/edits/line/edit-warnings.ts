@@ -13,7 +13,7 @@ import {
   warnAboutHardLinks,
   warningDiagnostic,
 } from "../../framework/index.ts";
-import { predictEditEffects } from "./edit.ts";
+import { findMisplacingAnchor, predictEditEffects } from "./edit.ts";
 import type { LineSettings } from "./schema.ts";
 
 /**
@@ -38,6 +38,18 @@ export function checkEdit(
       planned.line === null || planned.secret_intact === true ? "regexp" : "line",
     ),
     ...(unmatchedAnchor === undefined ? [] : [unmatchedAnchorWarning(planned.path, unmatchedAnchor, "line")]),
+  ];
+}
+
+/** Warns if a step would take a line from another part of the file, instead of adding one at its anchor. */
+export function warnIfMisplaced(planned: Planned<LineSettings>, content: Buffer): readonly Diagnostic[] {
+  const anchor = planned.state === "absent" ? undefined : findMisplacingAnchor(content, planned);
+  if (anchor === undefined) return [];
+  const detail = `On the host, ${planned.path} has this line only ${anchor === "insert_after" ? "above" : "below"} the match of ${anchor}. The step manages that line, and adds none at the match. To set a value in one section of a file, use an ini or block step.`;
+  return [
+    warningDiagnostic("line-misplaced", "Line exists elsewhere in the file", detail, {
+      attribute: at(anchor),
+    }),
   ];
 }
 

@@ -4,14 +4,16 @@ import {
   compileRegexp,
   expandBackreferences,
   findUnmatchedAnchor,
+  findViolatedAnchor,
   type InsertPositionSettings,
   insertionIndex,
   insertLine,
   joinLines,
   type MaybeUnknown,
   replaceLine,
-  splitLines,
+  splitText,
   type TextLine,
+  withText,
 } from "../../framework/index.ts";
 
 /**
@@ -38,7 +40,7 @@ export type LineSearchResult =
  * @param settings the settings of a `conn3x_line` step whose `state` is `present`
  */
 export function findLine(content: Buffer, settings: LineEditSettings): LineSearchResult {
-  return searchLines(splitLines(content), settings);
+  return searchLines(splitText(content), settings);
 }
 
 function searchLines(lines: readonly TextLine[], settings: LineEditSettings): LineSearchResult {
@@ -81,16 +83,24 @@ export function listMatchingLines(content: Buffer, pattern: string): readonly st
   const regexp = compileRegexp(pattern);
   return [
     ...new Set(
-      splitLines(content)
+      splitText(content)
         .flatMap(({ text }) => (regexp.test(text) ? [text] : []))
         .reverse(),
     ),
   ];
 }
 
+/** Returns `insert_after` if all existing occurrences of the line precede that anchor, and `insert_before` if they follow it. */
+export function findMisplacingAnchor(content: Buffer, settings: LineEditSettings): string | undefined {
+  const [lines, isOwn] = [splitText(content), createUnwantedLineMatcher(settings)];
+  const index =
+    typeof settings.insert_after === "string" ? lines.findLastIndex(isOwn) : lines.findIndex(isOwn);
+  return index < 0 ? undefined : findViolatedAnchor(lines, index, settings);
+}
+
 /** Checks whether the file contains a line that `state = "absent"` would remove. */
 export const hasUnwantedLine = (content: Buffer, settings: LineEditSettings): boolean =>
-  splitLines(content).some(createUnwantedLineMatcher(settings));
+  splitText(content).some(createUnwantedLineMatcher(settings));
 
 const createUnwantedLineMatcher = (settings: LineEditSettings): ((line: TextLine) => boolean) => {
   if (typeof settings.regexp !== "string") return ({ text }) => text === settings.line;
@@ -101,7 +111,7 @@ const createUnwantedLineMatcher = (settings: LineEditSettings): ((line: TextLine
 /** Returns the content of the file without the lines that `state = "absent"` removes. */
 export const removeUnwantedLines = (content: Buffer, settings: LineEditSettings): Buffer => {
   const unwanted = createUnwantedLineMatcher(settings);
-  return joinLines(splitLines(content).filter((line) => !unwanted(line)));
+  return joinLines(splitText(content).filter((line) => !unwanted(line)));
 };
 
 /**
@@ -111,7 +121,7 @@ export const removeUnwantedLines = (content: Buffer, settings: LineEditSettings)
  *   file already contains the desired line.
  */
 export function withLine(content: Buffer, settings: LineEditSettings, before: string | undefined): Buffer {
-  const lines = splitLines(content);
+  const lines = splitText(content);
   const found = searchLines(lines, settings);
   const line = String(settings.line);
   const old =
@@ -119,7 +129,7 @@ export function withLine(content: Buffer, settings: LineEditSettings, before: st
   if (found.state === "up_to_date") return old < 0 ? content : joinLines(lines.toSpliced(old, 1));
   if (found.state === "other") {
     const texts = listReplacements(lines, settings);
-    return joinLines(lines.map((one, i) => (texts.has(i) ? { text: texts.get(i)!, end: one.end } : one)));
+    return joinLines(lines.map((one, i) => (texts.has(i) ? withText(one, texts.get(i)!) : one)));
   }
   return joinLines(
     old >= 0 ? replaceLine(lines, old, line) : insertLine(lines, insertionIndex(lines, settings), line),
@@ -136,7 +146,7 @@ export function predictEditEffects(
   content: Buffer,
   settings: LineEditSettings,
 ): { readonly removedLines: readonly string[]; readonly unmatchedAnchor?: "insert_before" | "insert_after" } {
-  const lines = splitLines(content);
+  const lines = splitText(content);
   if (settings.state === "absent")
     return { removedLines: lines.filter(createUnwantedLineMatcher(settings)).map(({ text }) => text) };
   const found = searchLines(lines, settings);

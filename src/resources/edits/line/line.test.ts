@@ -50,7 +50,7 @@ describe("facts", () => {
   beforeAll(() => {
     root = mkdtempSync(join(tmpdir(), "conn3x-line-"));
     writeFileSync(join(root, "text"), "a\nb");
-    writeFileSync(join(root, "binary"), Buffer.from([0, 10, 255, 10]));
+    writeFileSync(join(root, "binary"), Buffer.from([255, 10, 0, 10]));
     writeFileSync(join(root, "empty"), "");
     writeFileSync(join(root, "large"), Buffer.alloc(maxContentBytes + 1));
     execFileSync("mkdir", [join(root, "dir")]);
@@ -90,7 +90,7 @@ describe("facts", () => {
     });
     expect(lineKind.read.query.parse(stdout, paths)).toMatchObject([
       read(Buffer.from("a\nb")),
-      read(Buffer.from([0, 10, 255, 10])),
+      read(Buffer.from([255, 10, 0, 10])),
       read(Buffer.alloc(0)),
       { state: "unreadable", why: `is larger than the limit of ${maxContentBytes} bytes` },
       file(undefined),

@@ -10,13 +10,14 @@ import { createHash } from "node:crypto";
 import {
   at,
   type CheckRequest,
+  type Claim,
   checkWrite,
   claimFilePart,
   compileRegexp,
   type DeleteRequest,
   type Diagnostic,
+  defineEditedFileQuery,
   defineStep,
-  defineTextFileQuery,
   definiteValue,
   describeLostConfiguration,
   EditError,
@@ -30,6 +31,7 @@ import {
   type PartialValues,
   type Planned,
   pathKey,
+  propertyKey,
   type ReadRequest,
   refuseEdit,
   refuseUnreadableFile,
@@ -43,7 +45,7 @@ import {
 } from "../../framework/index.ts";
 import { checkLine } from "./check.ts";
 import { findLine, hasUnwantedLine, listMatchingLines, removeUnwantedLines, withLine } from "./edit.ts";
-import { checkEdit } from "./edit-warnings.ts";
+import { checkEdit, warnIfMisplaced } from "./edit-warnings.ts";
 import { type LineSettings, lineSettings } from "./schema.ts";
 
 export const lineKind = defineStep({
@@ -71,16 +73,19 @@ export const lineKind = defineStep({
       const { line, regexp, state, backrefs, insert_after, insert_before } = settings;
       const isKnown = !hasUnknown([line, regexp, state, backrefs, insert_after, insert_before]);
       const name = definiteValue(regexp) ?? hashLine(isSet("line") ? String(line) : "");
-      return claimFilePart(
-        settings,
-        `line:${name}`,
-        isKnown ? (facts) => writeLine(settings, facts) : undefined,
-        file,
-      );
+      return [
+        ...claimFilePart(
+          settings,
+          `line:${name}`,
+          isKnown ? (facts) => writeLine(settings, facts) : undefined,
+          file,
+        ),
+        ...(isKnown ? claimAnchor(settings, name) : []),
+      ];
     },
   },
   read: {
-    query: defineTextFileQuery(({ path, follow }: Planned<LineSettings>) => [path, follow === true]),
+    query: defineEditedFileQuery(({ path, follow }: Planned<LineSettings>) => [path, follow === true]),
     exists: ({ settings, facts: { content } }) =>
       settings.state === "absent" ||
       (content !== undefined && findLine(content, settings).state !== "missing"),
@@ -104,6 +109,23 @@ export const lineKind = defineStep({
   display: { title: ({ settings }) => `in ${settings.path}` },
   execution: { batch: editBatch },
 });
+
+/** Claims the position of a line, because two steps with different anchors would share a single line. */
+function claimAnchor(settings: Planned<LineSettings>, name: string): readonly Claim[] {
+  const { path, state, insert_after, insert_before } = settings;
+  if (state === "absent" || (insert_after ?? insert_before) === null) return [];
+  return [
+    {
+      key: propertyKey([...pathKey(path), `line:${name}`], "position"),
+      role: "sets",
+      value: JSON.stringify([insert_after, insert_before]),
+      followsLinks: true,
+      setting: insert_after === null ? "insert_before" : "insert_after",
+      remedy:
+        "A line step does not add its line again if the file has it anywhere. To repeat a line in several sections, use ini or block steps.",
+    },
+  ];
+}
 
 /**
  * Formats the ID of a line step. The ID never contains the text of the line, because the line may be secret and
@@ -155,15 +177,23 @@ const describeMissingFile = (path: string) => ({
   detail: `The file ${path} does not exist on the host. Create it in an earlier step, or set create = true.`,
 });
 
-function checkPlan({ planned, known, facts }: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
+function checkPlan({
+  planned,
+  known,
+  facts,
+  prior,
+}: CheckRequest<LineSettings, TextFile>): readonly Diagnostic[] {
   const { content, file } = facts;
   if (content !== undefined && file !== undefined) {
     // If any setting is unknown until apply, assume that the step will change the file.
     const isKnown = known !== undefined;
     const operations = isKnown ? writeLine(planned, facts) : undefined;
-    if (operations?.every((operation) => operation.do !== "put"))
-      return checkWrite(planned, facts, operations);
-    return checkEdit(planned, content, file, isKnown);
+    return [
+      ...(isKnown && prior === undefined ? warnIfMisplaced(planned, content) : []),
+      ...(operations?.every((operation) => operation.do !== "put")
+        ? checkWrite(planned, facts, operations)
+        : checkEdit(planned, content, file, isKnown)),
+    ];
   }
   if (planned.state === "absent" || planned.create === true) return [];
   return [{ severity: "error", ...describeMissingFile(planned.path), attribute: at("path") }];

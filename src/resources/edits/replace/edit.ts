@@ -1,11 +1,5 @@
 /** @module Implements the regular expression search and replace for the `replace` step. */
-import {
-  compileRegexp,
-  EditError,
-  expandMatch,
-  normalizeLineEndings,
-  type Plain,
-} from "../../framework/index.ts";
+import { compileRegexp, EditError, expandMatch, normalizeText, type Plain } from "../../framework/index.ts";
 
 /**
  * The settings of a `replace` step. `after` and `before` are optional patterns that limit the search to part of the
@@ -62,7 +56,7 @@ export interface RegexReplacementResult {
  * endings are preserved.
  */
 export function replaceAll(original: string, settings: RegexReplacementSettings): RegexReplacementResult {
-  const [text, restore] = normalizeLineEndings(original);
+  const [text, restore] = normalizeText(original);
   const bounds = findSearchRange(text, settings);
   if (bounds === undefined) return { text: original, matches: 0, changes: 0 };
   const [start, end] = bounds;

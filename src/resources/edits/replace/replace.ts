@@ -20,8 +20,8 @@ import {
   compileRegexp,
   type Diagnostic,
   decodeUtf8,
+  defineEditedFileQuery,
   defineStep,
-  defineTextFileQuery,
   EditError,
   editBatch,
   errorDiagnostic,
@@ -76,7 +76,7 @@ export const replaceKind = defineStep({
     },
   },
   read: {
-    query: defineTextFileQuery(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),
+    query: defineEditedFileQuery(({ path, follow }: Planned<ReplaceSettings>) => [path, follow === true]),
     exists: ({ facts }) => facts.content !== undefined,
     values({ settings, facts }) {
       const edit = getKnownReplacement(settings);

@@ -11,7 +11,7 @@ import {
   type FilePart,
   isPlainObject,
   keepOutsideBlocks,
-  normalizeLineEndings,
+  normalizeText,
   type Plain,
   tryEdit,
 } from "../../framework/index.ts";
@@ -72,9 +72,8 @@ export const createValuePart = (
  * these changes after the text has been edited.
  */
 function decode(content: Buffer): readonly [text: string, encode: (edited: string) => Buffer] {
-  const [text, restore] = normalizeLineEndings(decodeUtf8(content));
-  const mark = text.startsWith("\ufeff") ? "\ufeff" : "";
-  return [text.slice(mark.length), (edited) => Buffer.from(mark + restore(edited))];
+  const [text, restore] = normalizeText(decodeUtf8(content));
+  return [text, (edited) => Buffer.from(restore(edited))];
 }
 
 /**

@@ -101,12 +101,15 @@ export const checkEntryName = (name: string): string | undefined =>
     ? "must be a single non-empty line without leading or trailing white space"
     : undefined;
 
+/** Matches the usual paths of the option files of MySQL and MariaDB. */
+export const mysqlFiles = /\/(?:mysql|my\.cnf\.d)\/.*\.cnf$|[/.]my\.cnf$/;
+
 /**
  * Programs with a fixed line buffer, which misread the rest of an overlong line as a new line. Their limits are 4094,
  * 1023 and 511 bytes. `maxBytes` is slightly lower to allow for existing white space on the line.
  */
 const readers = [
-  { name: "MySQL and MariaDB", files: /\/(?:mysql|my\.cnf\.d)\/.*\.cnf$|[/.]my\.cnf$/, maxBytes: 4000 },
+  { name: "MySQL and MariaDB", files: mysqlFiles, maxBytes: 4000 },
   { name: "The shadow utilities", files: /\/etc\/(?:login\.defs|default\/useradd)$/, maxBytes: 900 },
   { name: "PAM sessions", files: /\/etc\/security\/limits\.(?:conf$|d\/)/, maxBytes: 900 },
   { name: "The musl C library", files: /\/etc\/hosts$/, maxBytes: 500 },

@@ -28,8 +28,8 @@ import {
   type InsertPositionSettings,
   unmatchedAnchorWarning,
 } from "./insert-position.ts";
-import { splitLines } from "./lines.ts";
-import { defineTextFileQuery } from "./read.ts";
+import { splitText } from "./lines.ts";
+import { defineEditedFileQuery } from "./read.ts";
 import { secretInFile } from "./secret-exposure.ts";
 import {
   getDefaultCreateMode,
@@ -138,7 +138,7 @@ export function filePartHooks<L, V>(part: FilePart<L, V>) {
       ],
     },
     read: {
-      query: defineTextFileQuery((settings: CommonFilePartSettings) => {
+      query: defineEditedFileQuery((settings: CommonFilePartSettings) => {
         const { path, follow } = writeOptions(part, settings);
         return [path, follow];
       }),
@@ -344,7 +344,7 @@ function checkPlan<L, V>(
   const { content } = facts;
   const isWritten = operations[0]?.do === "put" && content !== undefined;
   if (part.anchoredAs && isWritten && part.find(content, planned) === undefined) {
-    const missed = findUnmatchedAnchor(splitLines(content), planned);
+    const missed = findUnmatchedAnchor(splitText(content), planned);
     if (missed !== undefined) problems.push(unmatchedAnchorWarning(path, missed, part.anchoredAs));
   }
   return problems.map(({ attribute, ...diagnostic }) =>

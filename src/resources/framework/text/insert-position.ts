@@ -25,6 +25,20 @@ export const findUnmatchedAnchor = (lines: readonly TextLine[], anchors: InsertP
     return !lines.some(({ text }) => compiled.test(text));
   });
 
+/** Returns the anchor setting that matches only lines on the wrong side of the line at `index`, if any. */
+export const findViolatedAnchor = (
+  lines: readonly TextLine[],
+  index: number,
+  anchors: InsertPositionSettings,
+) =>
+  (["insert_before", "insert_after"] as const).find((name) => {
+    const side = name === "insert_after" ? lines.slice(0, index + 1) : lines.slice(index);
+    const anchor = { [name]: anchors[name] };
+    return (
+      findUnmatchedAnchor(side, anchor) !== undefined && findUnmatchedAnchor(lines, anchor) === undefined
+    );
+  });
+
 /**
  * Returns the index at which to insert a new line. Falls back to the end of the file if `insert_before` or
  * `insert_after` does not match any line. If the matching line belongs to a marked block, the index is next to the

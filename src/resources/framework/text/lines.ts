@@ -11,7 +11,20 @@ export interface TextLine {
   readonly bytes?: Buffer;
   /** The line ending, which is empty for a final line without a newline. */
   readonly end: "\n" | "\r\n" | "";
+  /** Set on every line of a file that starts with a byte order mark, so that the mark survives edits of the first line. */
+  readonly hasMark?: true;
 }
+
+const byteOrderMark = Buffer.from("\ufeff");
+
+/**
+ * Splits a file into lines, apart from a byte order mark, which {@link joinLines} restores. For a program that takes the mark
+ * as part of its first line, as sshd and the C library do, use {@link splitLines}.
+ */
+export const splitText = (content: Buffer): readonly TextLine[] =>
+  content.subarray(0, byteOrderMark.length).equals(byteOrderMark)
+    ? splitLines(content.subarray(byteOrderMark.length)).map((line) => ({ ...line, hasMark: true }))
+    : splitLines(content);
 
 export function splitLines(content: Buffer): readonly TextLine[] {
   const lines: TextLine[] = [];
@@ -41,13 +54,16 @@ export function joinLines(lines: readonly TextLine[]): Buffer {
     position += bytes?.copy(content, position) ?? 0;
     position += content.write(bytes === undefined ? text + end : end, position);
   }
-  return content;
+  return lines.some(({ hasMark }) => hasMark) ? Buffer.concat([byteOrderMark, content]) : content;
 }
 
 /** Creates a line that uses the same line ending as the first line of the file. */
-export function newLine(text: string, neighbours: readonly TextLine[]): TextLine {
-  return { text, end: neighbours[0]?.end === "\r\n" ? "\r\n" : "\n" };
+export function newLine(text: string, [first]: readonly TextLine[]): TextLine {
+  return { text, end: first?.end === "\r\n" ? "\r\n" : "\n", ...(first?.hasMark && { hasMark: true }) };
 }
+
+/** Returns a line with another text. */
+export const withText = ({ bytes, ...line }: TextLine, text: string): TextLine => ({ ...line, text });
 
 /**
  * Replaces `count` lines at `index` with new lines. If a preceding line has no line ending, one is added so that the
@@ -70,15 +86,17 @@ export const insertLine = (lines: readonly TextLine[], index: number, text: stri
   spliceLines(lines, index, 0, [text]);
 
 export const replaceLine = (lines: readonly TextLine[], index: number, text: string): readonly TextLine[] =>
-  lines.map((line, i) => (i === index ? { text, end: line.end } : line));
+  lines.map((line, i) => (i === index ? withText(line, text) : line));
 
 /**
- * Converts text that uses only CRLF line endings to LF for editing. Returns the converted text and a function that
- * restores the original line endings.
+ * Removes a byte order mark, and converts text that uses only CRLF line endings to LF for editing. Returns the converted
+ * text and a function that restores the original form.
  */
-export function normalizeLineEndings(
-  text: string,
+export function normalizeText(
+  original: string,
 ): readonly [plain: string, restore: (edited: string) => string] {
-  if (!text.includes("\r\n") || /(?<!\r)\n/.test(text)) return [text, (edited) => edited];
-  return [text.replaceAll("\r\n", "\n"), (edited) => edited.replace(/\r?\n/g, "\r\n")];
+  const mark = original.startsWith("\ufeff") ? "\ufeff" : "";
+  const text = original.slice(mark.length);
+  if (!text.includes("\r\n") || /(?<!\r)\n/.test(text)) return [text, (edited) => mark + edited];
+  return [text.replaceAll("\r\n", "\n"), (edited) => mark + edited.replace(/\r?\n/g, "\r\n")];
 }

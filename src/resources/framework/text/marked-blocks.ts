@@ -2,7 +2,7 @@
  * @module Keeps new lines out of the blocks that `block` steps manage. Such a step would delete the lines in its next
  * apply, and the two steps would undo each other forever.
  */
-import { joinLines, spliceLines, splitLines, type TextLine } from "./lines.ts";
+import { joinLines, spliceLines, splitText, type TextLine } from "./lines.ts";
 import { EditError } from "./text-file.ts";
 
 /** The line indexes of a block's BEGIN and END markers. */
@@ -59,7 +59,7 @@ export function keepOutsideBlocks(
   isEquivalent: (moved: Buffer) => boolean,
 ): Buffer {
   if (!original.includes("BEGIN")) return edited;
-  const [before, after] = [splitLines(original), splitLines(edited)];
+  const [before, after] = [splitText(original), splitText(edited)];
   const index = before.findIndex(({ text }, i) => text !== after[i]?.text);
   const block = findEnclosingBlock(before, index);
   if (block === undefined) return edited;

@@ -15,7 +15,7 @@ import { takePaths } from "../paths/path-facts.ts";
 import { inspectPathFunction } from "../paths/path-safety-scan.ts";
 import type { Sections } from "../query-output-sections.ts";
 import printTextFileLibrary from "./print-text-file.sh";
-import { asTextFile, type TextFile } from "./text-file.ts";
+import { asEditedFile, type TextFile } from "./text-file.ts";
 
 /**
  * Defines `c3x_print_text_file PATH FOLLOW [SECTION]`, which prints a section for {@link parseTextFile}. PATH must be
@@ -39,10 +39,10 @@ export function parseTextFile(record: Sections, path: string, name = "text"): Re
   const section = record.bytes(name) ?? Buffer.alloc(0);
   const { found, rest: printed } = takePaths(section, [[path, false]], false);
   const one = found[0]!;
-  if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asTextFile(one);
+  if (one.state !== "present" || one.facts.kind !== "file" || printed.length === 0) return asEditedFile(one);
   // Skip the empty line that precedes the content.
   const content = printed.subarray(1);
   if (content.length !== one.facts.size)
     throw new ResponseError("changed while it was being read", { failureCause: "edit-conflict" });
-  return asTextFile({ ...one, facts: { ...one.facts, content } });
+  return asEditedFile({ ...one, facts: { ...one.facts, content } });
 }

@@ -29,7 +29,7 @@ import {
 import { buildContentsScript, maxContentsResponseBytes, parseContents } from "../paths/file-contents.ts";
 import { getSubjectPath, type PathQueryKey } from "../paths/path-query-key.ts";
 import { buildSectionsScript, takeRecords } from "../query-output-sections.ts";
-import { asHashedTextFile, asTextFile, type TextFile } from "./text-file.ts";
+import { asEditedFile, asHashedTextFile, asTextFile, type TextFile } from "./text-file.ts";
 
 /**
  * Returns a query that reads one file from the host for each resource.
@@ -39,6 +39,15 @@ import { asHashedTextFile, asTextFile, type TextFile } from "./text-file.ts";
 export const defineTextFileQuery = <O>(
   subject: (settings: O) => PathQueryKey,
 ): FactQuery<TextFile, PathQueryKey, O> => ({ ...filesQuery, subject, split: useSharedQuery(filesQuery) });
+
+/** Like {@link defineTextFileQuery}, but for a kind that edits a part of the file. */
+export const defineEditedFileQuery = <O>(
+  subject: (settings: O) => PathQueryKey,
+): FactQuery<TextFile, PathQueryKey, O> => ({
+  ...editedFilesQuery,
+  subject,
+  split: useSharedQuery(editedFilesQuery),
+});
 
 const buildFilesScript = (files: readonly PathQueryKey[], isApplying?: boolean): Script =>
   isApplying
@@ -53,6 +62,7 @@ const defineFilesQuery = (convert: typeof asTextFile): SharedFactQuery<TextFile,
 });
 
 const filesQuery = defineFilesQuery(asTextFile);
+const editedFilesQuery = defineFilesQuery(asEditedFile);
 const hashedFilesQuery = defineFilesQuery(asHashedTextFile);
 
 const selectFilesQuery = ({ acceptsHash }: { readonly acceptsHash?: boolean }) =>

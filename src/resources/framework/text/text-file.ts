@@ -77,6 +77,17 @@ export function asHashedTextFile(found: ReadResult<FileFactsWithContent>): ReadR
     : asTextFile(found);
 }
 
+/** Like {@link asTextFile}, but refuses UTF-16, in which no entry would be found and new lines would be garbage. */
+export function asEditedFile(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> {
+  const start = found.state === "present" ? found.facts.content?.toString("latin1", 0, 2) : undefined;
+  return start === "\xff\xfe" || start === "\xfe\xff" || start?.includes("\0")
+    ? withRealNames(
+        unreadable("is encoded in UTF-16 or is not a text file. Convert it to UTF-8 first"),
+        found.realNames,
+      )
+    : asTextFile(found);
+}
+
 const missing: ReadResult<TextFile> = { state: "present", facts: { content: undefined } };
 
 /** The cost of an edit grows with the number of lines, and a file within the size limit can have four million. */

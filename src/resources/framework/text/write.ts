@@ -3,12 +3,13 @@
  * and are skipped if the file is up to date.
  */
 
+import { isUtf8 } from "node:buffer";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { withFailureCause } from "../../../diagnostics/failure-cause.ts";
 import { hashOriginal } from "../../../host/shell/edit/edit-guard.ts";
 import type { PutFileRequest } from "../../../host/shell/put-file-request.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
-import type { ReadResult } from "../fact-query.ts";
+import { type ReadResult, unreadable } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode, toOctalMode } from "../paths/settings.ts";
@@ -114,6 +115,15 @@ export function writeText(
   options: FileWriteOptions,
 ): readonly Operation[] {
   const bytes = typeof content === "string" ? Buffer.from(content) : content;
+  if (!options.replacesAll && isGarbled(old.content, bytes))
+    return [
+      editFailureRefusal(
+        options.path,
+        unreadable(
+          "is not valid UTF-8 on the line to edit, so the edit would corrupt that line. Convert the file to UTF-8 first",
+        ),
+      ),
+    ];
   const put = {
     ...putContent(bytes, { ...options, mode: toOctalMode(options.mode, old.file) }),
     ...describeSources(old, options),
@@ -126,6 +136,10 @@ export function writeText(
   // If other users can swap the file, changing its metadata could affect a different file, so write a new file instead.
   return adjust.length > 0 && old.file.shared ? [put] : adjust;
 }
+
+/** Checks whether an edit has decoded invalid bytes to the replacement character. */
+const isGarbled = (old: Buffer | undefined, edited: Buffer): boolean =>
+  edited.includes("\ufffd") && old?.includes("\ufffd") === false && !isUtf8(old);
 
 /** Returns the origin of the content, which determines the user that runs `validate`. */
 function describeSources(

@@ -14,9 +14,10 @@ export interface SshPublicKeyLine {
 
 /**
  * Matches one field of a key line. A field ends at white space outside double quotes, and `\"` is an escaped quote.
- * `\f` and `\v` do not end a field, because sshd accepts them inside a key.
+ * `\f` and `\v` do not end a field, because sshd accepts them inside a key. A byte order mark counts as a field, because
+ * OpenSSH does not skip it, and the line must therefore differ from a declared one.
  */
-const fieldPattern = /(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
+const fieldPattern = /^\ufeff|(?:"(?:\\"|[^"])*"?|[^\s"]|[\f\v])+/g;
 
 /**
  * Parses a line from an `authorized_keys`, `known_hosts` or `.pub` file. Returns undefined if the line is a comment or
@@ -41,7 +42,7 @@ export function parseKeyLine(wholeLine: string): SshPublicKeyLine | undefined {
 export const isBlankOrComment = (line: string): boolean => /^\s*(#|$)/.test(line);
 
 export const parseKeyLines = (text: string | undefined): readonly SshPublicKeyLine[] =>
-  (text ?? "").split("\n").flatMap((line) => parseKeyLine(line) ?? []);
+  (text ?? "").split("\n").flatMap((line) => parseKeyLine(line.trim()) ?? []);
 
 export const formatKeyLine = ({ before, key, comment }: SshPublicKeyLine): string =>
   [...before, key, comment].join(" ").trimEnd();

@@ -10,7 +10,8 @@ import {
   checkStep,
   observeObject,
 } from "../../step-lifecycle.ts";
-import { textFile } from "./files.ts";
+import { asEditedFile } from "../text-file.ts";
+import { regularFile, textFile } from "./files.ts";
 
 export function createEditTester(kind: StepKind, defaults: PlainObject = {}) {
   const unset = Object.fromEntries(Object.keys(kind.schema.attributes).map((name) => [name, null]));
@@ -28,6 +29,14 @@ export function createEditTester(kind: StepKind, defaults: PlainObject = {}) {
         buildApplyOperations(kind, { object: desired(settings), found: found(String(operation.content)) }),
       ).toEqual([]);
       return String(operation.content);
+    },
+    /** Reads a file as an editing kind does, and returns its bytes after the edit or the reason for the refusal. */
+    editBytes(content: Buffer, settings: PlainObject = {}): Buffer | string {
+      const file = asEditedFile({ state: "present", facts: { ...regularFile, content } });
+      if (file.state === "unreadable") return file.why;
+      const [operation] = buildApplyOperations(kind, { object: desired(settings), found: file });
+      if (operation?.do === "refuse") return operation.detail;
+      return operation?.do === "put" ? (operation.content as Buffer) : content;
     },
     /** Returns the content after the removal of a step that has created all of its parents. */
     remove(text: string, settings: PlainObject = {}): string {
