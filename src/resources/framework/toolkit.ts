@@ -289,6 +289,7 @@ export { wildcardRegExp } from "../../lang/regexp/glob.ts";
 export { type Difference, describeEach, excerpt, truncate } from "./drift-descriptions.ts";
 export { hasAnyChange, driftList, listRevertedDrift, truncateDriftList } from "./drift-list.ts";
 export { compileFnmatch } from "../../lang/regexp/glob.ts";
+export { findYamlScalarType } from "../../lang/regexp/yaml-scalar-type.ts";
 export {
   checkGlob,
   checkRegexp,

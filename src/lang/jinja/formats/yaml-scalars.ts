@@ -1,32 +1,17 @@
-/** @module The types of plain scalars in YAML 1.1, as PyYAML resolves them. */
+/** @module The values of plain scalars in YAML 1.1, as PyYAML reads them. */
+import { findYamlScalarType } from "../../regexp/yaml-scalar-type.ts";
 import { fail, failUnsupported } from "../python/marker.ts";
 import { parseInteger } from "../python/numbers.ts";
 import type { Scalar } from "../python/value.ts";
 
-const types = [
-  ["null", /^(~|null|Null|NULL|)$/],
-  ["bool", /^(yes|Yes|YES|no|No|NO|true|True|TRUE|false|False|FALSE|on|On|ON|off|Off|OFF)$/],
-  ["int", /^[-+]?(0b[01_]+|0[0-7_]*|[1-9][\d_]*(:[0-5]?\d)*|0x[\da-fA-F_]+)$/],
-  [
-    "float",
-    /^(([-+]?\d[\d_]*\.[\d_]*|\.\d[\d_]*)([eE][-+]\d+)?|[-+]?\d[\d_]*(:[0-5]?\d)+\.[\d_]*|[-+]?\.(inf|Inf|INF)|\.(nan|NaN|NAN))$/,
-  ],
-  [
-    "other",
-    /^(<<|=|\d{4}-\d\d-\d\d|\d{4}-\d\d?-\d\d?([Tt]|[ \t]+)\d\d?:\d\d:\d\d(\.\d*)?([ \t]*(Z|[-+]\d\d?(:\d\d)?))?)$/,
-  ],
-] as const;
-
-const findType = (text: string) => types.find(([, pattern]) => pattern.test(text))?.[0];
-
 /** Returns whether text without quotes is read as a string. */
-export const isPlainString = (text: string): boolean => findType(text) === undefined;
+export const isPlainString = (text: string): boolean => findYamlScalarType(text) === undefined;
 
 /** Returns the value of a scalar without quotes. */
 export function readPlainScalar(text: string): Scalar {
   const sign = text.startsWith("-") ? -1 : 1;
   const digits = text.replace(/^[-+]|_/g, "").toLowerCase();
-  switch (findType(text)) {
+  switch (findYamlScalarType(text)) {
     case undefined:
       return text;
     case "null":

@@ -15,10 +15,17 @@ import {
   type Plain,
   tryEdit,
 } from "../../framework/index.ts";
-import { type DocumentKeyPath, type DocumentParser, nestValue } from "./editable-document.ts";
+import {
+  type DocumentKeyPath,
+  type DocumentParser,
+  type EditableDocument,
+  nestValue,
+} from "./editable-document.ts";
 
 /** The settings that locate a value. Only YAML has `document`. */
 type ValueLocation = { readonly key: DocumentKeyPath; readonly document?: number | null };
+
+type Readings = Pick<EditableDocument, "value" | "alternative">;
 
 const documentParsers = new Map<DocumentParser, Map<number, DocumentParser>>();
 
@@ -37,8 +44,8 @@ export const createValuePart = (
 ): FilePart<ValueLocation, { readonly value: Plain }> => ({
   locatedBy: ["key", "document"],
   holds: ["value"],
-  find(content, { key, document }) {
-    const value = getValueAt(getCachedData(selectDocument(parseFile, document), content), key);
+  find(content, { key, document, value: wanted }) {
+    const value = findValue(getCachedData(selectDocument(parseFile, document), content), key, wanted);
     return value === undefined ? undefined : { value };
   },
   set(content, { key, value, document }) {
@@ -52,7 +59,7 @@ export const createValuePart = (
   parents: ({ key, document }) =>
     key.slice(0, -1).map((_, i) => {
       const [parse, parent] = [selectDocument(parseFile, document), key.slice(0, i + 1)];
-      const read = (content: Buffer) => getValueAt(getCachedData(parse, content), parent);
+      const read = (content: Buffer) => getValueAt(getCachedData(parse, content).value, parent);
       return {
         key: [`document:${document ?? 0}`, ...parent.map((name) => `key:${name}`)],
         exists: (content) => read(content) !== undefined,
@@ -63,7 +70,7 @@ export const createValuePart = (
       };
     }),
   isEmpty: (content) =>
-    tryEdit(() => hasOnlyEmptyObjects(getCachedData(parseFile, content))) === true &&
+    tryEdit(() => hasOnlyEmptyObjects(getCachedData(parseFile, content).value)) === true &&
     !/#|\/[/*]/.test(content.toString()),
 });
 
@@ -91,10 +98,10 @@ const runLimitedIfLarge = <T>(content: Buffer, work: () => T): T =>
  */
 const parseCache = new WeakMap<
   Buffer,
-  { readonly parse: DocumentParser; readonly data: Plain | EditError }
+  { readonly parse: DocumentParser; readonly data: Readings | EditError }
 >();
 
-function getCachedData(parse: DocumentParser, content: Buffer): Plain {
+function getCachedData(parse: DocumentParser, content: Buffer): Readings {
   if (parseCache.get(content)?.parse !== parse)
     parseCache.set(content, { parse, data: tryEdit(() => readData(parse, content)) });
   const { data } = parseCache.get(content)!;
@@ -102,11 +109,11 @@ function getCachedData(parse: DocumentParser, content: Buffer): Plain {
   return data;
 }
 
-function readData(parse: DocumentParser, content: Buffer): Plain {
+function readData(parse: DocumentParser, content: Buffer): Readings {
   try {
-    const data = runLimitedIfLarge(content, () => parse(decode(content)[0]).value);
-    if (isDeeperThan(data, maxDepth)) throw new RangeError();
-    return data;
+    const { value, alternative } = runLimitedIfLarge(content, () => parse(decode(content)[0]));
+    if (isDeeperThan(value, maxDepth)) throw new RangeError();
+    return { value, alternative };
   } catch (error) {
     throw error instanceof RangeError ? new EditError(`is nested more than ${maxDepth} levels deep`) : error;
   }
@@ -126,6 +133,12 @@ const isDeeperThan = (data: Plain, levels: number): boolean =>
 const getValueAt = (data: Plain, key: DocumentKeyPath): Plain | undefined =>
   key.reduce<Plain | undefined>(getChild, data);
 
+/** Returns the value at `key`. If its spelling is ambiguous, the result is a reading that differs from `wanted`. */
+function findValue({ value, alternative }: Readings, key: DocumentKeyPath, wanted: Plain): Plain | undefined {
+  const found = getValueAt(value, key);
+  return alternative !== undefined && isDeepStrictEqual(found, wanted) ? getValueAt(alternative, key) : found;
+}
+
 function getChild(data: Plain | undefined, name: string): Plain | undefined {
   if (Array.isArray(data)) return /^(0|[1-9]\d*)$/.test(name) ? data[Number(name)] : undefined;
   return isPlainObject(data) && Object.hasOwn(data, name) ? data[name] : undefined;
@@ -137,7 +150,7 @@ function setValue(parse: DocumentParser, text: string, key: DocumentKeyPath, val
   if (isPlainObject(old) && isPlainObject(value) && Object.keys(value).length > 0) {
     // Update the object key by key to preserve the comments between the keys.
     const differing = Object.keys(value).filter(
-      (name) => !isDeepStrictEqual(getChild(old, name), value[name]),
+      (name) => !isDeepStrictEqual(findValue(document, [...key, name], value[name]!), value[name]),
     );
     const surplus = Object.keys(old).filter((name) => !Object.hasOwn(value, name));
     const added = differing.reduce(
@@ -184,10 +197,10 @@ function applyVerifiedEdit(
 ): Buffer {
   const [text, encode] = decode(content);
   const result = encode(runLimitedIfLarge(content, () => edit(text)));
-  const after = tryEdit(() => getCachedData(parse, result));
+  const after = tryEdit(() => getCachedData(parse, result).value);
   if (
     !(after instanceof EditError) &&
-    isDeepStrictEqual(omitKey(after, key), omitKey(getCachedData(parse, content), key))
+    isDeepStrictEqual(omitKey(after, key), omitKey(getCachedData(parse, content).value, key))
   )
     return result;
   throw new EditError(

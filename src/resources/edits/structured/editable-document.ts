@@ -15,6 +15,8 @@ export type DocumentKeyPath = readonly string[];
 export interface EditableDocument {
   /** The parsed content of the file, or an empty object if the file is empty. */
   readonly value: Plain;
+  /** The content as other parsers read it, if the file has ambiguous spellings. A value must be right in both readings. */
+  readonly alternative?: Plain | undefined;
   /** Replaces the value at `key`, which must exist. */
   replace(key: DocumentKeyPath, value: Plain): string;
   /**

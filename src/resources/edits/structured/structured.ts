@@ -142,7 +142,7 @@ export const yamlValueKind = defineStep({
   name: "yaml_value",
   description: `${describeKind(
     "YAML",
-    "Conn3x refuses to edit a value that is shared with other keys through an alias. The file is parsed as YAML 1.2, so an existing unquoted `no` or `on` is a string. A value that is replaced loses its tag, such as `!secret`.",
+    "Conn3x refuses to edit a value that is shared with other keys through an alias. An unquoted value that YAML 1.1 (PyYAML) and YAML 1.2 read differently, such as `no`, `0755`, `22:22` or a date, never equals `value`, and is rewritten so that both read the declared value. Keys keep their spelling. A value that is replaced loses its tag, such as `!secret`.",
   )} To import from a file with several documents, use \`PATH:[DOCUMENT]NAME.NAME\`.`,
   example: `step "keep_hostname" {
   yaml_value {

@@ -1,6 +1,6 @@
 /** @module Selects one document of a YAML file and converts it to plain data. */
-import type { Document, ParsedNode } from "yaml";
-import { EditError, type Plain } from "../../framework/index.ts";
+import type { Document, ParsedNode, Scalar } from "yaml";
+import { EditError, findYamlScalarType, type Plain } from "../../framework/index.ts";
 import { syntaxError, toPlainNumber } from "./editable-document.ts";
 
 /** Loads the YAML library lazily to avoid slowing down runs that do not edit YAML files. */
@@ -9,6 +9,8 @@ export const loadYaml = (): typeof import("yaml") => require("yaml");
 interface YamlDocument {
   readonly root: ParsedNode | null;
   readonly value: Plain;
+  /** See `EditableDocument.alternative`. */
+  readonly alternative?: Plain | undefined;
   /** The offset at which lines can be appended to the document, or undefined if the file has no such document. */
   readonly end: number | undefined;
 }
@@ -31,7 +33,7 @@ export function readYamlDocument(text: string, index: number | undefined): YamlD
   marker.lastIndex = start;
   return {
     root: document.contents,
-    value: toData(document, text),
+    ...toData(document, text),
     end: marker.exec(text)?.index ?? text.length,
   };
 }
@@ -39,17 +41,43 @@ export function readYamlDocument(text: string, index: number | undefined): YamlD
 /** The number of characters that aliases may add to a document when they are expanded. */
 const maxExpansion = 2_000_000;
 
-function toData(document: Document.Parsed, text: string): Plain {
+function toData(document: Document.Parsed, text: string): Pick<YamlDocument, "value" | "alternative"> {
   if (measureExpanded(document.contents, new Map()) > 2 * text.length + maxExpansion)
     throw new EditError(
       "is too large when its YAML aliases are expanded. Manage the file with a file step instead",
     );
+  const ambiguous = new Map<Scalar, unknown>();
   loadYaml().visit(document, {
     Scalar(role, scalar) {
+      if (role === "key") return;
       // A program reads `!secret x` differently from `x`, so the two must not compare as equal.
-      if (role !== "key" && /^!./.test(scalar.tag ?? "")) scalar.value = `${scalar.tag} ${scalar.value}`;
+      if (/^!./.test(scalar.tag ?? "")) scalar.value = `${scalar.tag} ${scalar.value}`;
+      if (scalar.type !== "PLAIN" || scalar.tag !== undefined) return;
+      const [value, alternative] = readBothVersions(scalar);
+      if (value !== alternative) ambiguous.set(scalar, alternative);
+      scalar.value = value;
     },
   });
+  const value = expandAliases(document);
+  for (const [scalar, alternative] of ambiguous) scalar.value = alternative;
+  return { value, alternative: ambiguous.size === 0 ? undefined : expandAliases(document) };
+}
+
+/**
+ * Returns the values of a plain scalar in PyYAML and in YAML 1.2. If a configuration cannot represent PyYAML's value,
+ * such as a date, it returns the string and a description that differs from it.
+ */
+function readBothVersions({ source = "", value }: Scalar): readonly [unknown, unknown] {
+  const type = findYamlScalarType(source);
+  if (type === undefined) return [source, value];
+  if (type === "null" || /^(?:true|false|0|[1-9][\d.]*)$/.test(source)) return [value, value];
+  const old = loadYaml().parseDocument(source, { version: "1.1", intAsBigInt: true }).contents as Scalar;
+  return type === "other" || typeof old.value === "string"
+    ? [source, `${source} (not a string)`]
+    : [old.value, value];
+}
+
+function expandAliases(document: Document.Parsed): Plain {
   try {
     // The library's own limit counts aliases rather than their size, and rejects ordinary Compose files.
     return toPlain(document.toJS({ mapAsMap: true, maxAliasCount: -1 }));

@@ -1,9 +1,9 @@
 /**
- * @module Parses YAML 1.2 with merge keys. Strings such as `"no"` and `"0755"` are written with quotes, so that YAML
- * 1.1 parsers read the same values.
+ * @module Edits YAML with merge keys. Strings such as `"no"` and `"0755"` are written with quotes, so that parsers of
+ * YAML 1.1 and 1.2 read the same values.
  */
 import type { Pair, ParsedNode, ScalarTag, YAMLMap, YAMLSeq } from "yaml";
-import { EditError, type Plain } from "../../framework/index.ts";
+import { EditError, findYamlScalarType, type Plain } from "../../framework/index.ts";
 import {
   appendLines,
   type DocumentKeyPath,
@@ -23,10 +23,11 @@ import { loadYaml, readYamlDocument } from "./yaml-document.ts";
 type YamlMappingPair = Pair<ParsedNode, ParsedNode | null>;
 
 export const parseYaml: DocumentParser = (text, index) => {
-  const { root, value, end } = readYamlDocument(text, index);
+  const { root, value, alternative, end } = readYamlDocument(text, index);
   const nodeAt = (key: DocumentKeyPath) => key.reduce(getChild, root);
   return {
     value: value ?? {},
+    alternative,
     replace(key, wanted) {
       const parent = nodeAt(key.slice(0, -1));
       if (isList(parent)) return replaceNode(text, nodeAt(key)!, printFlow(wanted));
@@ -180,9 +181,9 @@ const escapeSpecialCharacters = (text: string): string =>
     (character) => `\\u${character.charCodeAt(0).toString(16).padStart(4, "0")}`,
   );
 
-/** Checks whether a string must be double-quoted. An unquoted `=` has a special type in YAML 1.1. */
+/** Checks whether a string must be double-quoted. The library misses some types of YAML 1.1, such as `=` and `<<`. */
 const needsQuotes = (text: string): boolean =>
-  text.includes("\n") || text === "=" || escapeSpecialCharacters(text) !== text;
+  text.includes("\n") || findYamlScalarType(text) === "other" || escapeSpecialCharacters(text) !== text;
 
 /** Writes `1e-7` as `1.0e-7`, because YAML 1.1 reads a number without a decimal point as a string. */
 const exponentTag: ScalarTag = {
