@@ -45,7 +45,7 @@ export interface UnitFacts {
   readonly unit: ServiceFacts | undefined;
   /** The sources of the unit of each file. It is undefined if the host does not run systemd. */
   readonly sources?: readonly UnitSources[];
-  /** The content of the drop-ins that may override the files, by path. It is only read during a refresh. */
+  /** The content of the unit's other files, by path. See `dropInFollowUp` for when they are read. */
   readonly dropIns?: ReadonlyMap<string, string>;
 }
 

@@ -1,17 +1,22 @@
 /**
  * @module Warns if systemd does not use the settings of a managed unit file or drop-in. systemd reports the drop-ins of
- * a unit, and they are only read if one of them may override the managed file. See systemd.unit(5).
+ * a unit, and they are only read if one of them may override the managed file. It also lists the values of other files
+ * that a managed drop-in adds to instead of replacing them. See systemd.unit(5).
  */
 import { posix } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import {
   buildSectionsScript,
   type Diagnostic,
   excerpt,
   getFileText,
+  isPlanRead,
   type Probe,
   parseSections,
   pathKey,
+  type ReadPurpose,
   script,
+  truncateDriftList,
   warningAt,
 } from "../../framework/index.ts";
 import { probeInScope } from "../service/user-scope.ts";
@@ -24,6 +29,16 @@ const listDirective =
 /** The dependencies, which a drop-in can only add to. */
 const dependency =
   /^(?:After|Before|Wants|Requires|Requisite|BindsTo|PartOf|Upholds|Conflicts|On(?:Failure|Success)|\w*Propagat\w+|JoinsNamespaceOf|\w+MountsFor)$/;
+
+/** The directives that share one list, such as all triggers of a timer. A drop-in is often meant to replace these lists. */
+const replacedLists = [
+  /^On(?:Calendar|\w+Sec)$/,
+  /^Listen/,
+  /^Path|^DirectoryNotEmpty$/,
+  /^ExecStart$/,
+  /^ExecReload$/,
+  /^ExecStop$/,
+];
 
 type Assignment = readonly [name: string, value: string];
 
@@ -43,10 +58,9 @@ const parseVariables = (list: string): readonly Assignment[] =>
     return [`Environment ${variable}`, value.join("=")];
   });
 
-/** Checks whether an empty assignment to a directive resets another one. All triggers of a timer share one list. */
+/** Checks whether an empty assignment to a directive resets another one. */
 const isResetBy = (name: string, reset: string): boolean =>
-  name.split(" ", 1)[0] === reset ||
-  [/^On(?:Calendar|\w+Sec)$/, /^Listen/].some((group) => group.test(name) && group.test(reset));
+  name.split(" ", 1)[0] === reset || replacedLists.some((group) => group.test(name) && group.test(reset));
 
 /** Returns the first setting of a file that each drop-in overrides, by path. The drop-ins must be in systemd's order. */
 function findOverrides(text: string, dropIns: ReadonlyMap<string, string>) {
@@ -70,27 +84,67 @@ function findOverrides(text: string, dropIns: ReadonlyMap<string, string>) {
   return found;
 }
 
-/** Returns the drop-ins that systemd applies after a file. It sorts drop-ins by name, regardless of their directory. */
-function listLaterDropIns({ file, dropIns }: UnitSources): readonly string[] {
+/** Returns the files that systemd applies before and after a file. It sorts drop-ins by name, regardless of their directory. */
+function listOtherFiles({
+  file,
+  fragment,
+  dropIns,
+}: UnitSources): Record<"earlier" | "later", readonly string[]> {
   const own = file.includes("/") ? posix.basename(file) : "";
-  return dropIns
-    .filter((path) => posix.basename(path) > own)
-    .sort((a, b) => (posix.basename(a) < posix.basename(b) ? -1 : 1));
+  const sorted = dropIns.toSorted((a, b) => (posix.basename(a) < posix.basename(b) ? -1 : 1));
+  return {
+    earlier: own && fragment ? [fragment, ...sorted.filter((path) => posix.basename(path) < own)] : [],
+    later: sorted.filter((path) => posix.basename(path) > own),
+  };
+}
+
+/** Returns the assignments of a drop-in to each of the {@link replacedLists} that it adds to without a reset. */
+const findAdditions = (text: string): readonly (readonly Assignment[])[] =>
+  replacedLists
+    .map((list) => parseAssignments(text).filter(([name]) => list.test(name)))
+    .filter((own) => own.length > 0 && own.every(([, value]) => value !== ""));
+
+/** Returns the plan lines for the values of earlier files that stay in effect beside those of a drop-in. */
+export function describeKeptValues(
+  text: string,
+  { sources: [source] = [], dropIns }: UnitFacts,
+): readonly string[] {
+  if (source === undefined) return [];
+  const read = (paths: readonly string[]) =>
+    paths.flatMap((path) => parseAssignments(dropIns?.get(path) ?? ""));
+  const { earlier, later } = listOtherFiles(source);
+  return findAdditions(text).flatMap((own) => {
+    const [directive] = own[0]!;
+    const resets = read(later).filter(([, value]) => value === "");
+    const list = [...read(earlier), ...resets].filter(([name]) => isResetBy(name, directive));
+    const kept = list
+      .slice(list.findLastIndex(([, value]) => value === "") + 1)
+      .filter((one) => !own.some((added) => isDeepStrictEqual(added, one)))
+      .map((one) => excerpt(one.join("=")));
+    const advice = `To reset the list, put the line "${directive}=" first`;
+    return kept.length === 0 ? [] : [`keeps ${truncateDriftList(kept).join(", ")} in effect. ${advice}`];
+  });
 }
 
 /** The name of an empty section that distinguishes the response of {@link dropInFollowUp} from other responses. */
 export const dropInsSection = "unit drop-ins";
 
-/** Reads the drop-ins that may override the managed files during a refresh. */
+/** Reads the drop-ins that may override the managed files during a refresh, and the files that `content` adds to for a plan. */
 export const dropInFollowUp = {
   buildProbe({
     facts: { sources = [], unit },
     purpose,
+    content = "",
   }: {
     readonly facts: UnitFacts;
-    readonly purpose: string;
+    readonly purpose: ReadPurpose;
+    readonly content?: string | undefined;
   }): Probe | undefined {
-    const paths = purpose === "refresh" ? sources.flatMap(listLaterDropIns) : [];
+    const addsToList = isPlanRead(purpose) && findAdditions(content).length > 0;
+    const paths = sources.map(listOtherFiles).flatMap(({ earlier, later }) => {
+      if (addsToList) return [...earlier, ...later];
+      return purpose === "refresh" ? later : [];
+    });
     if (paths.length === 0) return undefined;
     return probeInScope(unit?.user, {
       type: "script",
@@ -140,7 +194,7 @@ function checkSources(
         `systemd loads the unit from ${excerpt(fragment)}, which takes precedence over ${own}. Remove that file, or use another name.`,
       ),
     ];
-  const later = new Map(listLaterDropIns(sources).map((path) => [path, contents?.get(path) ?? ""]));
+  const later = new Map(listOtherFiles(sources).later.map((path) => [path, contents?.get(path) ?? ""]));
   return [...findOverrides(text, later)].map(([path, name]) => ({
     ...warn(
       `The drop-in ${excerpt(path)} overrides the setting ${name} of ${own}. Remove the setting from one of the files.`,

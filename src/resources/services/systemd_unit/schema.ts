@@ -19,7 +19,7 @@ export const unitSettings = {
     optional: true,
     identity: true,
     description:
-      "The name of a drop-in file, without `.conf`. If set, `content` extends the existing unit instead of replacing its unit file.",
+      "The name of a drop-in file, without `.conf`. If set, `content` extends the existing unit instead of replacing its unit file. Settings such as `ListenStream`, `OnCalendar` and `ExecStart` add to a list unless an empty assignment comes first, and the plan shows the values that stay in effect.",
     check: matching(/^\w[\w.-]*(?<!\.conf)$/, 'a name without ".conf", such as "override"'),
   }),
   user_scope: userScopeSetting,

@@ -12,6 +12,7 @@ import {
   claimUnitState,
   type Diagnostic,
   defineStep,
+  definiteValue,
   errorAt,
   findPublicSecret,
   getFileText,
@@ -62,7 +63,7 @@ import {
   verifyUnit,
   writeUnitFile,
 } from "./operations.ts";
-import { dropInFollowUp, dropInsSection, warnOfOverrides } from "./overrides.ts";
+import { describeKeptValues, dropInFollowUp, dropInsSection, warnOfOverrides } from "./overrides.ts";
 import { type UnitSettings, unitSettings } from "./schema.ts";
 import { changesCalendar, pauseTimer, resumeTimer } from "./timer-schedule.ts";
 
@@ -134,9 +135,11 @@ handler "restart" {
       buildProbe({ facts, settings, purpose }) {
         if (purpose === "refresh") return dropInFollowUp.buildProbe({ facts, purpose });
         // Only a drop-in can address a unit through an alias, or leave it without an [Install] section.
-        return facts.unit === undefined || (settings.drop_in === null && purpose !== "verify")
-          ? undefined
-          : errorDetails.buildProbe({ facts: facts.unit, settings, purpose });
+        if (facts.unit === undefined || (settings.drop_in === null && purpose !== "verify")) return undefined;
+        return (
+          errorDetails.buildProbe({ facts: facts.unit, settings, purpose }) ??
+          dropInFollowUp.buildProbe({ facts, purpose, content: definiteValue(settings.content) })
+        );
       },
       parse: ({ response, facts }) =>
         response.stdout.includes(dropInsSection)
@@ -171,7 +174,14 @@ handler "restart" {
         ...warnOfUnknownUnit(known, facts, context),
         ...(facts.unit ? findServiceLockout(serviceState(known), facts.unit, context) : []),
       ],
-    sideEffects: ({ known, facts }) => known && { text: describeOverride(known, facts) },
+    sideEffects({ known, planned, facts }) {
+      if (known?.drop_in === null) return { text: describeOverride(facts) };
+      const text = describeKeptValues(definiteValue(planned.content) ?? "", facts);
+      return {
+        text,
+        textWithoutContents: text.length === 0 ? [] : ["keeps the earlier values of a list in effect"],
+      };
+    },
   },
   apply: installUnit,
   delete: ({ prior, facts }) => runInScope(prior.user_scope, removeUnit(prior, facts)),
@@ -265,11 +275,8 @@ function warnOfUnknownUnit(
   ];
 }
 
-function describeOverride(
-  { drop_in }: UnitSettingsWithoutContent,
-  { unit, files: [file] }: UnitFacts,
-): readonly string[] {
-  const overrides = drop_in === null && unit?.exists === true && file?.content === undefined;
+function describeOverride({ unit, files: [file] }: UnitFacts): readonly string[] {
+  const overrides = unit?.exists === true && file?.content === undefined;
   return overrides ? ["overrides an existing unit with the same name"] : [];
 }
 
