@@ -44,7 +44,9 @@ ${requirePrivate("object", [source])} || exit
 ${checksum === undefined ? raw("") : verifyChecksum(checksum, raw('"$archive"'))}
 unset TAR_OPTIONS UNZIP UNZIPOPT ZIPINFO ZIPINFOOPT
 export LC_ALL=C.UTF-8
-if [ "$(od -An -tx1 -N2 "$archive" | tr -d ' \n')" = 504b ]; then unzip -Z -1 "$archive"; else tar -tf "$archive"; fi`,
+if [ "$(od -An -tx1 -N2 "$archive" | tr -d ' \n')" = 504b ]; then
+  names=$(unzip -Z -1 "$archive") && printf '%s\n' "$names" | sed '/[/]/!s,[\],/,g'
+else tar -tf "$archive"; fi`,
     select: (entries) => selectExtractedFiles(settings, entries),
   };
 }

@@ -10,6 +10,8 @@ c3x_check_listing() {
   awk 'function refuse(why) { print "the archive was rejected: " why; refused = 1; exit 1 }
 {
   if ((getline long <"long") <= 0 || index(long " ", $0 " ") == 1) refuse("a file name contains a line break")
+  # unzip treats backslashes as separators in a name from Windows that has no slash.
+  if (long ~ /^[^ ]+ +[^ ]+ fat / && !index($0, "/")) gsub(/\\/, "/")
   type = substr(long, 1, 1)
   if (type !~ /[-dlh?]/) refuse($0 " is a device, FIFO or other special file")
   if ($0 ~ /^\//) refuse($0 " is an absolute path")
@@ -28,6 +30,17 @@ END {
   if ((getline long <"long") > 0) refuse("a file name contains a line break")
   for (path in leaf) if (path in parent) refuse(parent[path] " would be written through the link or file ." path)
 }' names
+}
+
+# c3x_unzip
+# Extracts the zip. The status 1 stands for harmless warnings, but also for skipped files, so the messages decide.
+c3x_unzip() {
+  LC_ALL=C.UTF-8 unzip -qo -P '' archive -d tree >errors 2>&1 </dev/null && return
+  if [ $? -ne 1 ] || [ ! -s errors ] ||
+    LC_ALL=C grep -Evq '(backslashes as path separators|:  mismatching "local" filename .*,|with "central" filename version)$' errors
+  then cat errors >&2; return 1; fi
+  # unzip gives the mode of a file to a directory whose name ends with a backslash.
+  find tree -type d ! -perm -100 -exec chmod +x {} \;
 }
 
 mkdir tree || exit
@@ -51,7 +64,7 @@ if [ "$tool" = unzip ]; then
   unzip -Z -1 archive >names || c3x_fail 'the zip archive is damaged or empty'
   unzip -Z -s archive | sed '1,2d; $d' >long
   c3x_check_listing >&2 || exit
-  LC_ALL=C.UTF-8 unzip -qo -P '' archive -d tree >&2 </dev/null || exit
+  c3x_unzip || exit
   rm -rf tree/__MACOSX
 else
   c3x_need tar
