@@ -12,6 +12,7 @@ import { exportHttpLogin } from "./http-login.ts";
 import prepareSwitchLibrary from "./prepare-switch.sh";
 import resolveRefScript from "./resolve-ref.sh";
 import { type GitSettings, isCommit, isPgpKey } from "./schema.ts";
+import statusLibrary from "./status.sh";
 import switchTreeScript from "./switch-tree.sh";
 import updateSubmodulesScript from "./update-submodules.sh";
 
@@ -44,6 +45,7 @@ export function checkOut(
   const policy = desired.local_changes ?? "refuse";
   return lines([
     gitTrustChecks,
+    raw(statusLibrary),
     gitEnvironment(desired.ssh_key_file ?? undefined),
     exportHttpLogin(desired, desired.url),
     script`c3x_require_trusted_checkout . && c3x_require_trusted_url ${desired.url} || exit`,
@@ -72,8 +74,8 @@ const usePrefetched = (path: string, ref: string | null): Script =>
 
 /** Returns a script that fails if any tracked file other than the exempt ones is modified. */
 const refuseEdits = (exempt: readonly string[]): Script => script`if [ -z "$force" ]; then
-  edits=$(git status --porcelain --untracked-files=no --ignore-submodules=all -- . ${exempt.map((file) => `:(exclude,literal)${file}`)}) || exit
-  [ -z "$edits" ] || c3x_fail "$edits" 'These files were edited on the host. Set local_changes to "discard" or "keep".'
+  edits=$(c3x_local_changes --untracked-files=no --ignore-submodules=all -- . ${exempt.map((file) => `:(exclude,literal)${file}`)}) || exit
+  [ -z "$edits" ] || c3x_fail "$(printf '%s\n' "$edits" | sed -E 's/^. [.]?([A-Z]+).* [0-9a-f]{40,} /\1 /')" 'These files were edited on the host. Set local_changes to "discard" or "keep".'
 fi`;
 
 /**

@@ -34,6 +34,7 @@ import {
 } from "../shared/run-as-owner.ts";
 import hashEditsLibrary from "./hash-edits.sh";
 import { type GitSettings, isCommit } from "./schema.ts";
+import statusLibrary from "./status.sh";
 import trustLibrary from "./trust.sh";
 
 export interface GitFacts extends ResolvedDirectory {
@@ -112,10 +113,11 @@ export function allowRootOwnedRepository(url: string): Script {
 
 const statusScript = script`${gitEnvironment()}
 ${gitTrustChecks}
+${raw(statusLibrary)}
 # c3x_find_owner lets the step's owner read a checkout of root or the login.
 [ -O . ] || export GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=safe.directory GIT_CONFIG_VALUE_0='*'
 c3x_require_trusted_checkout . || exit
-git -c core.fsmonitor= -c core.quotePath=false status --porcelain=v2 --branch --untracked-files=no --no-renames || exit
+c3x_local_changes --branch --untracked-files=no || exit
 printf '# url %s\n' "$(git config remote.origin.url)"
 [ ! -e .git/conn3x-switching ] || echo '# interrupted'
 [ ! -f .gitmodules ] || git submodule status --recursive`;

@@ -1,12 +1,12 @@
 # Succeeds if the Git checkout in the working directory can be deleted without losing local work. Nested repositories
-# are checked too, including submodules at any depth and old submodules that remain in .git/modules. Needs trust.sh and
-# local-history.sh.
+# are checked too, including submodules at any depth and old submodules that remain in .git/modules. Needs trust.sh,
+# status.sh and local-history.sh.
 
 # c3x_has_no_local_files
 # Succeeds if the working tree has no modified, untracked or ignored files. It also checks two cases that git status
 # misses: files marked skip-worktree or assume-unchanged, and files inside an uninitialised submodule.
 c3x_has_no_local_files() {
-  own=$(git -c core.fsmonitor= status --porcelain --ignored --untracked-files=normal --ignore-submodules=none) && [ -z "$own" ] || return
+  own=$(c3x_local_changes --ignored --untracked-files=normal --ignore-submodules=none) && [ -z "$own" ] || return
   git ls-files -z -v --stage | tr '\n\000' '\001\n' | grep -Ev '^H 1[02]' | while IFS= read -r line; do
     path=./${line#*"$(printf '\t')"}
     case $line in

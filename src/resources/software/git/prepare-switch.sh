@@ -1,8 +1,8 @@
-# Checks that a working tree can move to another commit without losing untracked files. Needs trust.sh and programs.sh.
+# Checks that a working tree can move to another commit without losing untracked files. Needs trust.sh, status.sh and programs.sh.
 
 # c3x_is_clean
 # Succeeds if there are no uncommitted changes to tracked files. Submodules are ignored.
-c3x_is_clean() { [ -z "$(git status --porcelain --untracked-files=no --ignore-submodules=all)" ]; }
+c3x_is_clean() { [ -z "$(c3x_local_changes --untracked-files=no --ignore-submodules=all)" ]; }
 
 # c3x_require_trusted_replaced COMMIT PATHS
 # Checks the directories in PATHS (one per line) that COMMIT replaces with a file. Git deletes these recursively, so no
@@ -28,7 +28,7 @@ c3x_unused_submodules() {
 }
 
 # c3x_prepare_switch COMMIT FORCE [INTERRUPTED]
-# Exits with an error unless "git checkout --no-overwrite-ignore $overwrite COMMIT" is safe in the working directory.
+# Exits with an error unless "c3x_switch COMMIT" is safe in the working directory.
 #
 # It sets $overwrite to FORCE only if there are edits to discard. --force would also overwrite untracked and ignored
 # files, so this function checks for them. Files from the commit INTERRUPTED are exempt, because they are leftovers of
@@ -85,3 +85,19 @@ list == "/index" {
 END { exit list != "/end" }') || exit
   [ -z "$blocking" ] || c3x_fail "$blocking" "These untracked or ignored files in $PWD would be overwritten. Move or delete them, then apply again."
 }
+
+# c3x_switch COMMIT OPTION...
+# Checks out COMMIT after c3x_prepare_switch. Git refuses to update a file that only its conversions have modified, so
+# such files are deleted first, and restored if the checkout fails.
+#
+# --no-overwrite-ignore protects ignored files, such as .env, that the new commit starts to track.
+c3x_switch() (
+  target=$1
+  shift
+  deleted=$(c3x_git_changes --untracked-files=no --ignore-submodules=all | while IFS= read -r line; do
+    c3x_is_converted "$line" && ! git --literal-pathspecs diff-tree --quiet -r HEAD "$target" -- "$entry" && rm -f -- "$entry" && printf '%s\n' "$entry"
+  done)
+  git checkout -q --no-overwrite-ignore --no-recurse-submodules ${overwrite:+"$overwrite"} "$@" "$target" -- && exit
+  [ -z "$deleted" ] || printf '%s\n' "$deleted" | git checkout-index -q -u --stdin
+  exit 1
+)

@@ -21,6 +21,7 @@ import { type GitFacts, gitEnvironment, gitTrustChecks } from "./facts.ts";
 import isDisposableScript from "./is-disposable.sh";
 import localHistoryLibrary from "./local-history.sh";
 import type { GitSettings } from "./schema.ts";
+import statusLibrary from "./status.sh";
 
 const heading = "# local work";
 
@@ -90,6 +91,7 @@ export function deleteCheckout({
     gitTrustChecks,
     restoreEditedFiles(facts.checkout),
     raw(localHistoryLibrary),
+    raw(statusLibrary),
     raw(isDisposableScript),
   ]);
   const ifDisposable = script`(${enterDirectory(path, true)}

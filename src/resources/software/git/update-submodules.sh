@@ -33,8 +33,7 @@ c3x_switch_submodule() {
   c3x_has_commit || { c3x_require_trusted_url origin && git fetch -q --no-recurse-submodules ${depth:+"--depth=$depth"} origin; } || exit
   c3x_has_commit || git fetch -q --no-recurse-submodules ${depth:+"--depth=$depth"} origin "$1" || exit
   c3x_prepare_switch "$1" "$discard"
-  # shellcheck disable=SC2086 # The variable is unquoted so that an empty value does not become an argument.
-  [ "$current" = "$1" ] && [ -z "$overwrite" ] || git checkout -q --no-overwrite-ignore --no-recurse-submodules $overwrite --detach "$1" -- || exit
+  [ "$current" = "$1" ] && [ -z "$overwrite" ] || c3x_switch "$1" --detach || exit
 }
 
 # c3x_update_submodules PREVIOUS
