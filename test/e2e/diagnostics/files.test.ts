@@ -50,6 +50,10 @@ describeLab("diagnostic codes of files", () => {
   });
 
   triggers("file", "missing-argument", { settings: 'path = "/srv/a"', detail: "A file requires one of" });
+  triggers("file", "carriage-returns-in-file", {
+    settings: String.raw`path = "/srv/a"; content = "#!/bin/sh\r\n"; mode = "0755"`,
+    detail: "CRLF line endings",
+  });
   triggers("file", "invalid-value", {
     settings: 'path = "/srv/a"; secret_content = "not encoded"; secret_encoding = "base64"',
     detail: "secret_content must be base64",

@@ -382,6 +382,24 @@ describe("check", () => {
   });
 
   test.each([
+    ["/srv/a", "0755", "#!/bin/sh\r\ntrue\r\n", true],
+    ["/srv/a", "u+x", "#!/usr/bin/env python3\r\n", true],
+    ["/srv/a", "0700", "#! /bin/bash -e\r\n", true],
+    ["/etc/cron.d/a", null, "# Backup\r\n@daily root backup\r\n", true],
+    ["/etc/crontab", "0644", "MAILTO=root\r\n", true],
+    ["/srv/a", "0755", "#!/usr/bin/perl -w\r\n", false],
+    ["/srv/a", "0755", "#!/bin/sh\ncat <<E\na\r\nE\n", false],
+    ["/srv/a.py", "0644", "#!/usr/bin/python3\r\n", false],
+    ["/etc/cron.d/a", null, "# Backup\r\n@daily root backup # all\r\n", false],
+    ["/etc/a.ini", null, "[a]\r\nb = 1\r\n", false],
+  ])("checks the line endings of %s with mode %s and content %j", (path, mode, text, isRefused) => {
+    for (const setting of ["content", "secret_content"]) {
+      const problems = validateConfig(fileKind, { ...desired, content: null, path, mode, [setting]: text });
+      expect(problems.map(({ code }) => code)).toEqual(isRefused ? ["carriage-returns-in-file"] : []);
+    }
+  });
+
+  test.each([
     [{ secret_content: "AP8A\r\n/w==\n" }, []],
     [{ secret_content: "not base64" }, [{ summary: "Invalid value" }]],
     [{ secret_content: "AP8" }, [{ summary: "Invalid value" }]],

@@ -55,6 +55,7 @@ import {
 import { claimFile } from "./claims.ts";
 import { compareContents, getDesiredContent, planHash } from "./content.ts";
 import { contentFollowUp, readValues } from "./facts.ts";
+import { checkLineEndings } from "./line-endings.ts";
 import { contentSettings, type FileSettings, fileSettings, isBase64 } from "./schema.ts";
 import { pinAdoptedMetadata, resetReplacedMetadata, warnOfAdoptedFile } from "./secret-metadata.ts";
 
@@ -71,7 +72,8 @@ export const fileKind = defineStep({
   }
 }`,
   settings: fileSettings,
-  validate: (request) => checkContentIsSet(request) ?? checkSecretEncoding(request),
+  validate: (request) =>
+    checkContentIsSet(request) ?? checkSecretEncoding(request) ?? checkLineEndings(request),
   occupies: { id: pathId, lock: pathLock, reach: "paths", claims: claimFile },
   read: {
     ...wholeFileRead(refuseWrite),

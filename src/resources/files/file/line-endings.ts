@@ -1,0 +1,34 @@
+/** @module Rejects content that CRLF line endings break. HCL keeps the carriage returns of heredocs and templates. */
+import {
+  definiteValue,
+  errorAt,
+  type Problems,
+  parseMode,
+  type ValidateRequest,
+} from "../../framework/index.ts";
+import type { FileSettings } from "./schema.ts";
+
+/** Matches a `#!` line whose carriage return joins a program's name or a shell's option. `#!/bin/perl -w` works. */
+const brokenInterpreterLine = /^#![ \t]*(?:\S+|\S*\/env[ \t]+\S+|\S*\/(?:ba|da)?sh[ \t][^\r\n]*)\r\n/;
+
+const crontabPath = /^\/(?:etc\/crontab$|etc\/(?:cron\.d|crontabs)\/|var\/spool\/cron\/)/;
+
+/** Matches a line that ends with CRLF. A carriage return in a comment is harmless. */
+const brokenCrontabLine = /(?:^|\n)[^#\n]*\r\n/;
+
+/** Returns an error for an executable script or a crontab that cannot work because of its carriage returns. */
+export function checkLineEndings({ config }: ValidateRequest<FileSettings>): Problems {
+  const setting = typeof config.content === "string" ? "content" : "secret_content";
+  const [text = "", path = "", mode = "0000"] = [config[setting], config.path, config.mode].map(
+    definiteValue,
+  );
+  const problem =
+    brokenInterpreterLine.test(text) && (parseMode(mode) & 0o111) !== 0
+      ? 'the script cannot start, because the carriage return becomes part of its "#!" line'
+      : crontabPath.test(path) && brokenCrontabLine.test(text)
+        ? "cron would read the carriage return as part of each line"
+        : undefined;
+  if (problem === undefined) return undefined;
+  const detail = `The content has CRLF line endings, and ${problem}. Save the circuit or template with LF line endings. To keep Git from converting them, add "* text=auto eol=lf" to .gitattributes.`;
+  return [errorAt(setting, "carriage-returns-in-file", "File has Windows line endings", detail)];
+}
