@@ -10,6 +10,7 @@ import { BigFloat } from "../../values/big-float.ts";
 import { dynamicType } from "../../values/type.ts";
 import { boolValue, nullValue, numberValue, tupleValue, type Value } from "../../values/value.ts";
 import type { Expression, TemplatePart } from "../hcl/syntax-tree.ts";
+import { checkValueSize } from "./check-value-size.ts";
 import { evaluateConditional } from "./conditional.ts";
 import { describeRangeError, type Evaluator, maximumItems, reportFailure } from "./evaluator.ts";
 import { evaluateFor } from "./for-expression.ts";
@@ -44,7 +45,9 @@ function evaluateWithDiagnostics(
   const diagnostics: Diagnostic[] = [];
   const evaluator = createEvaluator(scope, diagnostics, secret, counter);
   try {
-    return { value: evaluator.evaluate(expression), diagnostics };
+    const value = evaluator.evaluate(expression);
+    checkValueSize(value.type);
+    return { value, diagnostics };
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const value = reportFailure(

@@ -38,8 +38,8 @@ export interface Evaluator {
 }
 
 /**
- * The maximum total number of loop iterations in one expression. Without a limit, nested `for` expressions could run
- * out of memory.
+ * The maximum total number of loop iterations in one expression, and of elements in the result of a function. Without
+ * a limit, nested `for` expressions or repeated concatenation could run out of memory.
  */
 export const maximumItems = 2_000_000;
 

@@ -16,7 +16,13 @@ import type { Type } from "../../values/type.ts";
 import { findUnevaluated, unevaluatedKey } from "../../values/unevaluated-value.ts";
 import { isNull, isUnknown, unknownValue, type Value, type ValueMark } from "../../values/value.ts";
 import type { Expression, FunctionCall } from "../hcl/syntax-tree.ts";
-import { describeRangeError, dynamicUnknown, type Evaluator, reportFailure } from "./evaluator.ts";
+import {
+  describeRangeError,
+  dynamicUnknown,
+  type Evaluator,
+  maximumItems,
+  reportFailure,
+} from "./evaluator.ts";
 import {
   type EagerFunction,
   type EvaluationResult,
@@ -300,7 +306,10 @@ function callIfKnown(definition: EagerFunction, args: readonly Value[]): Value |
 
 function callWithSizeLimit(definition: EagerFunction, args: readonly Value[]): Value | FunctionError {
   try {
-    return definition.call(args);
+    const result = definition.call(args);
+    const isTooLong =
+      !isFunctionError(result) && Array.isArray(result.data) && result.data.length > maximumItems;
+    return isTooLong ? functionError(`the result has more than ${maximumItems} elements`) : result;
   } catch (error) {
     if (error instanceof RangeError) return functionError(describeRangeError(error));
     throw error;
