@@ -1,5 +1,7 @@
 /** @module Decodes source files, which are stored as UTF-8 with an optional byte order mark. */
+
 import { capitalise } from "./capitalise.ts";
+import { decodeText } from "./decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "./diagnostic.ts";
 import { SourceFile } from "./source.ts";
 import { systemErrorSentence } from "./system-error.ts";
@@ -9,10 +11,10 @@ import { systemErrorSentence } from "./system-error.ts";
  *
  * @param name the file name to show to the user
  * @param holds pass `"values"` to treat the file as a variable file even if it is not named `*.tfvars`
- * @throws TypeError if the bytes are not valid UTF-8
+ * @throws a system error if the bytes are not valid UTF-8
  */
 export function decodeSourceFile(name: string, bytes: Uint8Array, holds?: "values"): SourceFile {
-  const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: false }).decode(bytes);
+  const text = decodeText(bytes);
   return new SourceFile(name, text, byteOrderMark.every((byte, i) => bytes[i] === byte) ? 3 : 0, holds);
 }
 
@@ -24,10 +26,4 @@ const byteOrderMark = [0xef, 0xbb, 0xbf];
  * @param error the exception from reading the file or from {@link decodeSourceFile}
  */
 export const unreadableFileError = (name: string, error: unknown): Diagnostic =>
-  errorDiagnostic(
-    "file-read-failed",
-    `Failed to read ${name}`,
-    error instanceof TypeError
-      ? "The file is not valid UTF-8. Save it with the UTF-8 encoding."
-      : capitalise(systemErrorSentence(error)),
-  );
+  errorDiagnostic("file-read-failed", `Failed to read ${name}`, capitalise(systemErrorSentence(error)));

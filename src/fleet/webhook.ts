@@ -1,5 +1,7 @@
 /** @module Locates the webhook of a worker, and sends messages to it. */
+
 import { setTimeout as delay } from "node:timers/promises";
+import { decodeText } from "../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { BackendError } from "../engine/state/state-backend.ts";
 import { readRegularSync } from "../platform/files/read-regular.ts";
@@ -20,7 +22,7 @@ export function readWebhookUrl(environment: NodeJS.ProcessEnv): URL | undefined 
   const fail = (detail: string) => new BackendError("invalid-webhook-url", "Invalid webhook URL", detail);
   let text: string;
   try {
-    text = (literal || readRegularSync(path!).toString()).trim();
+    text = (literal || decodeText(readRegularSync(path!))).trim();
   } catch (error) {
     throw fail(`The file in CONN3X_WEBHOOK_URL_FILE could not be read: ${systemErrorSentence(error)}`);
   }

@@ -1,5 +1,7 @@
 /** @module Reads the JSON files for plug-ins, such as `conn3x.json` and the lock file. */
+
 import { basename } from "node:path";
+import { decodeText } from "../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { readRegularSync } from "../platform/files/read-regular.ts";
@@ -10,7 +12,7 @@ import { readRegularSync } from "../platform/files/read-regular.ts";
  */
 export function readJsonFile(path: string): { readonly json: unknown } | Diagnostic {
   try {
-    return { json: JSON.parse(readRegularSync(path).toString("utf8")) };
+    return { json: JSON.parse(decodeText(readRegularSync(path))) };
   } catch (error) {
     if (error instanceof SyntaxError)
       return errorDiagnostic(

@@ -10,7 +10,7 @@ import { DecryptionError } from "./decryption-error.ts";
 /** Loads the `yaml` library on first use. */
 const yaml = (): typeof import("yaml") => require("yaml");
 
-export const isVaulted = (text: string): boolean => text.startsWith("$ANSIBLE_VAULT;");
+export const isVaulted = (text: string): boolean => /^\ufeff?\$ANSIBLE_VAULT;/.test(text);
 
 /**
  * Decrypts a file or value that was encrypted with Ansible Vault.
@@ -41,8 +41,8 @@ function findKeys(
   mac: string | undefined,
 ): Buffer | undefined {
   // Ansible removes ASCII whitespace around a password from a file or a prompt, but only line breaks around the output
-  // of a password script (ansible/ansible#87460).
-  const forms = [/^[ \t-\r]+|[ \t-\r]+$/g, /^[\r\n]+|[\r\n]+$/g].map((padding) =>
+  // of a password script (ansible/ansible#87460). The last form is a password file with a byte order mark.
+  const forms = [/^[ \t-\r]+|[ \t-\r]+$/g, /^[\r\n]+|[\r\n]+$/g, /^\ufeff|[ \t-\r]+$/g].map((padding) =>
     password.replace(padding, ""),
   );
   for (const form of new Set(forms)) {

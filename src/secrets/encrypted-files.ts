@@ -8,6 +8,7 @@
 
 import { createHash } from "node:crypto";
 import { resolve } from "node:path";
+import { decodeText, isEncodingError } from "../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../diagnostics/system-error.ts";
 import { expandHome } from "../platform/files/expand-home.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
@@ -48,7 +49,7 @@ export const decryptSopsFile = (path: string, directory: string, encoding: Conte
 /** Like {@link decryptSopsFile}, for a file that has already been read. */
 export const decryptSopsContent = (file: EncryptedFile, encoding: ContentEncoding = "text"): Plain =>
   decryptFile(file, `sops ${encoding}`, () =>
-    decryptSops(parseSopsFile(file.content.toString(), file.path), file.absolutePath, encoding),
+    decryptSops(parseSopsFile(decodeText(file.content), file.path), file.absolutePath, encoding),
   );
 
 /** Returns the structure of a sops file, in which each encrypted value is unknown. This needs no key. */
@@ -58,7 +59,7 @@ export const previewSopsFile = (path: string, directory: string): Plain =>
 /** Like {@link previewSopsFile}, for a file that has already been read. */
 export const previewSopsContent = (file: EncryptedFile): Plain =>
   computeOnce(file, "preview", () => ({
-    value: previewSops(parseSopsFile(file.content.toString(), file.path)),
+    value: previewSops(parseSopsFile(decodeText(file.content), file.path)),
     secrets: [],
   }));
 
@@ -86,7 +87,7 @@ export const decryptAnsibleVaultFile = (
   encoding: ContentEncoding = "text",
 ): string =>
   decryptFile(readFile(path, directory), `ansible-vault ${encoding} ${password}`, (content) =>
-    decryptVaultDocument(content.toString(), password, encoding),
+    decryptVaultDocument(decodeText(content, { keepsMark: true }), password, encoding),
   );
 
 /**
@@ -96,7 +97,7 @@ export const decryptAnsibleVaultFile = (
 const failureLifetimeMs = 10_000;
 
 /** The results by a hash of the method, path and content. A file that has changed is therefore decrypted again. */
-const results = new Map<string, Decrypted<unknown> | { error: DecryptionError; expiry: number }>();
+const results = new Map<string, Decrypted<unknown> | { error: Error; expiry: number }>();
 
 function readFile(path: string, directory: string): EncryptedFile {
   const absolutePath = resolve(directory, expandHome(path));
@@ -130,7 +131,7 @@ function computeOnce<T>(
     try {
       result = compute(content);
     } catch (error) {
-      if (!(error instanceof DecryptionError)) throw error;
+      if (!(error instanceof DecryptionError || isEncodingError(error))) throw error;
       result = { error, expiry: Date.now() + failureLifetimeMs };
     }
     results.set(key, result);

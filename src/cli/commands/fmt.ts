@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { createTwoFilesPatch } from "diff";
 import { readHeader } from "../../compiler/index.ts";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import {
   type Diagnostic,
   errorDiagnostic,
@@ -144,22 +145,15 @@ function formatIfValid(name: string, text: string, { problems }: FmtRunContext):
   return undefined;
 }
 
-/**
- * A decoder that throws on invalid UTF-8, so that `fmt` cannot corrupt such a file by rewriting it. Any byte order mark
- * is preserved.
- */
-const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
 function readUtf8(path: string | 0, { problems }: FmtRunContext): string | undefined {
   try {
-    return strictUtf8.decode(path === 0 ? readFileSync(path) : readRegularSync(path));
+    return decodeText(path === 0 ? readFileSync(path) : readRegularSync(path), { keepsMark: true });
   } catch (error) {
-    const reason = error instanceof TypeError ? "the content is not valid UTF-8" : systemErrorText(error);
     problems.push(
       errorDiagnostic(
         "file-read-failed",
         "Failed to read file",
-        `Could not read ${path === 0 ? "standard input" : path}: ${reason}.`,
+        `Could not read ${path === 0 ? "standard input" : path}: ${systemErrorText(error)}.`,
       ),
     );
     return undefined;

@@ -1,6 +1,8 @@
 /** @module Implements the subcommands of `conn3x state`. */
+
 import { readFileSync } from "node:fs";
 import { managesObject } from "../../core/index.ts";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -129,7 +131,7 @@ export async function runStatePush(
   const [path = ""] = args;
   let text: string;
   try {
-    text = path === "-" ? readFileSync(0, "utf8") : readRegularSync(path, { pipes: true }).toString("utf8");
+    text = decodeText(path === "-" ? readFileSync(0) : readRegularSync(path, { pipes: true }));
   } catch (error) {
     terminal.report([
       errorDiagnostic(

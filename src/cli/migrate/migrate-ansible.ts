@@ -1,6 +1,9 @@
 /** @module Implements `conn3x migrate ansible`. */
+
 import { join } from "node:path";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
@@ -25,9 +28,9 @@ export async function runMigrateAnsible({
   let vaultPassword: string | undefined;
   try {
     if (passwordFile !== undefined)
-      vaultPassword = readRegularSync(passwordFile, { pipes: true }).toString().trim();
-  } catch {
-    const detail = `Failed to read ${sanitizeLine(passwordFile!)}. Pass a readable file to -vault-password-file.`;
+      vaultPassword = decodeText(readRegularSync(passwordFile, { pipes: true })).trim();
+  } catch (error) {
+    const detail = `Failed to read ${sanitizeLine(passwordFile!)}: ${systemErrorText(error)}. Pass a readable file to -vault-password-file.`;
     terminal.report([errorDiagnostic("migration-failed", "Failed to migrate the Ansible project", detail)]);
     return 1;
   }

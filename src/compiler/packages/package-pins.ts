@@ -1,5 +1,7 @@
 /** @module Reads the pins of module packages from `conn3x.lock.json`. */
+
 import { join } from "node:path";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { unreadableFileError } from "../../diagnostics/source-bytes.ts";
 import { lockFile } from "../../platform/files/dependency-lock.ts";
@@ -29,7 +31,7 @@ export type PackagePins = ReadonlyMap<string, PackagePin>;
 export function readPackagePins(directory: string): PackagePins | Diagnostic {
   const path = join(directory, lockFile);
   try {
-    const json: unknown = JSON.parse(readRegularSync(path).toString("utf8"));
+    const json: unknown = JSON.parse(decodeText(readRegularSync(path)));
     const modules: unknown = isJsonObject(json) && json.format === 1 ? (json.modules ?? {}) : undefined;
     if (isPinTable(modules)) return new Map(Object.entries(modules));
   } catch (error) {

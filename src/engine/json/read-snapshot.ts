@@ -4,6 +4,7 @@
  */
 
 import { normalizeLogin, providerSchema } from "../../core/index.ts";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
@@ -33,7 +34,7 @@ export interface SnapshotFile {
 /** Reads and parses a snapshot file. Returns an error diagnostic if the file is unreadable or invalid. */
 export function readSnapshot(file: string): SnapshotFile | Diagnostic {
   try {
-    return parseSnapshot(file, readRegularSync(file, { pipes: true }).toString("utf8"));
+    return parseSnapshot(file, decodeText(readRegularSync(file, { pipes: true })));
   } catch (error) {
     return errorDiagnostic(
       "snapshot-read-failed",

@@ -2,6 +2,7 @@
 import { existsSync, lstatSync, readdirSync, readlinkSync } from "node:fs";
 import { basename, dirname, isAbsolute, join, relative, resolve } from "node:path";
 import { type Configuration, collectConfigurations, packagesDirectory } from "../../compiler/index.ts";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { Project } from "../../engine/index.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
@@ -34,7 +35,7 @@ export function collectFiles(project: Project): CollectedFiles {
   try {
     const directory = resolvePath(configuration.directory).target;
     const ignorePath = join(directory, ignoreFile);
-    const rules = parseIgnoreRules(existsSync(ignorePath) ? readRegularSync(ignorePath).toString() : "");
+    const rules = parseIgnoreRules(existsSync(ignorePath) ? readIgnoreFile(ignorePath) : "");
     const modules = [...new Set([configuration, project.configuration])].flatMap(listModules);
     const sources = modules.flatMap(({ files }) => files.map(({ name }) => name));
     const variablesFiles = variables.flatMap(({ range }) => range?.file.name ?? []);
@@ -53,6 +54,18 @@ export function collectFiles(project: Project): CollectedFiles {
       "bundle-file-unreadable",
       "Failed to read a file for the bundle",
       `${path}: ${systemErrorSentence(error)} If the workers do not need the file, exclude it in ${ignoreFile}.`,
+    );
+  }
+}
+
+function readIgnoreFile(path: string): string {
+  try {
+    return decodeText(readRegularSync(path));
+  } catch (error) {
+    throw new TrustError(
+      "bundle-file-unreadable",
+      `Failed to read ${ignoreFile}`,
+      `${path}: ${systemErrorSentence(error)}`,
     );
   }
 }

@@ -1,5 +1,7 @@
 /** @module Verifies SSH signatures against an `allowed_signers` file. Source: ALLOWED SIGNERS in ssh-keygen(1). */
+
 import { join, resolve } from "node:path";
+import { decodeLoginFile } from "../../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
 import { makeRunDirectory } from "../../platform/files/run-directory.ts";
@@ -81,7 +83,7 @@ export async function verifySignature({
 
 async function readAllowedSigners(path: string): Promise<readonly string[]> {
   try {
-    return (await readLoginFile(path)).toString().split("\n");
+    return decodeLoginFile(await readLoginFile(path)).split("\n");
   } catch (error) {
     throw new TrustError(
       "allowed-signers-unreadable",

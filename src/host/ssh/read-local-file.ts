@@ -2,7 +2,9 @@
  * @module Reads the small local files that SSH needs, such as keys, `ssh_config` and `known_hosts`. Many hosts connect
  * at once, so the number of concurrent reads is limited, and a read is retried if file descriptors run out.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import { decodeLoginFile } from "../../diagnostics/decode-text.ts";
 import { isResourceExhaustion } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
 import { createSemaphore } from "./semaphore.ts";
@@ -32,7 +34,7 @@ async function readWithRetries(path: string): Promise<string> {
   try {
     for (const end = Date.now() + retryTimeoutMs; ; await sleep(retryDelayMs)) {
       try {
-        return (await readLoginFile(path)).toString("utf8");
+        return decodeLoginFile(await readLoginFile(path));
       } catch (error) {
         if (!isResourceExhaustion(error) || Date.now() > end) throw error;
       }

@@ -2,6 +2,8 @@
 
 import { readdirSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { decodeText } from "../../diagnostics/decode-text.ts";
+import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { decryptInventoryData } from "../../host/inventory/ansible/vault.ts";
 import { isProtected, leavesCheckout } from "../../platform/files/checkout-directories.ts";
 import { readRegularSync } from "../../platform/files/read-regular.ts";
@@ -122,9 +124,12 @@ export class ProjectFiles {
 
   readText(path: string): string {
     const content = this.read(path);
-    return content.length > maximumTextBytes
-      ? abandon(`${this.name(path)} is larger than 8 MiB.`)
-      : content.toString();
+    if (content.length > maximumTextBytes) abandon(`${this.name(path)} is larger than 8 MiB.`);
+    try {
+      return decodeText(content);
+    } catch (error) {
+      return abandon(`Failed to read ${this.name(path)}: ${systemErrorSentence(error)}`);
+    }
   }
 
   isEncrypted(path: string): boolean {

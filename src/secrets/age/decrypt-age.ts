@@ -1,4 +1,5 @@
 /** @module Decrypts data in the age format (age-encryption.org/v1) with the user's identities. */
+import { decodeLoginFile, decodeText } from "../../diagnostics/decode-text.ts";
 import { DecryptionError } from "../decryption-error.ts";
 import { callAgeLibrary } from "./age-thread.ts";
 import { type AgeIdentities, getDefaultKeyFile } from "./identities.ts";
@@ -10,13 +11,13 @@ import { type AgeIdentities, getDefaultKeyFile } from "./identities.ts";
  * @throws DecryptionError if the data is not an intact age file, or if an identity is malformed and no other one matches
  */
 export function decryptAge(content: Buffer, { identities }: AgeIdentities): Uint8Array | undefined {
-  const start = content.toString("latin1", 0, 1024);
+  const start = decodeLoginFile(content.subarray(0, 1024));
   const isArmored = start.trimStart().startsWith("-----BEGIN AGE ENCRYPTED FILE-----");
   if (!isArmored && !start.startsWith("age-encryption.org/v1\n"))
     throw new DecryptionError("the data is not encrypted with age");
   if (identities.length === 0) return undefined;
   const response = callAgeLibrary({
-    file: isArmored ? content.toString() : new Uint8Array(content),
+    file: isArmored ? decodeText(content) : new Uint8Array(content),
     identities: identities.map(({ key }) => key),
   });
   if ("data" in response) return response.data;

@@ -1,6 +1,8 @@
 /** @module Finds age identities (private keys) in the same places as sops. See "Encrypting using age" in its README. */
+
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { decodeLoginFile } from "../../diagnostics/decode-text.ts";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { readLoginFileSync } from "../../platform/files/read-regular.ts";
 
@@ -28,7 +30,7 @@ export function getDefaultKeyFile(): string {
 const keyFiles = new Map<string, string>();
 
 function readKeyFile(path: string): string {
-  const text = readLoginFileSync(path, { pipes: true }).toString() || (keyFiles.get(path) ?? "");
+  const text = decodeLoginFile(readLoginFileSync(path, { pipes: true })) || (keyFiles.get(path) ?? "");
   keyFiles.set(path, text);
   return text;
 }

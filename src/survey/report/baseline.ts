@@ -1,5 +1,7 @@
 /** @module Reads, updates and formats the baseline, a committed file with the accepted findings and the surveyed paths. */
+
 import { join, posix } from "node:path";
+import { decodeText } from "../../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
@@ -46,7 +48,7 @@ export async function readBaseline(path: string, scope: SurveyScope): Promise<Ba
   });
   let content: unknown = { format_version: formatVersion };
   try {
-    content = JSON.parse((await readRegular(path)).toString());
+    content = JSON.parse(decodeText(await readRegular(path)));
   } catch (error) {
     if (error instanceof SyntaxError) return refuse(`The file is not valid JSON (${error.message}).`);
     if ((error as NodeJS.ErrnoException).code !== "ENOENT") return refuse(systemErrorSentence(error));

@@ -194,7 +194,7 @@ describe("commands in a local directory", () => {
     rmSync(path);
     expect({ status, stderr }).toEqual({
       status: 1,
-      stderr: expect.stringContaining("the content is not valid UTF-8"),
+      stderr: expect.stringContaining("the file is not valid UTF-8"),
     });
   });
 

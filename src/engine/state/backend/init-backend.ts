@@ -12,7 +12,7 @@ import {
   hasErrors,
   warningDiagnostic,
 } from "../../../diagnostics/diagnostic.ts";
-import { SourceFile } from "../../../diagnostics/source.ts";
+import { decodeSourceFile } from "../../../diagnostics/source-bytes.ts";
 import { systemErrorSentence, systemErrorText } from "../../../diagnostics/system-error.ts";
 import { createScope } from "../../../lang/eval/scope.ts";
 import { parseFile } from "../../../lang/hcl/parse/parse.ts";
@@ -152,7 +152,7 @@ async function readSettingsFile(
 ): Promise<BackendSettingValues> {
   try {
     const { body, diagnostics } = parseFile(
-      new SourceFile(path, readRegularSync(path, { pipes: true }).toString("utf8"), 0, "values"),
+      decodeSourceFile(path, readRegularSync(path, { pipes: true }), "values"),
     );
     diagnostics.forEach(report);
     return diagnostics.length > 0

@@ -2,8 +2,10 @@
  * @module Finds and reads the files of an inventory, including `group_vars` and `host_vars`. No other module in this
  * folder performs I/O.
  */
+
 import { readdirSync, statSync } from "node:fs";
 import { dirname, extname, join, resolve } from "node:path";
+import { decodeText } from "../../../diagnostics/decode-text.ts";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
@@ -168,7 +170,7 @@ export class InventoryFiles {
 
   /** Reads and decrypts a file. The text is missing if the file is skipped. */
   #read(file: string): { readonly text?: string; readonly isVaulted: boolean } {
-    const text = new TextDecoder().decode(this.#access(file, readRegularSync));
+    const text = this.#access(file, (absolute) => decodeText(readRegularSync(absolute)));
     if (!isVaultText(text)) return { text, isVaulted: false };
     const { vaultPassword, skipVaulted, isPreview } = this.#vault;
     if (vaultPassword !== undefined)

@@ -1,4 +1,5 @@
 /** @module The options and errors for data in an inventory that is encrypted with Ansible Vault. */
+import { tryDecodeUtf8 } from "../../../diagnostics/decode-text.ts";
 import { DecryptionError, decryptVault } from "../../../secrets/index.ts";
 import { inventoryErrorAt } from "../inventory-error.ts";
 
@@ -20,7 +21,11 @@ export const vaultedProblem =
  */
 export function decryptInventoryData(text: string, password: string, location: string): string {
   try {
-    return decryptVault(text, password, "vault_password").toString();
+    const plaintext = tryDecodeUtf8(decryptVault(text, password, "vault_password"));
+    if (plaintext !== undefined) return plaintext;
+    throw new DecryptionError(
+      "the decrypted text is not valid UTF-8. Convert it to UTF-8, and encrypt it again",
+    );
   } catch (error) {
     throw error instanceof DecryptionError ? inventoryErrorAt(location, error.message) : error;
   }

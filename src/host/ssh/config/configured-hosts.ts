@@ -1,5 +1,7 @@
 /** @module Lists the hosts that an `ssh_config` file defines. */
+
 import { resolve } from "node:path";
+import { decodeLoginFile } from "../../../diagnostics/decode-text.ts";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { readLoginFileSync } from "../../../platform/files/read-regular.ts";
 import {
@@ -43,7 +45,7 @@ export function listConfiguredHosts(
 
 function readConfigFile(file: string): string {
   try {
-    return readLoginFileSync(file).toString();
+    return decodeLoginFile(readLoginFileSync(file));
   } catch (error) {
     throw new SshConfigError(`${file} cannot be read: ${systemReason(error)}`);
   }

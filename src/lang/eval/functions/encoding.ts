@@ -1,6 +1,7 @@
 /** @module Implements the encoding and decoding functions for Base64, JSON, CSV, URLs and gzip. */
 
 import { type Gunzip, gunzipSync } from "node:zlib";
+import { tryDecodeUtf8 } from "../../../diagnostics/decode-text.ts";
 import { toJson } from "../../../values/json/json.ts";
 import { jsonText } from "../../../values/json/json-text.ts";
 import { percentEncode } from "../../../values/lexical-rules.ts";
@@ -21,17 +22,6 @@ import { gzip } from "./gzip/gzip.ts";
 import { decodeJson } from "./json-decode.ts";
 import { reuseLargeResults } from "./reuse-large-results.ts";
 
-const strictUtf8 = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
-
-/** Decodes bytes as UTF-8. Returns undefined if they are not valid UTF-8. */
-export function decodeUtf8(bytes: Uint8Array): string | undefined {
-  try {
-    return strictUtf8.decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
-
 /** Decodes a Base64 string. Padding is required, and line breaks are ignored. */
 function fromBase64(encoded: string): Uint8Array | FunctionError {
   if (isBase64(encoded)) return Buffer.from(encoded.replace(/[\r\n]/g, ""), "base64");
@@ -40,7 +30,9 @@ function fromBase64(encoded: string): Uint8Array | FunctionError {
 
 function bytesToString(bytes: Uint8Array | FunctionError): string | FunctionError {
   if ("error" in bytes) return bytes;
-  return decodeUtf8(bytes) ?? functionError("the result of decoding the provided string is not valid UTF-8");
+  return (
+    tryDecodeUtf8(bytes) ?? functionError("the result of decoding the provided string is not valid UTF-8")
+  );
 }
 
 /** The maximum size of decompressed data, in bytes. It protects against zip bombs. */
@@ -78,7 +70,7 @@ function urlDecode(value: string): string | FunctionError {
   const hex = value.replace(/%([0-9A-Fa-f]{2})|([^%]+)/g, (_, escaped, plain) => {
     return escaped ?? Buffer.from(String(plain).replaceAll("+", " ")).toString("hex");
   });
-  const decoded = decodeUtf8(Buffer.from(hex, "hex"));
+  const decoded = tryDecodeUtf8(Buffer.from(hex, "hex"));
   return decoded ?? functionError("the result of decoding the provided string is not valid UTF-8");
 }
 

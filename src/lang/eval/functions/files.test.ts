@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -37,6 +37,26 @@ function evaluateAndFormat(text: string): string {
   );
   return outcome.diagnostics[0]?.detail ?? showValue(outcome.value);
 }
+
+describe("a file of more than 256 MiB", () => {
+  beforeAll(() => {
+    writeFileSync(join(directory, "large"), "");
+    truncateSync(join(directory, "large"), 2 ** 28 + 1);
+  });
+  afterAll(() => rmSync(join(directory, "large")));
+
+  it.each(['file("large")', 'filebase64("large")', 'templatefile("large", {})'])(
+    "is refused by %s",
+    (call) => {
+      expect(evaluateAndFormat(`${call} == ""`)).toMatch(/limit of 256 MiB.*"source"/);
+    },
+  );
+
+  it("is hashed", { timeout: 60_000 }, () => {
+    // The expected hash was computed with sha1sum.
+    expect(evaluateAndFormat('filesha1("large")')).toBe('"16f790e7be6400ab88fe0ecaa4161e075f3ffa18"');
+  });
+});
 
 describe("file functions", () => {
   it.each([

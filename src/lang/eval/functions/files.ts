@@ -2,11 +2,14 @@
  * @module Implements the filesystem functions, such as `file` and `fileset`. Relative paths are resolved against a base
  * directory.
  */
+
+import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { posix, resolve } from "node:path";
+import { tryDecodeUtf8 } from "../../../diagnostics/decode-text.ts";
 import { expandHome } from "../../../platform/files/expand-home.ts";
 import { checkConfiguredPath, isBoundaryError } from "../../../platform/files/file-access-boundary.ts";
-import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { readChunksSync, readRegularSync } from "../../../platform/files/read-regular.ts";
 import { readUnsavedFile } from "../../../platform/files/unsaved-files.ts";
 import { boolType, setOf, stringType } from "../../../values/type.ts";
 import { boolValue, setValue, stringValue } from "../../../values/value.ts";
@@ -17,9 +20,8 @@ import {
   isFunctionError,
 } from "../function-definition.ts";
 import { parameter, stringArgument, stringFunction } from "./arguments.ts";
-import { decodeUtf8 } from "./encoding.ts";
 import { findMatchingFiles } from "./glob.ts";
-import { type HashAlgorithm, hash } from "./hashes.ts";
+import type { HashAlgorithm } from "./hashes.ts";
 
 /**
  * Resolves the path argument of a function such as `file` to an absolute path.
@@ -44,9 +46,14 @@ function catchBoundaryError<T>(path: string, read: () => T): T | FunctionError {
 const readDeniedError = (path: string, error: unknown): FunctionError =>
   functionError(`failed to read ${JSON.stringify(path)}: ${(error as Error).message}`, 0);
 
-function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionError {
+/** Calls `read` with the absolute path of a file, and converts a failure to a function error. */
+function accessFile<T>(
+  baseDirectory: string,
+  path: string,
+  read: (absolute: string) => T,
+): T | FunctionError {
   try {
-    return readRegularSync(resolveReadablePath(baseDirectory, path));
+    return read(resolveReadablePath(baseDirectory, path));
   } catch (error) {
     if (isBoundaryError(error)) return readDeniedError(path, error);
     const code = error instanceof Error && "code" in error ? error.code : undefined;
@@ -61,14 +68,27 @@ function readBytes(baseDirectory: string, path: string): Uint8Array | FunctionEr
   }
 }
 
+/** The size limit of a file that becomes a string. Its Base64 form must also fit V8's limit of 512 MiB for strings. */
+const maximumFileMebibytes = 256;
+
+const readBytes = (baseDirectory: string, path: string): Buffer | FunctionError =>
+  accessFile(baseDirectory, path, (absolute) =>
+    (statSync(absolute, { throwIfNoEntry: false })?.size ?? 0) <= maximumFileMebibytes * 2 ** 20
+      ? readRegularSync(absolute)
+      : functionError(
+          `${JSON.stringify(path)} is larger than the limit of ${maximumFileMebibytes} MiB; to copy a file of any size to a host, use the "source" setting of a file step`,
+          0,
+        ),
+  );
+
 /** Reads a UTF-8 file. If the file cannot be read or decoded, returns an error that points to the path argument. */
 export function readText(baseDirectory: string, path: string): string | FunctionError {
   const bytes = readBytes(baseDirectory, path);
   if ("error" in bytes) return bytes;
   return (
-    decodeUtf8(bytes) ??
+    tryDecodeUtf8(bytes) ??
     functionError(
-      `contents of ${JSON.stringify(path)} are not valid UTF-8; use the filebase64 function to obtain the Base64 encoded contents or the other file functions (e.g. filemd5, filesha256) to obtain file hashing results instead`,
+      `contents of ${JSON.stringify(path)} are not valid UTF-8; save a text file with the UTF-8 encoding, or use the filebase64 function to obtain the Base64 encoded contents or the other file functions (e.g. filemd5, filesha256) to obtain file hashing results instead`,
       0,
     )
   );
@@ -87,19 +107,24 @@ function exists(baseDirectory: string, path: string): boolean | FunctionError {
  * @param baseDirectory the absolute directory against which relative paths are resolved
  */
 export function fileFunctions(baseDirectory: string): readonly EagerFunction[] {
-  const fileFunction = (name: string, use: (bytes: Uint8Array) => string): EagerFunction =>
-    stringFunction(name, ["path"], (path) => {
-      const bytes = readBytes(baseDirectory, path);
-      return "error" in bytes ? bytes : use(bytes);
-    });
   const fileHashFunction = (
     name: string,
     algorithm: HashAlgorithm,
     encoding: "hex" | "base64",
-  ): EagerFunction => fileFunction(name, (bytes) => hash(algorithm, bytes, encoding));
+  ): EagerFunction =>
+    stringFunction(name, ["path"], (path) =>
+      accessFile(baseDirectory, path, (absolute) => {
+        const hash = createHash(algorithm);
+        for (const chunk of readChunksSync(absolute, Buffer.allocUnsafe(256 * 1024))) hash.update(chunk);
+        return hash.digest(encoding);
+      }),
+    );
   return [
     stringFunction("file", ["path"], (path) => readText(baseDirectory, path)),
-    fileFunction("filebase64", (bytes) => Buffer.from(bytes).toString("base64")),
+    stringFunction("filebase64", ["path"], (path) => {
+      const bytes = readBytes(baseDirectory, path);
+      return "error" in bytes ? bytes : bytes.toString("base64");
+    }),
     fileHashFunction("filemd5", "md5", "hex"),
     fileHashFunction("filesha1", "sha1", "hex"),
     fileHashFunction("filesha256", "sha256", "hex"),

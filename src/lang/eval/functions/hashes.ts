@@ -5,11 +5,8 @@ import { stringFunction } from "./arguments.ts";
 
 export type HashAlgorithm = "md5" | "sha1" | "sha256" | "sha512";
 
-export const hash = (
-  algorithm: HashAlgorithm,
-  data: string | Uint8Array,
-  encoding: "hex" | "base64",
-): string => createHash(algorithm).update(data).digest(encoding);
+const hash = (algorithm: HashAlgorithm, data: string, encoding: "hex" | "base64"): string =>
+  createHash(algorithm).update(data).digest(encoding);
 
 const namespaces: Readonly<Record<string, string>> = {
   dns: "6ba7b810-9dad-11d1-80b4-00c04fd430c8",

@@ -1,4 +1,5 @@
-import { dirname, isAbsolute, join } from "node:path";
+import { basename, dirname, isAbsolute, join } from "node:path";
+import { decodeText } from "../../../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
@@ -18,8 +19,6 @@ const readConfiguredFile: FileReader = (path) => {
   checkConfiguredPath(path, "read");
   return readRegularSync(path);
 };
-
-const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** The cost of looking for a file, in units of the budget. */
 const readCost = 2000;
@@ -95,14 +94,12 @@ export class SearchPath {
       if (isConfined) this.checkInside(path);
       const bytes = this.readFile(path);
       reserveString(bytes.length);
-      file = { path, text: decoder.decode(bytes) };
+      file = { path, text: decodeText(bytes, { keepsMark: true }) };
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === undefined) throw error;
-      if (code === "ERR_ENCODING_INVALID_ENCODED_DATA")
-        throw new Marker("file", "A file is not valid UTF-8.");
       if (!["ENOENT", "ENOTDIR", "EISDIR"].includes(code))
-        throw new Marker("file", `Failed to read a file: ${systemErrorSentence(error)}`);
+        throw new Marker("file", `Failed to read ${basename(path)}: ${systemErrorSentence(error)}`);
     }
     this.files.set(path, file);
     return file;

@@ -216,6 +216,18 @@ test("no private key, state, plan or backend credential reaches the backend", as
   expect(String(await readLoginFile(fixture.alice.path))).toBe(sshKey);
 });
 
+test.each([
+  ["a byte order mark", Buffer.from("\ufeffcafé\n"), "accepted"],
+  ["CRLF", Buffer.from("café\r\n"), "accepted"],
+  ["no final newline", Buffer.from("café"), "accepted"],
+  ["UTF-16", Buffer.from("\ufeffcafé\n", "utf16le"), ".conn3xignore: the file is not valid UTF-8"],
+  ["Latin-1", Buffer.from("café\n", "latin1"), ".conn3xignore: the file is not valid UTF-8"],
+])("never bundles a file that .conn3xignore with %s excludes", async (_, rules, outcome) => {
+  const directory = writeFiles({ "main.tf": "", ".conn3xignore": rules, café: "confidential" });
+  expect(await getRefusal(store(await loadProject(directory)))).toContain(outcome);
+  expect(readBackend()).not.toContain("confidential");
+});
+
 describe("a path that is not bundled", () => {
   async function planOnWorker(kind: string, setting: string) {
     const root = writeFiles({

@@ -1,0 +1,36 @@
+/** @module Converts bytes to text. UTF-8 is the only encoding, and invalid bytes are never replaced. */
+
+const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
+
+/** Decodes UTF-8, and keeps a byte order mark. Returns undefined if the bytes are not valid UTF-8. */
+export function tryDecodeUtf8(bytes: Uint8Array): string | undefined {
+  try {
+    return decoder.decode(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+/**
+ * Decodes a user's text file.
+ *
+ * @param keepsMark whether to keep a byte order mark, for text that is copied rather than parsed
+ * @throws an error in the form of a system error, so that callers report it like any other failure to read the file
+ */
+export function decodeText(bytes: Uint8Array, { keepsMark = false } = {}): string {
+  const text = tryDecodeUtf8(bytes);
+  if (text !== undefined) return keepsMark ? text : text.replace(/^\ufeff/, "");
+  const message = "the file is not valid UTF-8. Save it with the UTF-8 encoding";
+  throw Object.assign(new Error(message), { code: "EILSEQ", syscall: "read" });
+}
+
+export const isEncodingError = (error: unknown): error is Error =>
+  (error as NodeJS.ErrnoException).code === "EILSEQ";
+
+/**
+ * Decodes a file that OpenSSH or age reads as bytes, so that its comments can have any 8-bit encoding.
+ *
+ * @throws the error of {@link decodeText} for UTF-16, whose byte order mark starts with 0xFE or 0xFF
+ */
+export const decodeLoginFile = (bytes: Buffer): string =>
+  (bytes[0] ?? 0) >= 0xfe ? decodeText(bytes) : bytes.toString();
