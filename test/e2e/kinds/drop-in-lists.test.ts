@@ -35,9 +35,9 @@ systemctl daemon-reload`),
     const first = await settled("systemd_unit", settings(lines));
     expect((await listOldValues()).sort()).toEqual(kept.map((value) => /\d{4}/.exec(value)![0]));
     const note = `keeps ${kept.join(", ")} in effect. To reset the list, put the line "${reset}" first`;
-    expect(first.decision.besides?.text).toEqual(reset && [note]);
+    expect(first.decision.besides).toEqual(reset && [note]);
     const edited = await converge("systemd_unit", settings(`${lines}\n# edited`), first);
-    expect(edited.decision.besides?.text).toEqual(reset && [note]);
+    expect(edited.decision.besides).toEqual(reset && [note]);
     const second = await converge("systemd_unit", settings(`${reset ?? ""}\n${lines}`), edited);
     expect([second.decision.besides, await listOldValues()]).toEqual([undefined, []]);
     await remove("systemd_unit", second);

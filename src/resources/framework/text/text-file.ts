@@ -79,7 +79,8 @@ export function asHashedTextFile(found: ReadResult<FileFactsWithContent>): ReadR
 
 /** Like {@link asTextFile}, but refuses UTF-16, in which no entry would be found and new lines would be garbage. */
 export function asEditedFile(found: ReadResult<FileFactsWithContent>): ReadResult<TextFile> {
-  const start = found.state === "present" ? found.facts.content?.toString("latin1", 0, 2) : undefined;
+  const file = found.state === "present" && found.facts.kind === "file" ? found.facts : undefined;
+  const start = file?.content?.toString("latin1", 0, 2);
   return start === "\xff\xfe" || start === "\xfe\xff" || start?.includes("\0")
     ? withRealNames(
         unreadable("is encoded in UTF-16 or is not a text file. Convert it to UTF-8 first"),
