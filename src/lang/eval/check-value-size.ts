@@ -2,8 +2,8 @@
 import { memoize } from "../../values/memoize.ts";
 import type { Type } from "../../values/type.ts";
 
-/** The maximum nesting of a value. Code that walks a much deeper value would overflow the call stack. */
-const maximumDepth = 500;
+/** The maximum nesting of a value. Its type takes two levels of JSON for each one, and must fit into the state. */
+const maximumDepth = 200;
 
 /** The maximum number of nested values. Repeating a value takes no memory, but each repetition has to be walked. */
 const maximumSize = 4_000_000_000;

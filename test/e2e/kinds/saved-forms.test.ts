@@ -16,7 +16,9 @@ describeLab("files as people save them", { timeout: 600_000 }, () => {
     const listAddresses = () =>
       sh("ip -o address show host0 | grep -o '192.0.2.[0-9]' | sort | paste -sd' '");
     const third = { path, section: "Address", key: "Address", value: "192.0.2.3/32" };
-    expect(problem(await apply("ini", third))).toContain("set section_with");
+    expect(await planProblems("ini", third)).toMatchObject([
+      { severity: "error", detail: expect.stringContaining("set section_with") },
+    ]);
 
     const stored = await made("ini", { ...third, section_with: "Address=192.0.2.3/32" });
     await sh("systemctl restart systemd-networkd");

@@ -93,7 +93,7 @@ const login = (settings: string) => ({
 `,
 });
 const knownHosts = `[${host.address}]:${host.port} ${host.hostKey} café\n`;
-const connects = { args: ["plan"], result: "1 to create", isBytes: true };
+const connects = { result: "Apply complete", isBytes: true };
 const sops = encryptSops(new Map([["x", "café"]]), createSopsKey([recipient]) as SopsKey);
 const sopsOutput = { "main.tf": output('provider::conn3x::sops("secrets.json").x == "café"') };
 const playbook = "- hosts: all\n  tasks:\n    - copy:\n        dest: /etc/a\n        content: <café>\n";
@@ -236,7 +236,8 @@ describe.each(Object.entries(samples))("%s", (_, sample) => {
       const printed = (stdout + stderr).replace(/[\s│]+/g, " ");
       if (form === "UTF-16" || (form === "Latin-1" && !isBytes)) {
         // The diagnostic may also quote the configuration, so the name must be close to the cause.
-        expect(printed).toMatch(new RegExp(`${basename(name)}.{0,120}not valid UTF-8`));
+        const shown = name === "keys.txt" ? "SOPS_AGE_KEY_FILE" : basename(name);
+        expect(printed).toMatch(new RegExp(`${shown}.{0,120}not valid UTF-8`));
         expect(status).toBe(1);
       } else {
         const written = listFilesBelow(cwd).filter((path) => !inputs.has(path));

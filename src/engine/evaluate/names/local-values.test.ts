@@ -12,12 +12,12 @@ async function applyChain(length: number, expression: string): Promise<readonly 
 test.each([
   [40, "concat(@, @)", "more than 2000000 elements"],
   [40, "[@, @]", "at most 4000000000 nested values"],
-  [5000, "[@]", "at most 500 levels deep"],
-  [5000, "{ a = @ }", "at most 500 levels deep"],
+  [5000, "[@]", "at most 200 levels deep"],
+  [5000, "{ a = @ }", "at most 200 levels deep"],
 ])("refuses %i local values of the form %s", { timeout: 60_000 }, async (length, expression, limit) => {
   expect((await applyChain(length, expression))[0]).toContain(limit);
 });
 
 test("accepts a value at the limit of nesting", async () => {
-  expect(await applyChain(499, "[@]")).toEqual([]);
+  expect(await applyChain(199, "[@]")).toEqual([]);
 });

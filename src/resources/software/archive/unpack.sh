@@ -36,7 +36,7 @@ END {
 # Extracts the zip. The status 1 stands for harmless warnings, but also for skipped files, so the messages decide.
 c3x_unzip() {
   LC_ALL=C.UTF-8 unzip -qo -P '' archive -d tree >errors 2>&1 </dev/null && return
-  if [ $? -ne 1 ] || [ ! -s errors ] ||
+  if [ $? -ne 1 ] || [ ! -s errors ] || LC_ALL=C unzip -tq -P '' archive </dev/null 2>&1 | grep ' skipped because ' >>errors ||
     LC_ALL=C grep -Evq '(backslashes as path separators|:  mismatching "local" filename .*,|with "central" filename version)$' errors
   then cat errors >&2; return 1; fi
   # unzip gives the mode of a file to a directory whose name ends with a backslash.
