@@ -6,6 +6,7 @@ import { editBenchmark } from "./edit-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
 import { zonesBenchmark } from "./fleet/zones-benchmark.ts";
+import { kindsBenchmark } from "./kinds/kinds-benchmark.ts";
 import { accountsBenchmark } from "./peers/accounts-benchmark.ts";
 import { budgetBenchmark } from "./peers/budget.ts";
 import { scaleBenchmark } from "./scale.ts";
@@ -16,6 +17,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   bulk: bulkBenchmark,
   budget: budgetBenchmark,
   edit: editBenchmark,
+  kinds: kindsBenchmark,
   scale: scaleBenchmark,
   fleet: fleetBenchmark,
   zones: zonesBenchmark,
