@@ -6,6 +6,7 @@
 import { getHostIdentity, getSshBlock } from "../../host/login/index.ts";
 import { HostError, type ReadOnlySession } from "../../host/ssh/index.ts";
 import { listDirectories } from "../../model/created-keys.ts";
+import type { ReadResult } from "../../resources/framework/fact-query.ts";
 import { mergeValues, toObjectRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { Ownership } from "../../resources/framework/ownership.ts";
@@ -30,6 +31,7 @@ import { getRemovalOwnership, getStoredOwnership } from "../ownership/get-owners
 import type { StepScope } from "../ownership/step-scope.ts";
 import type { ApplyRequest, PlanRequest } from "../provider.ts";
 import { getSession, InstanceFailure, type ProviderContext } from "../provider-context.ts";
+import type { FactReader } from "../read/fact-reader.ts";
 import { attributeToRestore } from "../restore/index.ts";
 import { decodePrivate, lastApplied, type PrivateData } from "../stored/private-data.ts";
 import { withRecoveredSecrets } from "../stored/write-only-settings.ts";
@@ -51,7 +53,7 @@ type RemovalPlanRequest = Pick<PlanRequest, "prior" | "priorPrivate" | "login" |
  * refresh has already reported them.
  */
 export async function checkRemoval(
-  context: ProviderContext,
+  plain: ProviderContext,
   kind: Kind,
   { prior, priorPrivate, login, forgets, mayFollow = false }: RemovalPlanRequest,
   decision: Decision,
@@ -60,6 +62,7 @@ export async function checkRemoval(
   if (kind.role === "action") return emptyCheckResult;
   if (forgets || isNull(prior) || wasSkipped(getFields(prior)) || !endsManagement(decision, planned))
     return emptyCheckResult;
+  const context = withOneRemovalRead(plain, kind);
   const stored = plainObject(prior);
   const data = decodePrivate(kind.schema, priorPrivate);
   const keeps = getKeepReason(kind, stored, data, planned);
@@ -121,6 +124,18 @@ export async function checkRemoval(
     if (error instanceof HostError || error instanceof InstanceFailure) return emptyCheckResult;
     throw error;
   }
+}
+
+/** Returns a context in which the checks of one removal share their read, whose follow-up query can be slow. */
+function withOneRemovalRead(context: ProviderContext, own: object): ProviderContext {
+  let shared: Promise<ReadResult<unknown>> | undefined;
+  const read: FactReader["read"] = (session, kind, object, look, writes) => {
+    if (look !== "plan_removal" || kind !== own)
+      return context.facts.read(session, kind, object, look, writes);
+    shared ??= context.facts.read(session, kind, object, look);
+    return shared as Promise<never>;
+  };
+  return { ...context, facts: { read } };
 }
 
 /** Returns the result for a file that stays, because a package or an application now has it. */

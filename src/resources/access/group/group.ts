@@ -101,7 +101,8 @@ const groupFollowUp: FollowUpHooks<GroupSettings, GroupFacts> = {
   buildProbe({ settings, facts, purpose, isRemoval }) {
     if (facts.group === undefined || purpose === "refresh" || purpose === "verify") return undefined;
     const isDeleted = isRemoval ? settings.on_remove === "delete" : isDesiredAbsent(settings);
-    if (!isDeleted && !(isRemoval && settings.members !== null)) return undefined;
+    // The plan checks a deletion with the settings of an absent group.
+    if (isDeleted ? purpose === "plan_removal" : !isRemoval || settings.members === null) return undefined;
     const query = isDeleted ? buildReferencesQuery({ group: settings.name }) : groupAccessQuery;
     return { type: "script", script: buildSectionsScript(query) };
   },

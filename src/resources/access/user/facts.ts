@@ -226,9 +226,10 @@ const pamQuery = script`${raw(sshdSettingsLibrary)}
 case $(c3x_print_sshd_settings) in '' | *'usepam yes'*) ;; *) c3x_section no-pam ;; esac`;
 
 /** Returns a script that reads the facts for the removal of a step that keeps its account. No hash leaves the host. */
-const buildAccessQuery = ({ name, home }: User): Script =>
+const buildAccessQuery = ({ name, uid, home }: User): Script =>
   buildSectionsScript(
-    groupAccessQuery,
+    script`c3x_subject=${`${name}:${uid}`}
+${groupAccessQuery}`,
     raw(credentialsLibrary),
     script`c3x_print_credentials ${name} ${home}`,
   );
