@@ -23,6 +23,8 @@ const packages = (...names: readonly string[]) => steps("package", ...names.map(
 describeLab("step batches", () => {
   const lab = labHosts(1);
   const must = (command: string) => lab.hosts[0].must(command);
+  const countLogins = async () =>
+    Number(await must("journalctl --sync; journalctl -q -t sshd | grep -c 'Accepted publickey'"));
   let directory: string;
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), "conn3x-series-"));
@@ -153,11 +155,70 @@ content = "[Service]\\nExecStart=/bin/sleep \${each.key}\\nRestart=on-failure\\n
     const all = rules(harmless, "deploy ALL=(ALL) !ALL", harmless);
     expect(await apply(all)).toMatchObject({ done: ["sudoers0"], failed: ["sudoers1"] });
     expect(await must("cd /etc/sudoers.d; ls zz*; runuser -u deploy -- sudo -n true")).toBe("zz0\n");
-    const countLogins = async () =>
-      Number(await must("journalctl --sync; journalctl -q -t sshd | grep -c 'Accepted publickey'"));
     const before = await countLogins();
     expect((await apply(rules(harmless, harmless, harmless, harmless))).done).toHaveLength(3);
     expect((await countLogins()) - before).toBe(2);
+  });
+
+  const numbers = (count: number) => `[for n in range(${count}) : tostring(n)]`;
+
+  test("a lockout among removed sudo rules keeps only the rule that causes it", async () => {
+    const rules = (count: number) =>
+      loop(
+        "sudoers",
+        numbers(count),
+        'name = "r${each.key}"\ncontent = "${each.key == "2" ? "deploy" : "plain"} ALL=(ALL) NOPASSWD: ALL\\n"',
+      );
+    await must("rm /etc/sudoers.d/zz*");
+    await apply(rules(9));
+    const before = await countLogins();
+    expect((await apply(rules(5))).done).toHaveLength(4);
+    expect((await countLogins()) - before).toBe(2);
+    await must("mkdir /srv/rules; mv $(grep -l ^deploy /etc/sudoers.d/* | grep -v /r2) /srv/rules");
+    const { done, failed, output } = await apply(rules(0));
+    expect([done.length, failed.length, await must("cd /etc/sudoers.d; ls r?")], output).toEqual([
+      4,
+      1,
+      "r2\n",
+    ]);
+    expect(output).toContain("login-lockout");
+    await must("mv /srv/rules/* /etc/sudoers.d; rm /etc/sudoers.d/r2");
+  });
+
+  test("a removal that fails after it has deleted its object reports its error, and the others go on", async () => {
+    const groups = (count: number) =>
+      loop("group", numbers(count), 'name = "g${each.key}"\non_remove = "delete"');
+    await apply(groups(4));
+    await must(`printf '#!/bin/sh\n/sbin/groupdel "$@" && case $* in *g1) echo late >&2; exit 1; esac' |
+install /dev/stdin /usr/local/sbin/groupdel`);
+    const { done, failed, output } = await apply(groups(0));
+    expect([done.length, failed.length], output).toEqual([3, 1]);
+    expect(output).toMatch(/delete the group g1.*late/);
+    await must("rm /usr/local/sbin/groupdel; ! grep '^g[0-9]' /etc/group");
+  });
+
+  test("edits of one file share their round trips, are restored together and are removed together", async () => {
+    await must("mkdir -p /etc/lab-web; echo old >/etc/lab-web/config; systemctl start lab-web");
+    const edits = (count: number, word: string) => `step "edit" {
+for_each = toset(${numbers(count)})
+line {\npath = "/etc/lab-web/config"\nregexp = " \${each.key}$"\nline = "${word} \${each.key}"\n}
+notify = [handler.restart]
+}
+handler "restart" {\nservice {\nname = "lab-web"\naction = "restart"\n}\n}\n`;
+    const readBoth = () => must("cmp /etc/lab-web/config /run/lab-web/served && cat /run/lab-web/served");
+    const roundTrips = () => countRoundTrips(join(directory, "log"));
+    expect((await apply(edits(20, "good"))).failed).toEqual([]);
+    expect(roundTrips()).toBeLessThan(20);
+    const good = await readBoth();
+    expect(good.match(/^good/gm)).toHaveLength(20);
+    const broken = await apply(edits(20, "broken"));
+    expect(broken.failed, broken.output).toHaveLength(1);
+    expect(await readBoth()).toBe(good);
+    expect((await apply(edits(20, "good"))).failed).toEqual([]);
+    expect((await apply(edits(0, "good"))).failed).toEqual([]);
+    expect(roundTrips()).toBeLessThan(20);
+    expect(await readBoth()).toBe("old\n");
+    await must("systemctl stop lab-web");
   });
 
   test("rules that are added to ufw together are ordered by their precedence", async () => {

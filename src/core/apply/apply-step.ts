@@ -15,11 +15,12 @@ import { concealLaterEdits, hasLaterEdits } from "../later-edits/conceal-edits.t
 import type { ApplyRequest, ApplyResponse } from "../provider.ts";
 import { type ProviderContext, toDiagnostic } from "../provider-context.ts";
 import { removeReturnedEdits, saveForLaterEdits } from "../restore/index.ts";
+import { applyInBatch } from "../step-batch/apply-step-batch.ts";
 import { assertNotStopped } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import { converge } from "./converge.ts";
 import { asCreate, type DecodedStep, decodeStep } from "./decoded-step.ts";
-import { executeSteps, type StepStrategy } from "./execute-steps.ts";
+import { createListener, executeSteps, type StepStrategy } from "./execute-steps.ts";
 import { hasMoved, needsRecreation } from "./moved-instance.ts";
 import { assertUnchangedSincePlan } from "./preflight-check.ts";
 import { removeStep } from "./remove-step.ts";
@@ -35,17 +36,17 @@ export async function applyStep(
     const { prior, planned, plannedPrivate } = request;
     await removeReturnedEdits(context, request, removeStep);
     const step = decodeStep(concealLaterEdits(context, kind, prior, planned, plannedPrivate), kind, request);
-    let response: ApplyResponse | undefined;
-    await executeSteps([step], () => prepareAlone(step, context), {
-      async begin(_, reportBegins) {
-        reportBegins?.();
-        return true;
-      },
-      ended(_, result) {
-        response = result;
-      },
-    });
-    return response!;
+    const applyAlone = async (): Promise<ApplyResponse> => {
+      const responses: (ApplyResponse | undefined)[] = [];
+      await executeSteps(
+        [step],
+        () => prepareAlone(step, context),
+        createListener((one) => responses.push(one)),
+      );
+      return responses[0]!;
+    };
+    // The embedded engine has already offered the step to a batch.
+    return await (context.engine === "embedded" ? applyAlone() : applyInBatch(step, applyAlone));
   } catch (error) {
     return failureResponse(request, toDiagnostic(error));
   }

@@ -6,7 +6,7 @@
 import { settle, unwrapSettled } from "../concurrency.ts";
 import { takeOverDirectory } from "../ownership/hand-over.ts";
 import type { ApplyResponse, SaveConfirmation, StepBatchListener } from "../provider.ts";
-import { recordLeftVersions } from "../restore/index.ts";
+import { mustSaveFiles, recordLeftVersions } from "../restore/index.ts";
 import { withStepLocks } from "./apply-lock.ts";
 import { failureResponse } from "./apply-response.ts";
 import type { ConvergeResult } from "./converge.ts";
@@ -27,6 +27,17 @@ export interface StepStrategy {
   /** Changes the host and reports each step in order. If it throws before the first report, all steps fail. */
   apply(report: OutcomeReporter): Promise<void>;
 }
+
+/** Returns a listener for a caller that keeps no journal of its own. */
+export const createListener = (
+  onEnded: (response: ApplyResponse | undefined) => void,
+): StepBatchListener => ({
+  async begin(_, reportBegins) {
+    reportBegins?.();
+    return true;
+  },
+  ended: (_, response) => onEnded(response),
+});
 
 /**
  * Applies steps that have the same session, and passes their responses to the listener.
@@ -58,15 +69,20 @@ async function applyStrategy({ steps, apply }: StepStrategy, listener: StepBatch
     return;
   }
   let next = 0;
+  let ended: Promise<void> = Promise.resolve();
   const report: OutcomeReporter = async (outcome) => {
-    const index = next++;
-    listener.ended(index, outcome && (await finishStep(steps[index]!, outcome)));
+    const [index, step] = [next, steps[next++]!];
+    const finishing = Promise.all([outcome && finishStep(step, outcome), ended]);
+    ended = finishing.then(([response]) => listener.ended(index, response));
+    // A step that saves its file records its result on the host, so such steps are finished concurrently.
+    if (mustSaveFiles(step, step.request.planned)) ended.catch(() => undefined);
+    else await ended;
   };
   const applied = await settle(apply(report));
-  if (applied.status === "fulfilled") return;
   // A later error is a bug. The remaining steps may still be running, so the caller must keep their journal entries.
-  if (next > 0) throw applied.reason;
-  while (next < steps.length) await report(applied);
+  if (applied.status === "rejected" && next > 0) throw applied.reason;
+  while (applied.status === "rejected" && next < steps.length) await report(applied);
+  await ended;
 }
 
 async function finishStep(

@@ -51,13 +51,20 @@ export const mayBeUnconfirmed = (
 ): boolean => declared !== undefined || mayChangeOwnLogin(kind, object, session);
 
 /**
+ * Like {@link mayBeUnconfirmed}, but finds the declared change itself.
+ *
+ * @throws HostError if the host cannot be queried
+ */
+export const isGuardedObject = async (step: GuardedStep, object: PlainObject): Promise<boolean> =>
+  mayBeUnconfirmed(step, object, await findDeclaredChange(step, object));
+
+/**
  * Checks whether the host's timer may revert the current state of an object, because a killed run has changed it.
  *
  * @throws HostError if the host cannot be queried
  */
 export const mayBeRolledBack = async (step: GuardedStep, object: PlainObject): Promise<boolean> =>
-  mayBeUnconfirmed(step, object, await findDeclaredChange(step, object)) &&
-  (await hasPendingRollback(step.session));
+  (await isGuardedObject(step, object)) && (await hasPendingRollback(step.session));
 
 /**
  * Rolls back the unconfirmed change of a killed run, and returns whether there was one. Call it before a guarded object

@@ -1,18 +1,23 @@
 /** @module Selects the steps that can be applied in one step batch, and determines their operations. */
 
-import { getFacts } from "../../resources/framework/fact-query.ts";
-import { toObjectRequest } from "../../resources/framework/hook-requests.ts";
-import type { PreparedBatchStep } from "../../resources/framework/step-batch.ts";
+import { getFacts, type ReadResult } from "../../resources/framework/fact-query.ts";
+import { toConfigRequest, toObjectRequest } from "../../resources/framework/hook-requests.ts";
+import type { Operation } from "../../resources/framework/operation.ts";
+import type { BatchStep, PreparedBatchStep } from "../../resources/framework/step-batch.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
+import type { PlainObject } from "../../values/plain-data.ts";
+import type { Value } from "../../values/value.ts";
+import { lockKey } from "../apply/apply-lock.ts";
 import { decideOperations, isOnlyRecorded } from "../apply/converge.ts";
 import { type DecodedStep, decodeStep } from "../apply/decoded-step.ts";
 import { hasMoved } from "../apply/moved-instance.ts";
 import { type StartedStep, startStep } from "../apply/started-step.ts";
-import { hasPendingRollback, mayBeUnconfirmed } from "../guards/abandoned-change.ts";
-import { findChangeToProtect, findDeclaredChange } from "../guards/change-to-protect.ts";
-import type { GuardedChange } from "../guards/find-guarded-change.ts";
-import { hasOwnRollback } from "../guards/kind-safeguards.ts";
+import type { HostChange } from "../change/host-change.ts";
+import { hasPendingRollback, isGuardedObject } from "../guards/abandoned-change.ts";
+import { findChangeToProtect } from "../guards/change-to-protect.ts";
+import type { GuardedChange, GuardedStep } from "../guards/find-guarded-change.ts";
+import { hasOwnRollback, isNetworkObject } from "../guards/kind-safeguards.ts";
 import { isFullySaved } from "../guards/protect-change.ts";
 
 import { hasUndeclaredSecrets } from "../hosts/undeclared-secrets.ts";
@@ -22,14 +27,40 @@ import { findRefusal } from "../path-rule/check-paths.ts";
 import { isGuarded } from "../path-rule/list-declared-paths.ts";
 import type { ApplyRequest } from "../provider.ts";
 import { InstanceFailure, type ProviderContext } from "../provider-context.ts";
-import { listOverwrittenStores, mustSaveFiles } from "../restore/index.ts";
+import { listOverwrittenStores, listStores, mustSaveFiles, saveOldVersions } from "../restore/index.ts";
 import { predictInBatch } from "./predict-in-batch.ts";
 
-/** A step in a step batch, together with its operations. */
-export interface BatchedStep extends PreparedBatchStep {
-  readonly work: StartedStep;
+/** A step or a removal in a batch, together with its operations. */
+export interface BatchMember<Work = GuardedStep & HostChange> extends PreparedBatchStep {
+  readonly work: Work;
   /** The guarded objects that the operations change. */
   readonly guarded: GuardedChange | undefined;
+}
+
+export type BatchedStep = BatchMember<StartedStep>;
+
+/**
+ * Returns the value that the members of a batch must share if they save their files for a handler, or undefined if the
+ * step cannot be batched. All members save before the first one writes, which is accurate only for a common file.
+ */
+function getSavingScope(step: GuardedStep, object: PlainObject, instance: Value): string | undefined {
+  if (!mustSaveFiles(step, instance)) return "";
+  return isNetworkObject(instance) ? undefined : `${lockKey(step, object)} ${listStores(instance)}`;
+}
+
+/** Returns the key of the queue in which a change waits for its batch, or undefined if it cannot be batched. */
+export async function findQueueKey(
+  step: GuardedStep,
+  object: PlainObject,
+  instance: Value,
+): Promise<string | undefined> {
+  const group = step.kind.execution?.batch?.group(toConfigRequest(step.kind, object));
+  const saving = group && getSavingScope(step, object, instance);
+  if (saving === undefined) return undefined;
+  // All guarded changes of a host wait for one lock. The change itself reports a failed query.
+  const isGuarded = await isGuardedObject(step, object).catch(() => false);
+  const lock = isGuarded ? "" : lockKey(step, object);
+  return lock === undefined ? undefined : JSON.stringify([step.kind.type, group, saving, lock]);
 }
 
 /**
@@ -41,9 +72,11 @@ export function selectCandidates(
   requests: readonly ApplyRequest[],
 ): readonly DecodedStep[] {
   const steps: DecodedStep[] = [];
+  const getScope = (one: DecodedStep) => getSavingScope(one, one.desired, one.request.planned);
   for (const request of requests) {
     const work = toCandidate(context, request);
     if (work === undefined || work.session !== (steps[0] ?? work).session) break;
+    if (getScope(work) === undefined || getScope(work) !== getScope(steps[0] ?? work)) break;
     steps.push(work);
   }
   return steps;
@@ -63,11 +96,10 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
   if (isTransaction && hasUndeclaredSecrets(kind.schema, request)) return undefined;
   // A step that moves to another object must roll back the new one if it cannot remove the old one.
   const [oldId, newId] = [request.prior, request.planned].map((one) => getFields(one)?.get("id")?.data);
-  if (isTransaction && oldId && oldId !== newId) return undefined;
+  if (isTransaction && oldId && oldId !== newId && !hasOwnRollback(kind)) return undefined;
   try {
     const step = decodeStep(context, kind, request);
-    if (mustSaveFiles(step, request.planned) || listOverwrittenStores(step, request.planned).length > 0)
-      return undefined;
+    if (listOverwrittenStores(step, request.planned).length > 0) return undefined;
     return hasMoved(step) || isOnlyRecorded(step) || step.plannedData.isHeld ? undefined : step;
   } catch (error) {
     if (error instanceof InstanceFailure) return undefined;
@@ -80,7 +112,7 @@ function toCandidate(context: ProviderContext, request: ApplyRequest): DecodedSt
  * @throws HostError if the host cannot be queried
  */
 export async function decideMembers(candidates: readonly DecodedStep[]): Promise<readonly BatchedStep[]> {
-  const isGuardedAt = await Promise.all(candidates.map(isGuardedStep));
+  const isGuardedAt = await Promise.all(candidates.map((step) => isGuardedObject(step, step.desired)));
   // This query precedes the reads, so a rollback cannot end unnoticed after them.
   const [mayRollBack, steps] = await Promise.all([
     !isGuardedAt.includes(true) || hasPendingRollback(candidates[0]!.session),
@@ -101,21 +133,22 @@ export async function decideMembers(candidates: readonly DecodedStep[]): Promise
   return members;
 }
 
-const isGuardedStep = async (step: DecodedStep): Promise<boolean> =>
-  mayBeUnconfirmed(step, step.desired, await findDeclaredChange(step, step.desired));
+/** Returns a step or a removal as the batch hooks of its kind receive it. */
+export function toBatchStep(
+  { kind, request }: GuardedStep & HostChange,
+  desired: PlainObject,
+  found: ReadResult<unknown>,
+): BatchStep {
+  const key = kind.occupies.lock?.(toObjectRequest(kind, desired)) ?? "";
+  return { type: kind.type, name: request.instance?.member, key, desired, found };
+}
 
 async function decideMember(
   work: StartedStep,
   earlier: readonly BatchedStep[],
 ): Promise<BatchedStep | undefined> {
-  const { type, occupies } = work.kind;
-  const key = occupies.lock?.(toObjectRequest(work.kind, work.desired)) ?? "";
-  const name = work.request.instance?.member;
-  const found = predictInBatch(
-    work.kind,
-    { type, name, key, desired: work.desired, found: work.found },
-    earlier,
-  );
+  const step = toBatchStep(work, work.desired, work.found);
+  const found = predictInBatch(work.kind, step, earlier);
   if (found === undefined) return undefined;
   const { paths, exposure } = work.pathCheck;
   // An earlier step that writes the same file may also give it another mode.
@@ -123,21 +156,38 @@ async function decideMember(
   // An earlier step of the batch may open up a path, and only guarded operations would notice that.
   if (findRefusal(paths) !== undefined || (earlier.length > 0 && !paths.every(isGuarded))) return undefined;
   const decided = await decideOperations(work, found, paths);
-  const guarded = await findChangeToProtect(work, decided.desired, decided.operations);
+  const fitted = await fitIntoBatch(work, decided.desired, decided.operations, earlier);
+  if (fitted === undefined || (fitted.operations.length === 0 && found.state !== "present")) return undefined;
+  return { ...step, ...decided, ...fitted, work };
+}
+
+/** Returns the operations as a batch runs them after those of `earlier`, or undefined if they must run alone. */
+export async function fitIntoBatch(
+  work: GuardedStep,
+  object: PlainObject,
+  decided: readonly Operation[],
+  earlier: readonly BatchMember[],
+): Promise<Pick<BatchMember, "operations" | "guarded"> | undefined> {
+  const guarded = await findChangeToProtect(work, object, decided);
   // The test of a guarded change includes a new login.
-  const needed = decided.operations.filter(
+  const needed = decided.filter(
     (one) => !(one.do === "renew_logins" && (guarded || affectsNoLogin(work, one.user))),
   );
-  // A rollback must undo the whole batch, so guarded changes share a batch only with each other.
-  if (guarded && !(isFullySaved(guarded) && needed.every((one) => one.do === "put"))) return undefined;
+  // A rollback must undo the whole batch, so guarded changes share a batch only with each other. A slow script may
+  // change more than the saved files, such as a home directory.
+  const isUndone = (one: Operation) => one.do === "put" || (one.do === "script" && !one.dedicatedChannel);
+  if (guarded && !(isFullySaved(guarded) && needed.every(isUndone))) return undefined;
   if (needed.length > 0 && earlier.some((other) => !other.guarded !== !guarded)) return undefined;
   // A transaction would apply the later steps before it reports the refusal.
   if (needed.some((one) => one.do === "refuse")) return undefined;
   const canMerge = work.kind.execution!.batch!.merge !== undefined;
   const operations = (await prepareForPipeline(needed)) ?? (canMerge ? needed : undefined);
-  if (operations === undefined || (operations.length === 0 && found.state !== "present")) return undefined;
-  return { ...decided, work, type, name, key, operations, guarded };
+  return operations && { operations, guarded };
 }
 
-const affectsNoLogin = ({ session }: DecodedStep, user: string | undefined): boolean =>
+const affectsNoLogin = ({ session }: GuardedStep, user: string | undefined): boolean =>
   user !== undefined && !session.access.all().some((access) => access.actsAs(user));
+
+/** Saves the files of the changing members for their handlers, in one round trip. */
+export const saveMembers = (changing: readonly BatchMember[]): Promise<unknown> =>
+  Promise.all(changing.map(({ work, desired, operations }) => saveOldVersions(work, desired, operations)));

@@ -5,7 +5,7 @@
 
 import { HostError } from "../../host/ssh/index.ts";
 import type { ReadResult } from "../../resources/framework/fact-query.ts";
-import type { Operation } from "../../resources/framework/operation.ts";
+import type { CommandResponse, Operation } from "../../resources/framework/operation.ts";
 import {
   type ConvergeResult,
   converge,
@@ -25,11 +25,11 @@ import { deferStart } from "../handlers/deferred-start.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { waitForEarlierCommands } from "../operations/still-running-commands.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import type { BatchedStep } from "./batchable-steps.ts";
+import { type BatchedStep, type BatchMember, saveMembers } from "./batchable-steps.ts";
 import { withStepDefaults } from "./predict-in-batch.ts";
 
 /** Returns the operations of one transaction for the changing steps of a batch, or undefined if they need none. */
-export function mergeOperations(changing: readonly BatchedStep[]): readonly Operation[] | undefined {
+export function mergeOperations(changing: readonly BatchMember[]): readonly Operation[] | undefined {
   if (changing.length === 0) return undefined;
   if (changing[0]!.guarded) return changing.flatMap(({ operations }) => operations);
   const { kind } = changing[0]!.work;
@@ -48,7 +48,7 @@ export async function applyAsTransaction(
   report: OutcomeReporter,
 ): Promise<void> {
   // If either of these requests throws, all steps fail. Reporting them as not started would lose their handlers.
-  const failure = await performMerged(
+  const { failure } = await performMerged(
     members.filter(({ operations }) => operations.length > 0),
     merged,
   );
@@ -100,11 +100,19 @@ async function finishMember(
   return settle(retry.catch((error) => deferStart(work, error)));
 }
 
-/** Runs the merged operations of several steps. Returns the failure if an operation fails on the host. */
-async function performMerged(
-  members: readonly BatchedStep[],
+interface MergedResult {
+  readonly responses?: readonly CommandResponse[];
+  /** The error of an operation that has failed on the host, or of a rollback. */
+  readonly failure?: Error;
+  /** The first operation that has not succeeded, if any script has begun. */
+  readonly failed?: Operation | undefined;
+}
+
+/** Runs the merged operations of several steps or removals. */
+export async function performMerged(
+  members: readonly BatchMember[],
   operations: readonly Operation[],
-): Promise<Error | undefined> {
+): Promise<MergedResult> {
   const steps = members.map(({ work }) => work);
   const first = steps[0]!;
   await waitForEarlierCommands(first.session, operations, first.progress);
@@ -119,18 +127,19 @@ async function performMerged(
   const guarded = members.flatMap((member) => member.guarded ?? []);
   let isRolledBack = false;
   try {
-    await changeHost(steps, (writer) => {
+    const responses = await changeHost(steps, async (writer) => {
+      await saveMembers(members);
       const modify = () => performOperations(writer, operations, progress);
       return guarded.length === 0
         ? modify()
         : protectChange({ ...first, progress }, mergeGuardedChanges(guarded), modify);
     });
-    return undefined;
+    return { responses };
   } catch (error) {
     const isRefused = error instanceof HostError && ["write", "invalid"].includes(error.code);
     if (!(error instanceof InstanceFailure || isRefused)) throw error;
     isRolledBack = progress.done === 0 && (guarded.length > 0 || hasOwnRollback(first.kind));
-    return error;
+    return { failure: error, failed: progress.beganScript ? operations[progress.done] : undefined };
   } finally {
     if (!isRolledBack) for (const step of steps) step.progress.done++;
   }

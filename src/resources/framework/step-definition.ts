@@ -637,7 +637,8 @@ export interface BatchPredictRequest<S, F> {
 
 /**
  * Hooks for applying consecutive steps as one batch, which saves SSH round trips. The host is read once, before the
- * batch starts. Only Conn3x's embedded engine batches steps.
+ * batch starts. A batch can also consist of removals, so
+ * `predict` must go by the operations of the earlier steps.
  */
 export interface BatchHooks<S, F> {
   /**
@@ -654,6 +655,11 @@ export interface BatchHooks<S, F> {
   readonly merge?: (request: {
     readonly steps: readonly PreparedBatchStep<F, Stored<S>>[];
   }) => readonly Operation[] | undefined;
+  /**
+   * Whether `merge` also accepts removals, whose `desired` has the stored settings. Otherwise, a kind with that hook
+   * removes its objects one at a time.
+   */
+  readonly mergesRemovals?: true;
 }
 
 /** The input of {@link ExecutionHooks.result}. */

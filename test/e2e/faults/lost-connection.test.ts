@@ -6,10 +6,12 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
+import { rollbackDirectory } from "../../../src/host/shell/unconfirmed-change.ts";
 import { publicKey } from "../../contract/public-keys.ts";
 import { findEngines } from "../../engines/engine.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";
 import { conn3xJson } from "../conn3x.ts";
+import { unpackScript } from "../software/software-fixture.ts";
 import { renderHostBlocks } from "./interrupted-circuit.ts";
 
 /** Runs the real tool. The first time that it changes an object, it kills its ancestors up to the login's sshd. */
@@ -18,17 +20,25 @@ const cuttingTool = `#!/bin/sh
 for last; do :; done
 case "\${0##*/} $*" in
   "useradd -D" | apt-get*--simulate* | apt-get*" -s "* | crontab*" -l"*) exit ;;
-  useradd* | groupadd* | systemctl*enable\\ * | apt-get*install* | crontab*) ;;
-  mv* | perl*rename*) case $last in *authorized_keys | *cut[01] | *.conf) ;; *) exit ;; esac ;;
+  useradd* | groupadd* | userdel* | groupdel* | groupmod* | "nft -f"* | systemctl*enable\\ * | apt-get*install* | crontab*) ;;
+  mv* | rm* | perl*rename*) case $last in *authorized_keys | *cut[0-9] | *.conf) ;; *) exit ;; esac ;;
   *) exit 0 ;;
 esac
 key="\${0##*/} $PWD $last"
 [ "$(id -u)" = 0 ] || exit 0
+# A rollback ignores the loss of its connection.
+[ ! -d ${rollbackDirectory} ] || ls -d ${rollbackDirectory}/pending-* >/dev/null 2>&1 || exit 0
 grep -qxF -- "$key" /opt/cuts && exit
 echo "$key" >>/opt/cuts
 pid=$$ all=
 until grep -q ^sshd /proc/$pid/comm; do pid=$(sed -n 's/^PPid:\\s*//p' /proc/$pid/status); all="$pid $all"; done
 kill -9 $all`;
+
+const wrapTools = (names: string) => `mkdir /opt/real /opt/handled; : >/opt/cuts
+cat >/opt/cut <<'END'\n${cuttingTool}\nEND
+for tool in ${names}; do
+  path=$(command -v $tool); cp -p $path /opt/real/; unlink $path; install /opt/cut $path
+done`;
 
 const loops = {
   user: 'name = "cut${each.key}"\nremove_home = true',
@@ -42,8 +52,8 @@ const loops = {
 content = "[Service]\\nExecStart=/bin/true\\n[Install]\\nWantedBy=multi-user.target\\n"`,
 };
 
-const renderLoop = ([kind, settings]: readonly [string, string]) => `step "${kind}" {
-for_each = toset(["0", "1"])
+const renderLoop = ([kind, settings]: readonly [string, string], keys = ["0", "1"]) => `step "${kind}" {
+for_each = toset(${JSON.stringify(keys)})
 ${kind} {\n${settings}\non_remove = "delete"\n}
 notify = [handler.${kind}]
 }
@@ -103,12 +113,9 @@ for owner in root plain; do mount -t tmpfs -o ro,mode=755,uid=$(id -u $owner) no
     test("lost connections replace nothing, and lose no data and no handler", {
       timeout: 400_000,
     }, async () => {
-      await must(`mkdir /opt/real /opt/handled; : >/opt/cuts; cat >/opt/cut <<'END'\n${cuttingTool}\nEND
-for tool in useradd groupadd mv perl systemctl apt-get crontab; do
-  path=$(command -v $tool); cp -p $path /opt/real/; rm $path; install /opt/cut $path
-done`);
+      await must(wrapTools("useradd groupadd mv perl systemctl apt-get crontab"));
       const apply = createProject();
-      const steps = kinds.map(renderLoop).join("");
+      const steps = kinds.map((loop) => renderLoop(loop)).join("");
       const listData = "find /home -name data | sort";
       let [applies, data] = [0, ""];
       for (;;) {
@@ -130,6 +137,61 @@ done`);
       expect(data).toBe("/home/cut0/data\n/home/cut1/data\n");
       expect(await must("ls /opt/handled")).toBe(`${names.sort().join("\n")}\n`);
       expect((await apply(steps)).output).not.toContain('"type":"planned_change"');
+    });
+
+    test("lost connections leave no replaced or removed object, and lose no handler", {
+      timeout: 600_000,
+    }, async () => {
+      await lab.hosts[0].reset();
+      await must(unpackScript("nftables"));
+      const apply = createProject();
+      const getLoops = (version: number) => ({
+        user: loops.user,
+        sudoers: loops.sudoers,
+        group: `name = "cut-team\${each.key}"\ngid = 4${version}00 + each.key`,
+        ...(engine === undefined && {
+          line: 'path = "/srv/lines.conf"\nline = "cut${each.key}"\ncreate = true',
+          cron: loops.cron,
+          firewall_rule: `port = 4${version}00 + each.key`,
+        }),
+      });
+      const render = (version: number, keys: string[]) =>
+        Object.entries(getLoops(version))
+          .map((loop) => renderLoop(loop, keys))
+          .join("");
+      /** Applies until a run succeeds, and returns the handlers that have run. */
+      async function converge(steps: string): Promise<string[]> {
+        await must("rm -f /opt/handled/*");
+        for (let applies = 0; ; applies++) {
+          const { status, diagnostics } = await apply(steps);
+          if (status === 0) break;
+          expect(
+            diagnostics.map(({ code }) => code),
+            JSON.stringify(diagnostics),
+          ).toContain("connection-lost");
+          expect(applies).toBeLessThan(25);
+        }
+        expect((await apply(steps)).output).not.toContain('"type":"planned_change"');
+        return (await must("ls /opt/handled")).split("\n").slice(0, -1);
+      }
+      const listObjects = () =>
+        must(`{ cat /etc/passwd /etc/group /etc/sudoers.d/* /srv/lines.conf; crontab -l; nft list ruleset; } |
+grep -oE 'cut[0-9]|\\b4[01]0[0-9]\\b' | sort -u | paste -sd' '`);
+      await must("mkdir /opt/handled");
+      await converge(render(0, ["0", "1", "2"]));
+      await must(`rm -r /opt/handled; ${wrapTools("userdel groupdel groupmod mv rm perl crontab nft")}`);
+
+      expect(await converge(render(1, ["0", "1", "2"]))).toEqual([
+        ...(engine ? [] : ["firewall_rule"]),
+        "group",
+      ]);
+      expect(await listObjects()).toBe("4100 4101 4102 cut0 cut1 cut2\n");
+      await must("touch /home/cut2/data");
+      expect(await converge(render(1, ["2"]))).toEqual(Object.keys(getLoops(1)).sort());
+      expect(await listObjects()).toBe("4102 cut2\n");
+      // No timer is left that could bring an object back.
+      expect(await must(`ls -d /home/cut*/* ${rollbackDirectory} 2>/dev/null; :`)).toBe("/home/cut2/data\n");
+      expect(Number(await must("wc -l </opt/cuts"))).toBeGreaterThan(6);
     });
   });
 }

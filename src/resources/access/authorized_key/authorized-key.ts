@@ -48,7 +48,7 @@ import {
   parseKeyLines,
   type SshPublicKeyLine,
 } from "../shared/openssh/public-key.ts";
-import { editSshFile, isCreatedSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
+import { editSshFile, isCreatedSshFile, predictSshFile, sshFilesLock } from "../shared/openssh/ssh-file.ts";
 import {
   checkFileIsUsed,
   checkRevocation,
@@ -67,13 +67,7 @@ import {
   parseKeyEntries,
   revokeKeys,
 } from "./edit.ts";
-import {
-  getKeyFileId,
-  keyFileFacts,
-  locateKeyFile,
-  predictKeyFiles,
-  type UserAuthorizedKeysFiles,
-} from "./facts.ts";
+import { getKeyFileId, keyFileFacts, locateKeyFile, type UserAuthorizedKeysFiles } from "./facts.ts";
 import { selectRemovableKeys, withCreatedKeys, withoutKeptKeys } from "./key-tracking.ts";
 import { checkExistingKeyOptions } from "./protect-existing-keys.ts";
 import { checkRemainingAccess } from "./remaining-access.ts";
@@ -152,7 +146,12 @@ export const authorizedKeyKind = defineStep({
       return { user, key: key.join("/") };
     },
   },
-  execution: { batch: { group: () => "authorized keys", predict: predictKeyFiles } },
+  execution: {
+    batch: {
+      group: () => "authorized keys",
+      predict: predictSshFile(({ others }: UserAuthorizedKeysFiles) => others),
+    },
+  },
   display: { title: ({ settings }) => `for ${settings.user}${settings.path ? ` in ${settings.path}` : ""}` },
 });
 

@@ -3,19 +3,16 @@
  */
 
 import {
-  type BatchPredictRequest,
   buildRecordsScript,
   conventionalHome,
   type FactQuery,
   lines,
   maxContentsResponseBytes,
-  type PutOperation,
   parseRecords,
   type ReadResult,
   raw,
   type Sections,
   script,
-  splitLines,
   type TextLine,
 } from "../../framework/index.ts";
 import {
@@ -30,7 +27,7 @@ import {
 } from "../shared/openssh/ssh-file.ts";
 import sshdSettingsLibrary from "../shared/openssh/sshd-settings.sh";
 import otherKeyFilesLibrary from "./other-key-files.sh";
-import type { AuthorizedKeySettings, AuthorizedKeyStepValues } from "./schema.ts";
+import type { AuthorizedKeyStepValues } from "./schema.ts";
 import { parseUnsafePaths, type UnsafeKeyPath } from "./strict-modes.ts";
 
 export const locateKeyFile = createLocator("authorized_keys");
@@ -106,27 +103,6 @@ export const keyFileFacts: FactQuery<UserAuthorizedKeysFiles, string, SshFileLoc
       };
     }),
 };
-
-/**
- * Implements `execution.batch.predict`. If two steps reach one file through different paths, the second write reports a
- * conflict (rule P7).
- */
-export function predictKeyFiles({
-  step: { found },
-  earlier,
-}: BatchPredictRequest<AuthorizedKeySettings, UserAuthorizedKeysFiles>):
-  | ReadResult<UserAuthorizedKeysFiles>
-  | undefined {
-  if (found.state !== "present") return undefined;
-  const operations = earlier.flatMap((step) => step.operations);
-  const findWrite = (path: string | undefined) =>
-    operations.findLast((one): one is PutOperation => one.do === "put" && one.path === path);
-  if (found.facts.others.some(({ path }) => findWrite(path))) return undefined;
-  const content = findWrite(found.facts.path)?.content;
-  return Buffer.isBuffer(content)
-    ? { ...found, facts: { ...found.facts, content, lines: splitLines(content) } }
-    : found;
-}
 
 /** Names the path at fault if the key file was not read because another user may have put it there. */
 function explainHiddenFile(failure: ReadResult<never>, record: Sections): ReadResult<never> {

@@ -79,7 +79,9 @@ export function buildEditOperations(
   const { add, remove } = edit;
   if (add.length + remove.length === 0) return [];
   const { save = script``, apply, undo, store } = firewall.edit(edit);
-  if (apply === undefined) return store;
+  const withEdit = (operations: readonly Operation[]) =>
+    operations.map((one) => ({ ...one, ruleEdit: edit }));
+  if (apply === undefined) return withEdit(store);
   const [verb, [first, ...more]] = add.length > 0 ? ["set", add] : ["remove", remove.slice(0, 1)];
   const purpose = `${verb} the firewall rule "${formatRule(first!)}"${more.length > 0 ? ` and ${more.length} more` : ""}`;
   // Applying the change may also activate firewall rules that were saved but not loaded.
@@ -89,5 +91,9 @@ export function buildEditOperations(
   const change: Operation = blocksMoreTraffic
     ? { do: "trial", change: lines([script`set -e`, save, apply]), undo, purpose }
     : slowScript(purpose, lines([script`set -e`, apply]), { isContained: true });
-  return [change, ...store];
+  return withEdit([change, ...store]);
 }
+
+/** Returns the change that a result of {@link buildEditOperations} makes. */
+export const getRuleEdit = ([first]: readonly Operation[]): FirewallRuleEdit =>
+  (first as Operation & { readonly ruleEdit: FirewallRuleEdit }).ruleEdit;

@@ -32,6 +32,7 @@ import {
   isCreatedSshFile,
   isExternalEntry,
   listEditedSshFile,
+  predictSshFile,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
 import { findHostKeys, parseHostKeys, setHostKeys } from "./edit.ts";
@@ -134,6 +135,12 @@ export const knownHostKind = defineStep({
       // Conn3x never adds keys to the second file, so they existed before the step.
       ...(prior.on_remove === "delete" ? filterSecondFile(facts, name, (key) => !keys.includes(key)) : []),
     ];
+  },
+  execution: {
+    batch: {
+      group: () => "known hosts",
+      predict: predictSshFile(({ second }: KnownHostsFiles) => (second ? [second] : [])),
+    },
   },
   import: {
     format: "NAME or USER/NAME",

@@ -45,6 +45,7 @@ import {
   isExternalEntry,
   listEditedSshFile,
   type OpensshFileFacts,
+  predictSshFile,
   sshFileFacts,
   sshFilesLock,
 } from "../shared/openssh/ssh-file.ts";
@@ -194,6 +195,9 @@ export const sshConfigOptionKind = defineStep({
         editLines(lines, prior, subtractStrings(listActualValues(lines, prior), listDeclaredValues(prior))),
       isCreatedSshFile(ownership, facts),
     ),
+  execution: {
+    batch: { group: () => "SSH options", predict: predictSshFile((_: SshConfigOptionFacts) => []) },
+  },
   import: {
     format: "HOST/KEYWORD or USER/HOST/KEYWORD",
     parse({ id }) {

@@ -160,6 +160,7 @@ export const cronKind = defineStep({
       predict: predictTable,
       // Each edit of a crontab includes the earlier ones.
       merge: ({ steps }) => (steps[0]!.desired.crontab === null ? undefined : steps.at(-1)!.operations),
+      mergesRemovals: true,
     },
   },
   import: {

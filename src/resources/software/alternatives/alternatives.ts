@@ -32,6 +32,7 @@ import {
   didYouMean,
   errorAt,
   excerpt,
+  independentBatch,
   knownEntries,
   lines,
   listOldValues,
@@ -49,6 +50,7 @@ import {
   reachConfiguration,
   reportReadFailure,
   type Script,
+  type Stored,
   script,
 } from "../../framework/index.ts";
 import { type AlternativesFacts, alternativesFacts } from "./facts.ts";
@@ -103,6 +105,7 @@ export const alternativesKind = defineStep({
   },
   apply: selectAlternative,
   delete: restoreAutomaticMode,
+  execution: { batch: independentBatch("alternatives", ({ name }: Stored<AlternativesSettings>) => name) },
   removal: {
     forecast: true,
     describe: ({ prior: { path, link }, facts, ownership }) =>
@@ -229,6 +232,7 @@ const alternativesOperation = (purpose: string, body: Script): Operation => ({
   script: body,
   purpose,
   dedicatedChannel: true,
+  isContained: true,
 });
 
 /**

@@ -16,6 +16,7 @@ import {
   defineStep,
   didYouMean,
   errorAt,
+  independentBatch,
   isSameSet,
   lines,
   missingProgramError,
@@ -83,6 +84,7 @@ export const debconfKind = defineStep({
   findExposure: publicSettings(["value"], "the debconf database", 'Use "password" for a password question.'),
   apply: answerQuestion,
   delete: resetQuestion,
+  execution: { batch: independentBatch("debconf", ({ question }: Stored<DebconfSettings>) => question) },
   import: { parse: ({ id }) => ({ question: id.slice(1) }) },
   display: { removal: () => "is reset to its default" },
 });
@@ -192,6 +194,7 @@ ${raw(debconfLibrary)}
 ${body}`,
   purpose,
   dedicatedChannel: true,
+  isContained: !settings.reconfigure,
   work: "packages",
 });
 

@@ -22,6 +22,7 @@ import {
   errorAt,
   type FactQuery,
   hostPath,
+  independentBatch,
   lines,
   normalizeSlashes,
   type Operation,
@@ -167,6 +168,7 @@ export const divertKind = defineStep({
   preconditions: checkDivertible,
   apply: addDiversion,
   delete: removeDiversion,
+  execution: { batch: independentBatch("diversions", ({ path }: Stored<DivertSettings>) => path) },
   removal: {
     describe: ({ prior: { path, rename }, facts: { to, holder } }) =>
       rename === false && holder === localHolder
@@ -208,6 +210,7 @@ ${raw(divertLibrary)}
 ${body}`,
   purpose,
   dedicatedChannel: true,
+  isContained: true,
 });
 
 /** Returns the check of {@link pathRoles} for the paths of an existing diversion. */

@@ -90,5 +90,6 @@ export const buildAccountOperations = (
           script: lines([script`set -e`, prologue, ...commands]),
           purpose,
           dedicatedChannel: mayTakeLong,
+          ...(mayTakeLong && { isContained: true }),
         },
       ];

@@ -3,7 +3,12 @@
  * user who owns the directory may be malicious, so that user's symbolic links are never followed.
  */
 
-import type { ClaimsRequest, Ownership } from "../../../framework/index.ts";
+import type {
+  BatchPredictRequest,
+  ClaimsRequest,
+  Ownership,
+  PutOperation,
+} from "../../../framework/index.ts";
 import {
   asRefusal,
   buildRecordsScript,
@@ -213,6 +218,31 @@ export const isExternalEntry = (state: MaybeUnknown<string>, value: MaybeUnknown
  * such as `~alice/.ssh/config` cannot be resolved until the host has been queried.
  */
 export const sshFilesLock = (): string => "/~/.ssh";
+
+/**
+ * Implements `execution.batch.predict` for a step that edits an OpenSSH file. If two steps reach one file through
+ * different paths, the second write reports a conflict (rule P7).
+ *
+ * @param listOthers returns the other files that the step reads
+ */
+export const predictSshFile =
+  <F extends OpensshFileFacts>(listOthers: (facts: F) => readonly { readonly path: string | undefined }[]) =>
+  ({
+    step: { found },
+    earlier,
+  }: Pick<BatchPredictRequest<never, F>, "earlier"> & { readonly step: { readonly found: ReadResult<F> } }):
+    | ReadResult<F>
+    | undefined => {
+    if (found.state !== "present") return undefined;
+    const operations = earlier.flatMap((step) => step.operations);
+    const findWrite = (path: string | undefined) =>
+      operations.findLast((one): one is PutOperation => one.do === "put" && one.path === path);
+    if (listOthers(found.facts).some(({ path }) => findWrite(path))) return undefined;
+    const content = findWrite(found.facts.path)?.content;
+    return Buffer.isBuffer(content)
+      ? { ...found, facts: { ...found.facts, content, lines: splitLines(content) } }
+      : found;
+  };
 
 /** Implements `plan.editedFiles` for a step that edits one OpenSSH file. */
 export const listEditedSshFile = ({ facts }: { readonly facts: OpensshFileFacts }) =>
