@@ -59,8 +59,8 @@ export function routeByFleet(engine: Engine): Engine {
       routeState(request, (one, routed) => one.removeInstances(routed, addresses), asDiagnostics),
     moveInstances: (request, moves) =>
       routeState(request, (one, routed) => one.moveInstances(routed, moves), asDiagnostics),
-    pushState: (request, text, force) =>
-      routeState(request, (one, routed) => one.pushState(routed, text, force), asDiagnostics),
+    pushState: (request, content, force) =>
+      routeState(request, (one, routed) => one.pushState(routed, content, force), asDiagnostics),
     discardJournal: (request, force) =>
       routeState(request, (one, routed) => one.discardJournal(routed, force), asDiagnostics),
     forceUnlock: (request) => routeState(request, (one, routed) => one.forceUnlock(routed), asDiagnostics),

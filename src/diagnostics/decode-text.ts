@@ -1,5 +1,7 @@
 /** @module Converts bytes to text. UTF-8 is the only encoding, and invalid bytes are never replaced. */
 
+import { isUtf8 } from "node:buffer";
+
 const decoder = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true });
 
 /** Decodes UTF-8, and keeps a byte order mark. Returns undefined if the bytes are not valid UTF-8. */
@@ -20,9 +22,20 @@ export function tryDecodeUtf8(bytes: Uint8Array): string | undefined {
 export function decodeText(bytes: Uint8Array, { keepsMark = false } = {}): string {
   const text = tryDecodeUtf8(bytes);
   if (text !== undefined) return keepsMark ? text : text.replace(/^\ufeff/, "");
-  const message = "the file is not valid UTF-8. Save it with the UTF-8 encoding";
-  throw Object.assign(new Error(message), { code: "EILSEQ", syscall: "read" });
+  throw createEncodingError();
 }
+
+/** Checks a file like {@link decodeText}, but returns its bytes without the mark, because they may not fit in a string. */
+export function requireUtf8(bytes: Buffer): Buffer {
+  if (!isUtf8(bytes)) throw createEncodingError();
+  return bytes.subarray(bytes.toString("utf8", 0, 3) === "\ufeff" ? 3 : 0);
+}
+
+const createEncodingError = (): Error =>
+  Object.assign(new Error("the file is not valid UTF-8. Save it with the UTF-8 encoding"), {
+    code: "EILSEQ",
+    syscall: "read",
+  });
 
 export const isEncodingError = (error: unknown): error is Error =>
   (error as NodeJS.ErrnoException).code === "EILSEQ";

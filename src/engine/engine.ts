@@ -88,7 +88,7 @@ export interface Engine {
    * Overwrites the state, like `terraform state push`. Unless `force` is set, the new state is rejected if it is older,
    * has a different lineage, or has the same serial and other content.
    */
-  pushState(request: StateWriteRequest, text: string, force: boolean): Promise<StateCommandResult>;
+  pushState(request: StateWriteRequest, content: Buffer, force: boolean): Promise<StateCommandResult>;
   /** Removes the journal of an interrupted run. Unless `force` is set, a journal that can be recovered is kept. */
   discardJournal(request: StateWriteRequest, force: boolean): Promise<DiscardJournalResult>;
   /**

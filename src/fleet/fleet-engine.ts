@@ -63,9 +63,9 @@ export const fleetEngine: Engine = {
   moveInstances: (request, moves) =>
     editInstances(request, { operation: "state mv", prepare: (instances) => prepareMoves(instances, moves) }),
 
-  async pushState(request, text, force) {
+  async pushState(request, content, force) {
     const inputs = await loadStateInputs(request);
-    const push = { text, force, lockTimeout: request.lockTimeout, loadLayout: () => loadLayout(inputs) };
+    const push = { content, force, lockTimeout: request.lockTimeout, loadLayout: () => loadLayout(inputs) };
     const { result, diagnostics } = await withStorage(inputs, (storage) => pushFleetState(storage, push));
     return { diagnostics: result ?? diagnostics };
   },

@@ -320,7 +320,7 @@ describe.each(fleetBackends)("the $type backend", ({ type, isInstalled, start })
     expect(await store.close()).toMatchObject([
       { detail: expect.stringContaining("Another program modified") },
     ]);
-    expect((await ordinary.read()).text).toBe("{}");
+    expect(String((await ordinary.read()).content)).toBe("{}");
   });
 
   test("lists and deletes the workspace of a shard, and refuses writes without a lease", async () => {

@@ -76,7 +76,11 @@ describe.skipIf(weed === undefined)("a journal on SeaweedFS", { timeout: 60_000 
       await next.put("more");
       await next.lock.release();
       const last = await start(settings);
-      expect(listInstanceKeys((await last.backend.read()).text)).toEqual(["first", "more", "next"]);
+      expect(listInstanceKeys(String((await last.backend.read()).content))).toEqual([
+        "first",
+        "more",
+        "next",
+      ]);
       await last.lock.release();
       expect(await listKeys(settings)).toEqual([settings.key]);
     },

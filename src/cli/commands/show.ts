@@ -43,7 +43,7 @@ export async function runShow(context: CommandContext<ShowCommandOption>): Promi
     return 1;
   }
   if (options.flag("json")) {
-    terminal.json(`${stateJson(file, createUrnResolver(engine.workspace()))}\n`);
+    for (const text of [...stateJson(file, createUrnResolver(engine.workspace())), "\n"]) terminal.json(text);
     return 0;
   }
   return showInstances(terminal, listStoredInstances(file), file);
@@ -119,6 +119,6 @@ export function showInstances(
     else shown.push({ ...instance, ...instance.stored, title, object });
   }
   terminal.report(problems);
-  terminal.out(renderState(shown, outputValues(outputs), terminal.colors));
+  for (const text of renderState(shown, outputValues(outputs), terminal.colors)) terminal.out(text);
   return problems.length === 0 ? 0 : 1;
 }

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { managesObject } from "../../core/index.ts";
-import { decodeText } from "../../diagnostics/decode-text.ts";
+import { requireUtf8 } from "../../diagnostics/decode-text.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
@@ -119,7 +119,7 @@ export async function runStatePull(context: CommandContext<StateOption>): Promis
     terminal.report([problem]);
     return 1;
   }
-  if (file.lineage !== "") terminal.data(formatState(file));
+  if (file.lineage !== "") for (const text of formatState(file)) terminal.data(text);
   return 0;
 }
 
@@ -129,9 +129,9 @@ export async function runStatePush(
 ): Promise<ExitCode> {
   const { terminal, options, args, engine } = context;
   const [path = ""] = args;
-  let text: string;
+  let content: Buffer;
   try {
-    text = decodeText(path === "-" ? readFileSync(0) : readRegularSync(path, { pipes: true }));
+    content = requireUtf8(path === "-" ? readFileSync(0) : readRegularSync(path, { pipes: true }));
   } catch (error) {
     terminal.report([
       errorDiagnostic(
@@ -143,7 +143,10 @@ export async function runStatePush(
     return 1;
   }
   const request = { ...createStateRequest(context), lockTimeout: getLockTimeout(options) };
-  const exitCode = reportStateResult(terminal, await engine.pushState(request, text, options.flag("force")));
+  const exitCode = reportStateResult(
+    terminal,
+    await engine.pushState(request, content, options.flag("force")),
+  );
   if (exitCode === 0) await recordStateEdit(context, "state push", []);
   return exitCode;
 }

@@ -33,7 +33,7 @@ describe("renderState", () => {
       },
     ];
     const outputs = new Map([["url", stringValue("http://x")]]);
-    expect(renderState(instances, outputs, colors)).toBe(
+    expect(renderState(instances, outputs, colors).join("")).toBe(
       `# conn3x_file.web__a["web1"]:
 resource "conn3x_file" "web__a" {
     content = <<-EOT
@@ -60,6 +60,8 @@ url = "http://x"
   });
 
   it("reports that the state is empty", () => {
-    expect(renderState([], new Map(), colors)).toBe("The state is empty. No objects are managed yet.\n");
+    expect(renderState([], new Map(), colors).join("")).toBe(
+      "The state is empty. No objects are managed yet.\n",
+    );
   });
 });

@@ -23,13 +23,14 @@ export interface DisplayedInstance {
   readonly object: Value;
 }
 
+/** Returns the text in pieces, because that of a large state does not fit in one string. */
 export function renderState(
   instances: readonly DisplayedInstance[],
   outputs: ReadonlyMap<string, Value>,
   colors: Colors,
-): string {
+): readonly string[] {
   if (instances.length === 0 && outputs.size === 0)
-    return "The state is empty. No objects are managed yet.\n";
+    return ["The state is empty. No objects are managed yet.\n"];
   const blocks = instances.map(({ address, title, type, name, tainted, deposed, object }) => {
     const lines = [
       line(0, " ", `resource "${type}" "${name}" {`),
@@ -42,7 +43,9 @@ export function renderState(
     const heading = title === undefined ? "" : `${colors.bold(`# ${sanitizeText(title)}`)}\n`;
     return `${heading}${colors.bold(`# ${sanitizeText(address)}:`)}${status}\n${text}\n`;
   });
-  return [...blocks, ...(outputs.size === 0 ? [] : [`Outputs:\n\n${outputText(outputs)}`])].join("\n");
+  return [...blocks, ...(outputs.size === 0 ? [] : [`Outputs:\n\n${outputText(outputs)}`])].map((text, i) =>
+    i === 0 ? text : `\n${text}`,
+  );
 }
 
 /** Formats outputs as `name = value` lines, as `tofu output` does. Sensitive values are hidden. */

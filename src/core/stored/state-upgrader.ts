@@ -16,66 +16,52 @@ import type { Value } from "../../values/value.ts";
 import { findValueError } from "../validate/validate-values.ts";
 import { upgradeState } from "./upgrade-state.ts";
 
-/** One member of a JSON object. */
-interface Member {
-  readonly name: string;
-  /** The source text from the end of the previous value to the start of this one. */
-  readonly prefix: string;
-  /** The prefix, followed by the source text of the value. */
-  readonly text: string;
-}
+/** The members of a JSON object, with the source text of each value. */
+type Members = readonly { readonly name: string; readonly source: string }[];
 
 /** A valid stored object together with its source text. */
 interface DecodedObject {
-  readonly members: readonly Member[];
-  /** The source text after the last value. */
-  readonly suffix: string;
+  readonly members: Members;
   readonly value: Value;
 }
 
-/** The decoded `ssh` blocks, by the source text of the member. */
-type Logins = Map<string, Value>;
-
 /** Creates a function that returns the same results as {@link upgradeState}, but shares equal values between them. */
 export function createStateUpgrader(): typeof upgradeState {
-  const getLogins = memoize((_: BlockSchema): Logins => new Map());
+  /** Returns the decoded `ssh` blocks by their source text. */
+  const getLogins = memoize((_: BlockSchema) => new Map<string | undefined, Value>());
   const latest = new Map<ResourceSchema, DecodedObject>();
   return (type, schema, version, text) => {
     const { ssh } = schema.blocks;
     if (ssh === undefined || version !== schema.version || !isCachingEnabled())
       return upgradeState(type, schema, version, text);
-    const previous = latest.get(schema);
-    let decoded = previous && decodeDifferences(schema, previous, text, getLogins(ssh));
-    if (decoded === undefined) {
-      const upgraded = upgradeState(type, schema, version, text);
-      decoded = upgraded.value && splitMembers(text, upgraded.value, getLogins(ssh));
-      if (decoded === undefined) return upgraded;
+    try {
+      const [previous, logins, members] = [latest.get(schema), getLogins(ssh), splitMembers(text)];
+      const loginSource = members.findLast(({ name }) => name === "ssh")?.source;
+      const login = logins.get(loginSource) ?? decodeLogin(schema, members);
+      let value = previous && login && decodeDifferences(schema, previous, members, login);
+      if (value === undefined) {
+        const upgraded = upgradeState(type, schema, version, text);
+        const isRegular = new Set(members.map(({ name }) => name)).size === members.length;
+        if (upgraded.value === undefined || !isRegular) return upgraded;
+        value = compactObject(upgraded.value);
+        if (login !== undefined) value = setPath(value, at("ssh"), login);
+      }
+      logins.set(loginSource, getFields(value)!.get("ssh")!);
+      latest.set(schema, { members, value });
+      return { value, diagnostics: [] };
+    } catch (error) {
+      if (error instanceof JsonSyntaxError) return upgradeState(type, schema, version, text);
+      throw error;
     }
-    latest.set(schema, decoded);
-    return { value: decoded.value, diagnostics: [] };
   };
 }
 
-const getLoginKey = ({ prefix, text }: Member): string => text.slice(prefix.length);
-
-/** Records the members and the login of a valid object. Returns undefined if it has two members with one name. */
-function splitMembers(text: string, value: Value, logins: Logins): DecodedObject | undefined {
+function splitMembers(text: string): Members {
   const scanner = new JsonScanner(text);
-  const members: Member[] = [];
-  let end = 0;
-  let loginText = "";
-  scanner.object((name) => {
-    const prefix = text.slice(end, scanner.position);
-    scanner.skip();
-    const member = { name, prefix, text: text.slice(end, scanner.end) };
-    members.push(member);
-    if (name === "ssh") loginText = getLoginKey(member);
-    end = scanner.end;
-  });
-  if (new Set(members.map(({ name }) => name)).size < members.length) return undefined;
-  const login = logins.get(loginText) ?? getFields(value)!.get("ssh")!;
-  logins.set(loginText, login);
-  return { members, suffix: text.slice(end), value: setPath(compactObject(value), at("ssh"), login) };
+  const members: Members[number][] = [];
+  scanner.object((name) => members.push({ name, source: scanner.raw() }));
+  scanner.finish();
+  return members;
 }
 
 /**
@@ -86,87 +72,39 @@ function splitMembers(text: string, value: Value, logins: Logins): DecodedObject
 function decodeDifferences(
   schema: ResourceSchema,
   previous: DecodedObject,
-  text: string,
-  logins: Logins,
-): DecodedObject | undefined {
+  members: Members,
+  login: Value,
+): Value | undefined {
+  if (members.length !== previous.members.length) return undefined;
   const { layout, slots } = CompactEntries.from(getFields(previous.value)!);
-  const values = slots.slice();
-  const members: Member[] = [];
-  let position = 0;
-  let loginText = "";
+  const values = slots.with(layout.positions.get("ssh")!, login);
   let hasSameType = true;
-  for (const old of previous.members) {
-    const member = readMember(text, position, old);
-    if (member === undefined) return undefined;
-    const { name } = member;
-    members.push(member);
-    position += member.text.length;
-    if (name === "ssh") loginText = getLoginKey(member);
-    else if (member !== old) {
-      const value = decodeAttribute(schema, member);
-      if (value === undefined) return undefined;
-      const slot = layout.positions.get(name)!;
-      hasSameType &&= value.type === values[slot]!.type;
-      values[slot] = value;
-    }
+  for (const [i, { name, source }] of members.entries()) {
+    if (name !== previous.members[i]!.name) return undefined;
+    if (name === "ssh" || source === previous.members[i]!.source) continue;
+    const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
+    if (attribute === undefined || attribute.writeOnly !== undefined) return undefined;
+    const read = fromJson(parseJson(source), attribute.type);
+    if (!("value" in read) || findValueError(attribute, read.value, []) !== undefined) return undefined;
+    const slot = layout.positions.get(name)!;
+    hasSameType &&= read.value.type === values[slot]!.type;
+    values[slot] = read.value;
   }
-  const login = logins.get(loginText) ?? decodeLogin(schema, members, loginText, logins);
-  if (login === undefined || text.slice(position) !== previous.suffix) return undefined;
-  values[layout.positions.get("ssh")!] = login;
   const fields = new CompactEntries(layout, values);
-  const value = hasSameType ? { type: previous.value.type, data: fields } : objectOfSchema(schema, fields);
-  return { members, suffix: previous.suffix, value };
+  return hasSameType ? { type: previous.value.type, data: fields } : objectOfSchema(schema, fields);
 }
 
 /** The length in characters from which a member takes longer to decode than the rest of its object. */
 const minLargeMemberLength = 10_000;
 
 /**
- * Decodes and records a new login without the large members of its object, such as the `files` of a tree. All hosts can
- * then share those values. Returns undefined if the object is invalid without them.
+ * Decodes a login without the large members of its object, such as the `files` of a tree. All hosts can then share those
+ * values. Returns undefined if the object is invalid without them.
  */
-function decodeLogin(
-  schema: ResourceSchema,
-  members: readonly Member[],
-  loginText: string,
-  logins: Logins,
-): Value | undefined {
-  const texts = members.map(({ name, prefix, text }) =>
-    name === "ssh" || text.length < minLargeMemberLength ? text : `${prefix}null`,
-  );
-  const { value } = upgradeState("", schema, schema.version, `${texts.join("")}}`);
-  const login = value && getFields(value)!.get("ssh");
-  if (login !== undefined) logins.set(loginText, login);
-  return login;
-}
-
-/** Reads the member at a position if it has the name of `old`. Returns `old` itself if its value is also the same. */
-function readMember(text: string, position: number, old: Member): Member | undefined {
-  if (text.slice(position, position + old.text.length) === old.text) return old;
-  const { name, prefix } = old;
-  const start = position + prefix.length;
-  if (text.slice(position, start) !== prefix) return undefined;
-  const scanner = new JsonScanner(text.slice(start));
-  try {
-    scanner.skip();
-  } catch (error) {
-    if (error instanceof JsonSyntaxError) return undefined;
-    throw error;
-  }
-  return { name, prefix, text: text.slice(position, start + scanner.end) };
-}
-
-/** Returns the value of a member, or undefined if it is invalid or cannot be decoded without the other members. */
-function decodeAttribute(schema: ResourceSchema, { name, prefix, text }: Member): Value | undefined {
-  const attribute = Object.hasOwn(schema.attributes, name) ? schema.attributes[name] : undefined;
-  if (attribute === undefined || attribute.writeOnly !== undefined) return undefined;
-  try {
-    const read = fromJson(parseJson(text.slice(prefix.length)), attribute.type);
-    return "value" in read && findValueError(attribute, read.value, []) === undefined
-      ? read.value
-      : undefined;
-  } catch (error) {
-    if (error instanceof JsonSyntaxError) return undefined;
-    throw error;
-  }
+function decodeLogin(schema: ResourceSchema, members: Members): Value | undefined {
+  const texts = members
+    .filter(({ name, source }) => name === "ssh" || source.length < minLargeMemberLength)
+    .map(({ name, source }) => `${JSON.stringify(name)}:${source}`);
+  const { value } = upgradeState("", schema, schema.version, `{${texts.join()}}`);
+  return value && getFields(value)!.get("ssh");
 }

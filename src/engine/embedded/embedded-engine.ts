@@ -153,10 +153,10 @@ export const embeddedEngine: Engine = {
   moveInstances: (request, moves) =>
     editInstances(request, "state mv", (instances) => prepareMoves(instances, moves)),
 
-  async pushState(request, text, force) {
+  async pushState(request, content, force) {
     const path = await openSourceBackend(request);
     const options = { path, operation: "state push", lockTimeout: request.lockTimeout };
-    return { diagnostics: await pushState(options, text, force) };
+    return { diagnostics: await pushState(options, content, force) };
   },
 
   discardJournal: async (request, force) =>

@@ -7,6 +7,7 @@ import type { ApplyOutcome } from "../apply-outcome.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
+import { checkStateSize } from "../plan/check-state-size.ts";
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { collectFileDiffs, restoreFileDiffs } from "../plan/saved-file-diffs.ts";
 import { checkEmptiedCircuits } from "../plan/stored/emptied-circuits.ts";
@@ -157,6 +158,7 @@ async function planUnderLock(
   const drainedByProcedures = (await options.procedureMaintenance?.read()) ?? [];
   const decided = await planState({ ...options, provider }, loaded, store, drainedByProcedures, problems);
   if (decided !== undefined) checkForDeadlock(loaded, decided, problems);
+  if (decided !== undefined) problems.reportAll(checkStateSize(decided, loaded, store.state, backend));
   if (decided === undefined || problems.failed) return createRunWithFailedHosts(loaded, problems, lock);
   const emptied = checkEmptiedCircuits(decided.plan, loaded);
   if (hasErrors(emptied)) return createFailedRun([...problems.all, ...emptied], lock);

@@ -108,7 +108,7 @@ describe("state", () => {
     expect(await edit(failing, (store) => setOutput(store, "HUSH"))).toContain("errored.tfstate");
     expect(JSON.stringify(readFiles())).not.toContain("HUSH");
     const options = { path: await open(current, fileBackend("other")), operation: "push", lockTimeout: 0 };
-    expect(await pushState(options, readFileSync("errored.tfstate", "utf8"), false)).toEqual([]);
+    expect(await pushState(options, readFileSync("errored.tfstate"), false)).toEqual([]);
     expect(await read(current, "other")).toBe("HUSH");
   });
 });

@@ -23,25 +23,32 @@ import { sensitiveMask } from "./value-mask.ts";
 
 /**
  * Formats a state as single-line JSON. As in OpenTofu, sensitive values are in clear text. `values` is omitted if the
- * state has never been written.
+ * state has never been written. The text is returned in pieces, because it may not fit in one string.
  */
-export function stateJson(file: StateFile, urnOf: UrnResolver): string {
+export function stateJson(file: StateFile, urnOf: UrnResolver): readonly string[] {
   const naming = { urnOf, providerName: file.providerSource ?? providerSource };
   const checks = checksData(readCheckResults(file.checkResults));
-  return objectJson({
+  const resources: string[] = [];
+  // JSON cannot contain a NUL character, so NUL delimits the index that stands for each resource.
+  const formatResource: ResourceFormatter = (instance) =>
+    `\0${resources.push(resourceJson(instance, naming)) - 1}\0`;
+  const outline = objectJson({
     format_version: plainJson("1.0"),
     terraform_version: plainJson(file.toolVersion === "" ? stateToolVersion : file.toolVersion),
-    values: file.lineage === "" ? undefined : valuesJson(file, naming),
+    values: file.lineage === "" ? undefined : valuesJson(file, formatResource),
     checks: checks === undefined ? undefined : plainJson(checks),
   });
+  return outline.split("\0").map((text, i) => (i % 2 === 0 ? text : resources[Number(text)]!));
 }
 
-const valuesJson = (file: StateFile, naming: InstanceNaming): string =>
+type ResourceFormatter = (instance: StoredInstance & InstanceAddressFields) => string;
+
+const valuesJson = (file: StateFile, formatResource: ResourceFormatter): string =>
   stateValuesJson({
     outputs: file.outputs.size === 0 ? undefined : compactOutputsJson(file.outputs),
     root_module: modulesJson(
       listStoredInstances(file).map((instance) => ({ ...instance, key: instance.stored.key })),
-      (instance) => resourceJson(instance, naming),
+      formatResource,
     ),
   });
 

@@ -23,6 +23,7 @@ import { isValidWorkspaceName, workspaceNameRule } from "../state/backend/worksp
 import { fileBackend } from "../state/file-backend.ts";
 import { readState } from "../state/read-state.ts";
 import { diagnosticFromBackendError, requestFailures, type StateBackend } from "../state/state-backend.ts";
+import { isBlank } from "../state/state-content.ts";
 import { outputValues } from "../state/stored-object.ts";
 
 type Arguments = Readonly<Record<"backend" | "config" | "workspace" | "defaults" | "trusted", Value>>;
@@ -168,9 +169,9 @@ async function readOutputs(
   report: DiagnosticCallback,
 ): Promise<ReadonlyMap<string, Value>> {
   try {
-    const { text = "", problem: emptied } = await backend.read();
-    const { state, problem } = readState(text, backend.name);
-    if (state !== undefined && text.trim() !== "") return outputValues(state.outputs);
+    const { content = Buffer.alloc(0), problem: emptied } = await backend.read();
+    const { state, problem } = readState(content, backend.name);
+    if (state !== undefined && !isBlank(content)) return outputValues(state.outputs);
     report(explainProblem(emptied ?? problem, backend));
   } catch (error) {
     const { code, summary } = requestFailures.read;

@@ -80,13 +80,16 @@ export async function writeSavedPlan(
   const variables = plan.options.variables.map(({ range: _, ...variable }) => variable);
   const options = { ...plan.options, variables };
   const body = { ...plan, options, planTime: plan.planTime.toISOString() };
-  const text = JSON.stringify({ conn3x_plan: version, sha256: computeChecksum(body), ...body });
   try {
+    const text = JSON.stringify({ conn3x_plan: version, sha256: computeChecksum(body), ...body });
+    if (Buffer.byteLength(text) > maxPlanBytes) return [planTooLargeError(path)];
     const content = await promisify(gzip)(text);
     await replaceFile(path, (await encryption?.encrypt(content)) ?? content, { mode: 0o600 });
     return [];
   } catch (error) {
     if (error instanceof BackendError) return [error.diagnostic];
+    // The text would be longer than a string can be.
+    if (error instanceof RangeError) return [planTooLargeError(path)];
     return [
       errorDiagnostic(
         "plan-write-failed",
@@ -96,6 +99,13 @@ export async function writeSavedPlan(
     ];
   }
 }
+
+const planTooLargeError = (path: string): Diagnostic =>
+  errorDiagnostic(
+    "plan-write-failed",
+    "Failed to write plan file",
+    `${path}: The plan exceeds the limit of ${maxPlanBytes / 2 ** 20} MiB before compression. Save plans for fewer hosts with -limit, or apply without a plan file.`,
+  );
 
 export type ReadSavedPlanResult =
   | { readonly plan: SavedPlan; readonly problem?: undefined }

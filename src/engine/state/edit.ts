@@ -1,14 +1,15 @@
 /** @module Modifies a state without contacting any host, for `state rm`, `state mv` and `state push`. */
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
-import { contentHash } from "./backend/state-server.ts";
+import { encodeToBuffer } from "./encode-text.ts";
 import { toBackend } from "./file-backend.ts";
 import { openStore } from "./open-store.ts";
 import { readState } from "./read-state.ts";
 import { checkNotSharded } from "./sharded-marker.ts";
 import { isEmptyState, type StateFile } from "./state.ts";
 import { diagnosticFromBackendError, type StateBackend, type StateLocation } from "./state-backend.ts";
+import { contentHash } from "./state-content.ts";
 import type { StateStore } from "./store.ts";
-import { formatState, serializeState } from "./write-state.ts";
+import { serializeState } from "./write-state.ts";
 
 export interface StateEditOptions {
   readonly path: StateLocation;
@@ -47,11 +48,14 @@ export function editState(
  */
 export function pushState(
   options: StateEditOptions,
-  text: string,
+  content: Buffer,
   force: boolean,
 ): Promise<readonly Diagnostic[]> {
   return withStateLock(options, async (backend) => {
-    const pushed = readState((await backend.decrypt?.(text, "The pushed state")) ?? text, "The pushed state");
+    const pushed = readState(
+      (await backend.decrypt?.(content, "The pushed state")) ?? content,
+      "The pushed state",
+    );
     if (pushed.problem !== undefined) return [pushed.problem];
     const { store, problem } = await openStore(backend);
     if (store === undefined) return [problem];
@@ -69,8 +73,9 @@ export function pushState(
   });
 }
 
-const hasSameContent = (a: StateFile, b: StateFile): boolean =>
-  contentHash(formatState(a)) === contentHash(formatState(b));
+/** Compares two states, apart from their serials and the versions of the programs that wrote them. */
+export const hasSameContent = (a: StateFile, b: StateFile): boolean =>
+  contentHash(encodeToBuffer(serializeState(a))) === contentHash(encodeToBuffer(serializeState(b)));
 
 /** Returns an error if a pushed state has another lineage, a lower serial, or the same serial and other content. */
 export function checkPushAllowed(stored: StateFile, pushed: StateFile): Diagnostic | undefined {

@@ -9,10 +9,14 @@ import { createHash } from "node:crypto";
  */
 export type LazyTextChunk = string | (() => string);
 
-const resolvePart = (part: LazyTextChunk): string => (typeof part === "string" ? part : part());
+export const resolvePart = (part: LazyTextChunk): string => (typeof part === "string" ? part : part());
 
 export const joinTextParts = (parts: Iterable<LazyTextChunk>): string =>
   Array.from(parts, resolvePart).join("");
+
+/** Encodes text as one UTF-8 buffer, which can be four times as long as a string. */
+export const encodeToBuffer = (parts: Iterable<LazyTextChunk>): Buffer =>
+  Buffer.concat([...encodeChunks(parts)]);
 
 export interface Utf8Chunks {
   /** The UTF-8 chunks, which can be iterated more than once. */
@@ -45,7 +49,7 @@ export function encodeText(parts: Iterable<LazyTextChunk>): Utf8Chunks {
   return { bytes, size, hash: hash.digest("hex") };
 }
 
-function* encodeChunks(parts: readonly LazyTextChunk[]): Generator<Uint8Array> {
+function* encodeChunks(parts: Iterable<LazyTextChunk>): Generator<Uint8Array> {
   let chunk = Buffer.alloc(0);
   let length = 0;
   for (const part of parts) {

@@ -6,7 +6,7 @@ import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { readRegular } from "../../platform/files/read-regular.ts";
 import { replaceFile } from "../../platform/files/replace-file.ts";
-import { asObject } from "../../values/json/json-tree.ts";
+import { readVersionFields } from "./state-content.ts";
 import type { StateVersionIdentity } from "./store.ts";
 
 const path = "errored.tfstate";
@@ -31,7 +31,7 @@ export async function checkObsoleteErroredState({
 }: StateVersionIdentity): Promise<readonly Diagnostic[]> {
   // An encrypted state also has these two fields in clear text.
   const state = await readRegular(path)
-    .then((bytes) => asObject(JSON.parse(String(bytes)) as unknown))
+    .then(readVersionFields)
     .catch(() => undefined);
   if (state === undefined || state.lineage !== lineage || state.serial !== serial) return [];
   return [

@@ -10,11 +10,14 @@ import { encodeText } from "./encode-text.ts";
 import { createFileJournalStorage } from "./journal/file-journal-storage.ts";
 import { forceUnlockLocalState, lockLocalState } from "./local-state-lock.ts";
 import type { LockedStateFile } from "./locked-state-file.ts";
-import type { StateBackend, StateLocation } from "./state-backend.ts";
-import { hashFileIfExists, readBytesIfExists, readStateFileText } from "./state-file-text.ts";
+import { hashFileIfExists, readBytesIfExists, readStateFile } from "./read-state-file.ts";
+import { requireStorableSize, type StateBackend, type StateLocation } from "./state-backend.ts";
 
 /** How long to collect changes in the journal file before rewriting the state file, in milliseconds. */
 export const foldInterval = 2000;
+
+/** Node.js reads at most 2 GiB from a file in one call. */
+const maxBytes = 2 ** 31 - 1;
 
 export function fileBackend(path: string): StateBackend {
   /** The state file while this backend holds the kernel's lock on it. */
@@ -23,6 +26,7 @@ export function fileBackend(path: string): StateBackend {
     name: path,
     journal: createFileJournalStorage(journalPath(path)),
     foldInterval,
+    maxBytes,
     isRemote: false,
     async lock(terms) {
       const { lock, file, problem } = await lockLocalState({ ...terms, statePath: path });
@@ -35,10 +39,13 @@ export function fileBackend(path: string): StateBackend {
       return { lock: { info: lock.info, release } };
     },
     forceUnlock: (id) => forceUnlockLocalState(path, id),
-    read: async () => (locked?.isPlaceholder ? { text: undefined } : readStateFileText(path)),
-    computeHash: (text) =>
-      text === undefined || text === "" ? "none" : createHash("sha256").update(text).digest("hex"),
-    encode: encodeText,
+    read: async () => (locked?.isPlaceholder ? { content: undefined } : readStateFile(path)),
+    computeHash: (content) => (content?.length ? createHash("sha256").update(content).digest("hex") : "none"),
+    encode(parts) {
+      const content = encodeText(parts);
+      requireStorableSize(path, content.size, maxBytes);
+      return content;
+    },
     readCurrentHash: async () => (await hashFileIfExists(path)) ?? "none",
     async backUp(content) {
       if (content !== undefined) return backUp(path, content.bytes);

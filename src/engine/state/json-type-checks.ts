@@ -28,7 +28,7 @@ export function expect(scanner: JsonScanner, kind: JsonValueType, description: s
 
 export function expectString(scanner: JsonScanner, description: string): string {
   expect(scanner, "string", description);
-  return detachString(scanner.string());
+  return scanner.plain() as string;
 }
 
 export function expectCount(scanner: JsonScanner, description: string): number {
@@ -45,9 +45,6 @@ export function expectKey(scanner: JsonScanner, address: string): InstanceKey {
   throw corruptStateError(`An instance of ${address} has a key that is neither a string nor a whole number.`);
 }
 
-/** Copies a string. A V8 substring is a view of its parent string, which would keep the whole state file in memory. */
-export const detachString = (text: string): string => Buffer.from(text).toString();
-
 /** Reads the fields that the instances of a resource usually have in common. Equal fields share one result. */
 export interface SharedFieldReaders {
   sensitivePaths(scanner: JsonScanner): string;
@@ -57,8 +54,8 @@ export interface SharedFieldReaders {
 
 /** Creates the readers for the instances of one resource. `address` is used in error messages. */
 export const createSharedFieldReaders = (address: string): SharedFieldReaders => ({
-  sensitivePaths: createCachingReader(({ text }) =>
-    text === "null" ? "[]" : detachString(toSingleLine(text)),
+  sensitivePaths: createCachingReader((scanner) =>
+    scanner.kind() === "null" ? "[]" : toSingleLine(scanner.raw()),
   ),
   private: createCachingReader((scanner) => {
     expect(scanner, "string", "private");
@@ -84,7 +81,7 @@ function createCachingReader<T>(read: (scanner: JsonScanner) => T): (scanner: Js
     const source = scanner.validated();
     const result = results.get(source) ?? read(new JsonScanner(source));
     results.set(source, result);
-    if (hasDelimiters) previous = { source, result };
+    if (hasDelimiters && Buffer.byteLength(source) === source.length) previous = { source, result };
     return result;
   };
 }

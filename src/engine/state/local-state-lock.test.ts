@@ -49,7 +49,7 @@ test("removes an unused state file, and invalidates it for a process that is wai
   writeFileSync(`${path}.backup`, "{}");
   const backend = fileBackend(path);
   const { lock } = await backend.lock(terms);
-  expect(await backend.read()).toEqual({ text: undefined });
+  expect(await backend.read()).toEqual({ content: undefined });
   const waiter = openAsWaiter();
   await lock!.release();
   expect(readdirSync(folder)).toEqual(["terraform.tfstate.backup"]);

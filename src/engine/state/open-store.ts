@@ -54,7 +54,7 @@ async function open(
   declaredSource: string | undefined,
   keepsNote: (note: string) => boolean,
 ): Promise<OpenStateStoreResult> {
-  const { text: content, needsReencryption = false, problem: emptied } = await backend.read();
+  const { content, needsReencryption = false, problem: emptied } = await backend.read();
   if (emptied !== undefined) return { problem: emptied };
   const { state: file, problem } = readState(content ?? "", backend.name);
   if (problem !== undefined) return { problem };

@@ -4,14 +4,11 @@ import { providerSource as defaultSource, isBarrier } from "../../compiler/index
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { type InstanceKey, inModule, instanceAddress, parseModule } from "../../values/address.ts";
-import { isCachingEnabled } from "../../values/caching/caching-switch.ts";
 import { JsonScanner } from "../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../values/json/json-syntax-error.ts";
-import { createInstancePattern, type InstancePattern, readMatchingInstance } from "./instance-pattern.ts";
 import {
   corruptStateError,
   createSharedFieldReaders,
-  detachString,
   expect,
   expectCount,
   expectKey,
@@ -27,6 +24,7 @@ import {
   type StateResource,
   type UnmanagedStateResource,
 } from "./state.ts";
+import { isBlank } from "./state-content.ts";
 import { toSingleLine } from "./write-state.ts";
 
 export type ReadStateResult =
@@ -36,13 +34,14 @@ export type ReadStateResult =
 /**
  * Parses the content of a state file.
  *
- * @param text the file content. As in OpenTofu, an empty file is an empty state.
+ * @param content the file content. As in OpenTofu, an empty file is an empty state.
  * @param path the name of the file, for error messages
  */
-export function readState(text: string, path: string): ReadStateResult {
-  if (text.trim() === "") return { state: emptyStateFile };
+export function readState(content: Buffer | string, path: string): ReadStateResult {
+  const bytes = typeof content === "string" ? Buffer.from(content) : content;
+  if (isBlank(bytes)) return { state: emptyStateFile };
   try {
-    return { state: readFile(new JsonScanner(text)) };
+    return { state: readFile(new JsonScanner(bytes)) };
   } catch (error) {
     const refusal = asStateError(error);
     return {
@@ -117,7 +116,7 @@ function readFile(scanner: JsonScanner): StateFile {
     else if (name === "lineage") lineage = expectString(scanner, "lineage");
     else if (name === "outputs") outputs = readOutputs(scanner);
     else if (name === "resources") providerSource = readResources(scanner, resources, unmanaged);
-    else if (name === "check_results") checkResults = detachString(scanner.raw());
+    else if (name === "check_results") checkResults = scanner.raw();
     else scanner.skip();
   });
   scanner.finish();
@@ -151,12 +150,12 @@ export function readOutputs(scanner: JsonScanner): ReadonlyMap<string, StateOutp
     let sensitive = false;
     expect(scanner, "object", `output "${name}"`);
     scanner.object((member) => {
-      if (member === "value") value = detachString(scanner.raw());
-      else if (member === "type") type = detachString(scanner.raw());
+      if (member === "value") value = scanner.raw();
+      else if (member === "type") type = scanner.raw();
       else if (member === "sensitive") sensitive = scanner.plain() === true;
       else scanner.skip();
     });
-    outputs.set(detachString(name), { value, type, sensitive });
+    outputs.set(name, { value, type, sensitive });
   });
   return outputs;
 }
@@ -258,10 +257,10 @@ const formatResourceAddress = ({ module, mode, type, name }: StateResourceHeader
 function readInstances(scanner: JsonScanner, address: string): StateResourceInstances {
   const current = new Map<InstanceKey, StateInstance>();
   const deposed = new Map<string, StateInstance>();
-  const readNext = createInstanceReader(scanner, address);
+  const shared = createSharedFieldReaders(address);
   expect(scanner, "array", `the instances of ${address}`);
   scanner.array(() => {
-    const instance = readNext();
+    const instance = readInstance(scanner, address, shared);
     const isDuplicate =
       instance.deposed === undefined ? current.has(instance.key) : deposed.has(instance.deposed);
     if (isDuplicate)
@@ -272,39 +271,17 @@ function readInstances(scanner: JsonScanner, address: string): StateResourceInst
   return { current, deposed };
 }
 
-/**
- * Returns a function that reads the next instance of a resource. A pattern is derived from the 8th, 16th, 32nd and so on
- * of the instances that match no earlier pattern, so small or irregular resources hardly pay for compiling patterns.
- */
-function createInstanceReader(scanner: JsonScanner, address: string): () => StateInstance {
-  const shared = createSharedFieldReaders(address);
-  let pattern: InstancePattern | undefined;
-  let unmatched = 0;
-  let nextModel = 8;
-  return () => {
-    const matching = pattern && readMatchingInstance(scanner, pattern, shared);
-    if (matching !== undefined) return matching;
-    const start = scanner.position;
-    const instance = readInstance(scanner, address, shared);
-    if (++unmatched === nextModel && isCachingEnabled()) {
-      pattern = createInstancePattern(scanner.text.slice(start, scanner.end), instance);
-      nextModel *= 2;
-    }
-    return instance;
-  };
-}
-
 const noPrivateData: Uint8Array = new Uint8Array();
 
 /**
- * Reads one resource instance. The syntax of its attributes is checked, but they are not decoded or copied.
+ * Reads one resource instance. The syntax of its attributes is checked, but they are kept as text.
  *
  * @param address the address of the resource, for error messages
  */
 export function readInstance(
   scanner: JsonScanner,
   address: string,
-  shared: SharedFieldReaders = createSharedFieldReaders(address),
+  shared: SharedFieldReaders,
 ): StateInstance {
   let key: InstanceKey;
   let status: unknown;

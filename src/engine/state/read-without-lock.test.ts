@@ -76,7 +76,7 @@ test("includes the journal of an interrupted run without writing any file", asyn
 
 test("rejects a journal that does not match the state", async () => {
   await put();
-  writeFileSync(journalPath(path), joinLines([header, settled, removed]));
+  writeFileSync(journalPath(path), joinLines([header, settled, removed]).join(""));
   expect((await peekState(path)).problem?.summary).toBe("Failed to read state journal");
 });
 
@@ -88,7 +88,7 @@ test.each([
   ["in its header", "nonsense\n", ["mv ", ".journal.damaged"], "head -n"],
   [
     "in a later line",
-    joinLines([header, settled, "nonsense", removed]),
+    joinLines([header, settled, "nonsense", removed]).join(""),
     ["line 3", "head -n 2 "],
     "nonsense",
   ],
@@ -105,26 +105,23 @@ test.each([
 });
 
 test("backs up and replaces the state on push, but requires force for a serial that is not newer or another lineage", async () => {
+  const push = (text: string, force: boolean) => pushState(edit(), Buffer.from(text), force);
   await put();
   const old = readFileSync(path, "utf8");
   const newer = old.replace(/"serial": \d+/, '"serial": 7').replace('"/a"', '"/b"');
-  expect(await pushState(edit(), newer, false)).toEqual([]);
+  expect(await push(newer, false)).toEqual([]);
   const withSerial = (text: string, serial: number) => text.replace(/"serial": \d+/, `"serial": ${serial}`);
   expect(readFileSync(path, "utf8")).toBe(withSerial(newer, 8));
   expect(readFileSync(`${path}.backup`, "utf8")).toBe(old);
   // OpenTofu 1.12 accepts the same serial only with the same content, and then keeps that serial.
-  expect(await pushState(edit(), withSerial(newer, 8), false)).toEqual([]);
-  expect(await pushState(edit(), withSerial(old, 8), false)).toMatchObject([
-    { code: "state-serial-conflict" },
+  expect(await push(withSerial(newer, 8), false)).toEqual([]);
+  expect(await push(withSerial(old, 8), false)).toMatchObject([{ code: "state-serial-conflict" }]);
+  expect(await push(old, false)).toMatchObject([{ summary: "Pushed state is older than the stored state" }]);
+  expect(await push(newer.replace(/"lineage": "[^"]+"/, '"lineage": "x"'), false)).toMatchObject([
+    { summary: "State lineage does not match" },
   ]);
-  expect(await pushState(edit(), old, false)).toMatchObject([
-    { summary: "Pushed state is older than the stored state" },
-  ]);
-  expect(await pushState(edit(), newer.replace(/"lineage": "[^"]+"/, '"lineage": "x"'), false)).toMatchObject(
-    [{ summary: "State lineage does not match" }],
-  );
   expect(readFileSync(path, "utf8")).toBe(withSerial(newer, 8));
-  expect(await pushState(edit(), old, true)).toEqual([]);
+  expect(await push(old, true)).toEqual([]);
   expect(readFileSync(path, "utf8")).toBe(withSerial(old, 9));
   expect(readdirSync(folder).sort()).toEqual(["terraform.tfstate", "terraform.tfstate.backup"]);
 });

@@ -28,19 +28,19 @@ export async function readStateWithJournal(
   retries = 2,
 ): Promise<ReadStateWithoutLockResult> {
   try {
-    const { text, problem: emptied } = await backend.read();
+    const { content, problem: emptied } = await backend.read();
     if (emptied !== undefined) return { problem: emptied };
-    const { state: file, problem } = readState(text ?? "", backend.name);
+    const { state: file, problem } = readState(content ?? "", backend.name);
     if (problem !== undefined) return { problem };
     const newer = checkSchemaVersions(file);
     if (newer !== undefined) return { problem: newer };
     const journal = await backend.journal.read();
     if (journal === undefined) return { file };
-    const read = readJournal(journal, backend.computeHash(text));
+    const read = readJournal(journal, backend.computeHash(content));
     if (read.kind === "damaged") return { problem: corruptJournalError(backend, read) };
     if (read.kind === "misfit") {
       // The holder of the lock may have saved the state and started a new journal between the two reads.
-      const isOutdated = retries > 0 && (await backend.readCurrentHash()) !== backend.computeHash(text);
+      const isOutdated = retries > 0 && (await backend.readCurrentHash()) !== backend.computeHash(content);
       return isOutdated
         ? readStateWithJournal(backend, retries - 1)
         : { problem: journalMismatchError(backend) };

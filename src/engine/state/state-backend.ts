@@ -11,7 +11,7 @@ import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { LazyTextChunk, Utf8Chunks } from "./encode-text.ts";
 import type { JournalStorage } from "./journal/journal-storage.ts";
 import type { StateFileLockResult, StateLockParameters } from "./lock.ts";
-import type { ReadStateTextResult } from "./state-file-text.ts";
+import type { ReadStateContentResult } from "./read-state-file.ts";
 
 /** A backend that stores one state, such as a local file or an HTTP server. */
 export interface StateBackend {
@@ -21,6 +21,8 @@ export interface StateBackend {
   readonly journal: JournalStorage;
   /** The minimum delay in milliseconds before changes in the journal are saved to the state. */
   readonly foldInterval: number;
+  /** The size in bytes of the largest state that can be stored and read again. */
+  readonly maxBytes: number;
   /** Whether the state is stored on a server instead of in a local file. */
   readonly isRemote: boolean;
   /** Whether the state belongs to a shard. Any machine may continue the run, so nothing is kept in local files. */
@@ -38,12 +40,12 @@ export interface StateBackend {
    */
   forceUnlock(id: string): Promise<Diagnostic | undefined>;
   /** Reads the stored state. Throws a `BackendError` or a file system error on failure. */
-  read(): Promise<ReadStateTextResult>;
+  read(): Promise<ReadStateContentResult>;
   /** Returns the clear text of a state file that may be encrypted. Only an encrypted backend has this method. */
-  decrypt?(text: string, name: string): Promise<string>;
+  decrypt?(content: Buffer, name: string): Promise<Buffer>;
   /** Returns a hexadecimal hash of a state's content, or `none` for a missing or empty state. */
-  computeHash(text: string | undefined): string;
-  /** Encodes a serialised state for writing, and computes its size and hash. */
+  computeHash(content: Buffer | undefined): string;
+  /** Encodes a serialised state for writing, and computes its size and hash. Throws a `BackendError` if it is too large. */
   encode(parts: Iterable<LazyTextChunk>): Utf8Chunks;
   /** Returns the hash of the currently stored state. Throws the same errors as {@link read}. */
   readCurrentHash(): Promise<string>;
@@ -69,6 +71,12 @@ export interface WorkspaceCatalog {
   deleteCurrent(): Promise<void>;
 }
 
+/** The size limit of a remote state in bytes. It is that of a value in PostgreSQL, and applies to every server. */
+export const maxRemoteStateBytes = 1e9;
+
+/** The size limit of a response in bytes, which stops a server that sends endless data. */
+export const maxStateResponseBytes = 2 ** 30;
+
 /** A backend, or the path of a state file. */
 export type StateLocation = StateBackend | string;
 
@@ -86,6 +94,19 @@ export class BackendError extends Error {
 /** Throws a diagnostic as a `BackendError`. */
 export function throwBackendError({ code, summary, detail }: Diagnostic): never {
   throw new BackendError(code, summary, detail);
+}
+
+/** Returns the error for a state that exceeds a limit. Both sizes are in bytes. */
+export const stateTooLargeError = (name: string, size: number, limit: number): Diagnostic =>
+  errorDiagnostic(
+    "state-too-large",
+    "State is too large",
+    `The state needs about ${Math.ceil(size / 2 ** 20)} MiB, but the limit for ${name} is ${Math.floor(limit / 2 ** 20)} MiB. Divide the hosts among more workspaces or shards, or split long circuits into shorter ones.`,
+  );
+
+/** Throws a `BackendError` if a state of this size in bytes could not be read again. */
+export function requireStorableSize(name: string, size: number, limit: number): void {
+  if (size > limit) throwBackendError(stateTooLargeError(name, size, limit));
 }
 
 /** Converts a `BackendError` or a system error to a diagnostic, and rethrows any other error. */

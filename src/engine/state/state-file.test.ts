@@ -21,6 +21,8 @@ const withConn3xProvider = (text: string): string =>
     JSON.stringify('provider["registry.opentofu.org/conn3x/conn3x"]'),
   );
 
+const format = (state: StateFile): string => [...formatState(state)].join("");
+
 function read(text: string): StateFile {
   const { state, problem } = readState(text, "terraform.tfstate");
   if (problem !== undefined) throw new Error(`${problem.summary}: ${problem.detail}`);
@@ -36,8 +38,8 @@ describe("a state that another engine wrote", () => {
   ]) {
     test(`${name} round-trips byte for byte, with Conn3x resources and with foreign resources`, () => {
       const text = fixture(name).trimEnd();
-      expect(formatState(read(text)).trimEnd()).toBe(text);
-      expect(formatState(read(withConn3xProvider(text))).trimEnd()).toBe(withConn3xProvider(text));
+      expect(format(read(text)).trimEnd()).toBe(text);
+      expect(format(read(withConn3xProvider(text))).trimEnd()).toBe(withConn3xProvider(text));
     });
   }
 
@@ -204,7 +206,7 @@ test("round-trips arbitrary instances", () => {
     fc.property(fc.uniqueArray(stored, { selector: ({ key }) => key }), (instances) => {
       const state = new MutableState(read(""));
       for (const one of instances) state.put("conn3x_file", "a", { ...one, sensitivePaths: "[]" });
-      const text = formatState(state.toFile({ serial: 1, lineage: "l" }));
+      const text = format(state.toFile({ serial: 1, lineage: "l" }));
       const back = [...(read(text).resources.get("conn3x_file.a")?.instances.values() ?? [])];
       const plain = (list: readonly { key: InstanceKey; attributes: string; private: Uint8Array }[]) =>
         list

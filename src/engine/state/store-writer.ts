@@ -278,9 +278,10 @@ export class StateStoreWriter implements StateStore {
     this.#changed = false;
     const serial = this.#serial + 1;
     const parts = serializeState(this.state.toFile({ serial, lineage: this.#lineage }));
-    const content = this.#backend.encode(parts);
-    this.#size = content.size;
+    let content: Utf8Chunks | undefined;
     try {
+      content = this.#backend.encode(parts);
+      this.#size = content.size;
       // Write the new state's hash to the journal before writing the state itself. After a crash, the next run compares
       // the hashes to find out whether the write succeeded. Nothing may be awaited before this line is appended, because
       // it would then follow changes that the content lacks.
@@ -297,9 +298,14 @@ export class StateStoreWriter implements StateStore {
     } catch (error) {
       this.#changed = true;
       // Nothing waits for a periodic write. The journal still has every change, and the next write will retry.
-      if (error instanceof BackendError && write === "periodic") return;
+      if (error instanceof BackendError && write === "periodic" && content !== undefined) return;
       this.#fail(error);
-      if (write === "last" && error instanceof BackendError && !this.#backend.isShard)
+      if (
+        write === "last" &&
+        content !== undefined &&
+        error instanceof BackendError &&
+        !this.#backend.isShard
+      )
         await this.#keepHere(content);
     }
   }

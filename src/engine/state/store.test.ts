@@ -107,7 +107,7 @@ test("gives the backup the same permissions as the state file", async () => {
   await store.close();
   expect(statSync(`${path}.backup`).mode & 0o777).toBe(0o600);
   rmSync(`${path}.backup`);
-  await pushState({ path, operation: "state push", lockTimeout: 0 }, readFileSync(path, "utf8"), true);
+  await pushState({ path, operation: "state push", lockTimeout: 0 }, readFileSync(path), true);
   expect(statSync(`${path}.backup`).mode & 0o777).toBe(0o600);
 });
 

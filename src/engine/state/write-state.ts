@@ -7,7 +7,7 @@ import { providerSource } from "../../compiler/index.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { memoize } from "../../values/memoize.ts";
 import { compareText } from "../../values/set-order.ts";
-import { joinTextParts, type LazyTextChunk } from "./encode-text.ts";
+import { type LazyTextChunk, resolvePart } from "./encode-text.ts";
 import { escapeLikeGo, indentJson, jsonString } from "./json-layout.ts";
 import type {
   StateFile,
@@ -17,9 +17,11 @@ import type {
   UnmanagedStateResource,
 } from "./state.ts";
 
-/** Formats a state as fully indented JSON, in the same layout as OpenTofu. */
-export const formatState = (state: StateFile): string =>
-  joinTextParts(serializeState(state, (instance) => indentJson(serializeInstance(instance), 4)));
+/** Formats a state as fully indented JSON, in the same layout as OpenTofu. The text is returned in pieces. */
+export function* formatState(state: StateFile): Generator<string> {
+  for (const part of serializeState(state, (instance) => indentJson(serializeInstance(instance), 4)))
+    yield resolvePart(part);
+}
 
 /**
  * Serialises a state as a sequence of text chunks. By default, each instance is written on one line, because
@@ -118,8 +120,13 @@ export function compareKeys(a: InstanceKey, b: InstanceKey): number {
 
 const keyRank = (key: InstanceKey): number => (key === undefined ? 0 : typeof key === "number" ? 1 : 2);
 
-/** Serialises a dependency list with a cache, because all instances of a resource share the same list. */
-const dependenciesText = memoize((addresses: readonly string[]) => escapeLikeGo(JSON.stringify(addresses)));
+/**
+ * Serialises a dependency list with a cache, because all instances of a resource share the same list. OpenTofu needs the
+ * indirect dependencies too (test/engines/deletion-order.test.ts).
+ */
+export const dependenciesText = memoize((addresses: readonly string[]) =>
+  escapeLikeGo(JSON.stringify(addresses)),
+);
 
 /** Encodes private data with a cache, because the instances that were read from one resource usually share it. */
 const privateText = memoize((bytes: Uint8Array) =>

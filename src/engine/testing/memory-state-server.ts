@@ -38,10 +38,11 @@ export function createMemoryStateServer(): MemoryStateServer {
     return createRemoteBackend("memory", "state", {
       name: "the test state",
       workspace,
-      read: () => serve("read state", () => server.state),
+      read: () =>
+        serve("read state", () => (server.state === undefined ? undefined : Buffer.from(server.state))),
       write: (content) =>
         serve("write state", () => {
-          server.state = Buffer.from(content).toString();
+          server.state = content.toString();
         }),
       async lock({ ID }) {
         if (server.holder !== undefined) return { held: { lines: ["The state is locked."], remedy: "" } };

@@ -12,6 +12,7 @@ import { DiagnosticCollector } from "../../engine/evaluate/diagnostic-collector.
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import { checkRandomValues } from "../../engine/evaluate/names/check-random-values.ts";
 import { skipUnreachableHosts } from "../../engine/inspect/hosts.ts";
+import { checkStateSize } from "../../engine/plan/check-state-size.ts";
 import { type PlannedInstance, toPlannedChange } from "../../engine/plan/planned-instance.ts";
 import type { PlanningResult } from "../../engine/plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
@@ -133,6 +134,7 @@ export async function planShard(options: PlanShardOptions): Promise<PlanShardRes
     problems,
   );
   if (result !== undefined) checkForDeadlock(loaded, result, problems);
+  if (result !== undefined) problems.reportAll(checkStateSize(result, loaded, store.state, options.backend));
   const decided =
     result && procedure !== undefined
       ? await completeProcedurePlan(procedure, result, { shard, backend: options.backend }, problems)

@@ -19,7 +19,7 @@ import type { FleetStorage } from "../storage/fleet-storage.ts";
 import { combineStates, readShardStates } from "./read-fleet-state.ts";
 
 export interface FleetStatePush {
-  readonly text: string;
+  readonly content: Buffer;
   /** Whether to accept a state that `checkPushAllowed` rejects. */
   readonly force: boolean;
   /** The time to wait for a run that uses the state, in milliseconds. */
@@ -36,15 +36,15 @@ export interface FleetStatePush {
  */
 export function pushFleetState(
   storage: FleetStorage,
-  { text, force, lockTimeout, loadLayout }: FleetStatePush,
+  { content, force, lockTimeout, loadLayout }: FleetStatePush,
 ): Promise<readonly Diagnostic[]> {
   const terms = { operation: "state push", lockTimeout };
   return withShardSession(storage, terms, async (session) => {
     const name = "The pushed state";
     const clearText = await session.withBackend(rootShardId, async (backend) =>
-      backend.decrypt?.(text, name),
+      backend.decrypt?.(content, name),
     );
-    const { state: pushed, problem } = readState(clearText ?? text, name);
+    const { state: pushed, problem } = readState(clearText ?? content, name);
     if (problem !== undefined) return [problem];
     const map = await readShardMap(storage);
     const states = await readShardStates(storage, true);
@@ -55,7 +55,7 @@ export function pushFleetState(
     const single = [...states.keys()].find(isShardOfPushed);
     if (single !== undefined)
       return session.withBackend(single, (path) =>
-        pushState({ ...terms, path, acceptsSharded: true }, text, force),
+        pushState({ ...terms, path, acceptsSharded: true }, content, force),
       );
     // An interrupted push has already raised the serials of some shards.
     const stored = { ...combineStates(states), ...(map?.pending !== undefined && { serial: 0 }) };

@@ -59,7 +59,10 @@ export async function openScratchState(
   return createShardBackend(
     {
       name: `the scratch state ${prefix}`,
-      read: async () => readText((await readKeys())[stateName]),
+      async read() {
+        const text = await readText((await readKeys())[stateName]);
+        return text === undefined ? undefined : Buffer.from(text);
+      },
       write: (content) => write(stateName, content.toString()),
       delete: () => update([stateName]),
       segments: {

@@ -38,7 +38,7 @@ export function connectMemoryStorage(data: MemoryData, beforeWrite: () => unknow
     createShardBackend(
       {
         name: `the state of ${shard}`,
-        read: async () => states.get(shard),
+        read: async () => (states.has(shard) ? Buffer.from(states.get(shard)!) : undefined),
         write: (content) => write(() => void states.set(shard, content.toString())),
         delete: () => write(() => void states.delete(shard)),
         segments: {

@@ -1,7 +1,8 @@
 /**
- * @module A single-pass JSON scanner. The caller reads each value as a string, a number literal or raw source text, and
- * can get its offsets. Source: RFC 8259.
+ * @module Splits a JSON document into pieces, which `JSON.parse` then checks and decodes. The document can therefore be
+ * larger than a string, and the caller can keep the source text of a number or of any other value. Source: RFC 8259.
  */
+import { constants } from "node:buffer";
 import { replaceLoneSurrogates } from "../lexical-rules.ts";
 import { type ExpectedJsonToken, JsonSyntaxError, maxNestingDepth } from "./json-syntax-error.ts";
 
@@ -15,45 +16,40 @@ const openBrace = 0x7b;
 const closeBrace = 0x7d;
 const openBracket = 0x5b;
 const closeBracket = 0x5d;
-/** Characters below this code are control characters, which must be escaped in JSON strings. */
-const firstPrintable = 0x20;
 
-/** The source of a regular expression that matches a JSON number. */
-export const numberPattern = String.raw`-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?`;
-const numberToken = new RegExp(numberPattern, "y");
+const numberToken = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const wordToken = /(?:true|false|null)(?![\w$])/y;
-const escapeToken = /\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4})/y;
+/** Matches a valid escape sequence, or captures what cannot occur in a string. */
+const escapeOrFault = /\\(?:["\\/bfnrt]|u[\da-fA-F]{4})|(\\|[^ -\uffff]|$)/g;
 
-const plainCharacters = String.raw`[^"\\\0-\x1f]*`;
-/** The source of a regular expression that matches a JSON string with at most 200 escape sequences. */
-export const stringPattern = `"${plainCharacters}(?:${escapeToken.source}${plainCharacters}){0,200}"`;
-/**
- * Matches consecutive object members whose values are strings or literals, each with its comma. The repetitions are
- * bounded, because each one uses stack space in the regular expression engine.
- */
-const simpleMembers = new RegExp(
-  String.raw`(?:"${plainCharacters}": ?(?:null|${stringPattern}|true|false),[ \n]*){0,200}`,
-  "y",
-);
+/** The number of bytes by which the window advances. */
+const windowBytes = 2 ** 16;
 
 /**
  * Scans a JSON document one value at a time. The reading methods consume the next value and throw a JsonSyntaxError if
  * it is invalid. {@link raw} and {@link skip} check only that brackets and quotes are balanced.
  */
 export class JsonScanner {
-  readonly text: string;
+  readonly #source: string | Buffer;
+  /** The whole of a string, or a part of a buffer with one character for each byte. */
+  #window: string;
+  /** The offset of the window in the source. */
+  #base = 0;
+  /** The offset of the next token in the window. */
   #at = 0;
   #end = 0;
   #depth = 0;
 
-  constructor(text: string) {
-    this.text = text;
-    this.#skipSpace();
+  /** @param source the document as a string, or in UTF-8, in which case all offsets count bytes */
+  constructor(source: string | Buffer) {
+    this.#source = source;
+    this.#window = typeof source === "string" ? source : "";
+    this.#pass(0);
   }
 
   /** The offset of the next value. */
   get position(): number {
-    return this.#at;
+    return this.#base + this.#at;
   }
 
   /** The offset just after the last token that was read, excluding trailing whitespace. */
@@ -63,7 +59,7 @@ export class JsonScanner {
 
   /** Returns the JSON type of the next value based on its first character. An invalid character yields `number`. */
   kind(): JsonValueType {
-    switch (this.text.charCodeAt(this.#at)) {
+    switch (this.#peek()) {
       case openBrace:
         return "object";
       case openBracket:
@@ -87,8 +83,8 @@ export class JsonScanner {
    */
   object(member: (key: string, start: number, end: number) => void): void {
     this.#items(openBrace, closeBrace, () => {
-      const start = this.#at;
-      if (this.text.charCodeAt(start) !== quote) this.#fail("key");
+      const start = this.position;
+      if (this.#peek() !== quote) this.#fail("key");
       const key = this.string();
       const end = this.#end;
       this.#expect(colon, "colon");
@@ -106,19 +102,15 @@ export class JsonScanner {
   }
 
   string(): string {
-    const start = this.#at;
-    if (this.text.charCodeAt(start) !== quote) this.#fail("string");
-    // This is a fast path, because most strings are short and contain no escape sequences.
-    for (let at = start + 1; ; at++) {
-      const code = this.text.charCodeAt(at);
-      if (code === quote) {
-        this.#pass(at + 1);
-        return this.text.slice(start + 1, at);
-      }
-      if (code === backslash) return this.#escapedString(start, at);
-      // The negated comparison also catches NaN, which `charCodeAt` returns at the end of the input.
-      if (!(code >= firstPrintable)) throw new JsonSyntaxError("closingQuote", at, start);
-    }
+    if (this.#peek() !== quote) this.#fail("string");
+    const text = this.#window;
+    const start = this.#at + 1;
+    let at = start;
+    // Most strings are printable ASCII without escape sequences, and need no decoding.
+    while (isPlain(text.charCodeAt(at))) at++;
+    if (text.charCodeAt(at) !== quote) return this.#decodeString();
+    this.#pass(at + 1);
+    return text.slice(start, at);
   }
 
   /** Reads a number and returns its source text. */
@@ -128,123 +120,76 @@ export class JsonScanner {
 
   /** Reads one of the literals `true`, `false` and `null`. */
   word(): boolean | null {
-    // `null` has a fast path, because about half of the settings in a state file are null.
-    const next = this.#at + 4;
-    if (
-      this.text.startsWith("null", this.#at) &&
-      (next === this.text.length || endsWord(this.text.charCodeAt(next)))
-    ) {
-      this.#pass(next);
-      return null;
-    }
     const word = this.#token(wordToken);
     return word === "null" ? null : word === "true";
   }
 
   /** Reads the next value with `JSON.parse`, so numbers become doubles. */
   plain(): unknown {
-    const start = this.#at;
-    const text = this.raw();
-    try {
-      return JSON.parse(text);
-    } catch {
-      throw new JsonSyntaxError("value", start);
-    }
+    const start = this.position;
+    return parsePiece(this.raw(), start);
   }
 
   /** Consumes the next value and returns its source text. */
   raw(): string {
-    const start = this.#at;
+    const start = this.position;
     this.skip();
-    return this.text.slice(start, this.#end);
+    return this.since(start);
   }
 
   /** Consumes the next value and returns its source text. Unlike {@link raw}, it checks the complete syntax. */
   validated(): string {
-    const [start, depth] = [this.#at, this.#depth];
-    // The nesting limit applies to the value alone, as it does when the text is parsed later.
-    this.#depth = 0;
-    this.#validate();
-    this.#depth = depth;
-    return this.text.slice(start, this.#end);
+    const start = this.position;
+    const text = this.raw();
+    parsePiece(text, start);
+    return text;
   }
 
   /**
-   * Consumes the next tokens if they have the given source text, which is much faster than scanning them again.
+   * Consumes the next value if it has the given source text, which is much faster than scanning it. It may miss a match.
    *
-   * @param source text that is known to be valid at this position, and does not end in a number or a literal
-   * @returns whether the tokens were consumed
+   * @param source a valid string, array or object in ASCII
+   * @returns whether the value was consumed
    */
   skipIfEqual(source: string): boolean {
     const end = this.#at + source.length;
     // V8 compares equal-length strings in blocks, whereas `startsWith` compares one character at a time.
-    if (this.text.slice(this.#at, end) !== source) return false;
+    if (this.#window.slice(this.#at, end) !== source) return false;
     this.#pass(end);
     return true;
   }
 
-  /** Consumes the next tokens if they match a sticky regular expression, which must only accept valid syntax. */
-  match(pattern: RegExp): RegExpExecArray | null {
-    pattern.lastIndex = this.#at;
-    const match = pattern.exec(this.text);
-    if (match !== null) this.#pass(pattern.lastIndex);
-    return match;
-  }
-
-  /** Returns to an earlier {@link position} within the current object or array. */
-  rewind(position: number): void {
-    this.#at = position;
-  }
-
   /** Skips the next value. */
   skip(): void {
-    const first = this.text.charCodeAt(this.#at);
-    this.#pass(
-      first === quote
-        ? this.#stringEnd(this.#at)
-        : first === openBrace || first === openBracket
-          ? this.#bracketsEnd()
-          : this.#wordEnd(),
-    );
+    const end = this.#loadValue();
+    if (end === this.#at) this.#fail("value");
+    if (end <= this.#window.length) this.#pass(end);
+    else {
+      const expected = this.#peek() === quote ? "closingQuote" : "value";
+      throw new JsonSyntaxError(expected, this.#base + this.#window.length, this.position);
+    }
   }
 
-  /** Returns the source text that has been consumed since an offset, which may include trailing whitespace. */
+  /** Returns the source text that has been consumed since an offset. */
   since(position: number): string {
-    return this.text.slice(position, this.#at);
+    const source = this.#source;
+    return typeof source === "string"
+      ? source.slice(position, this.#end)
+      : source.toString("utf8", position, this.#end);
   }
 
   /** Throws a JsonSyntaxError unless the whole input has been consumed. */
   finish(): void {
-    if (this.#at < this.text.length) this.#fail("end");
-  }
-
-  #validate(): void {
-    const kind = this.kind();
-    if (kind === "object") this.#items(openBrace, closeBrace, () => this.#validateMembers());
-    else if (kind === "array") this.array(() => this.#validate());
-    else if (kind === "string") this.string();
-    else if (kind === "number") this.number();
-    else this.word();
-  }
-
-  /** Consumes any number of simple members, and then one member of any type. */
-  #validateMembers(): void {
-    simpleMembers.lastIndex = this.#at;
-    simpleMembers.test(this.text);
-    this.#pass(simpleMembers.lastIndex);
-    if (this.text.charCodeAt(this.#at) !== quote) this.#fail("key");
-    this.string();
-    this.#expect(colon, "colon");
-    this.#validate();
+    if (this.position < this.#source.length) this.#fail("end");
   }
 
   #items(open: number, close: number, item: () => void): void {
     if (++this.#depth > maxNestingDepth) this.#fail("lessNesting");
     this.#expect(open, open === openBrace ? "object" : "array");
     const itemOrEnd = open === openBrace ? "itemOrEndOfObject" : "itemOrEndOfArray";
-    if (this.text.charCodeAt(this.#at) !== close) {
+    if (this.#peek() !== close) {
       item();
-      while (this.text.charCodeAt(this.#at) === comma) {
+      while (this.#peek() === comma) {
         this.#expect(comma, itemOrEnd);
         item();
       }
@@ -253,99 +198,111 @@ export class JsonScanner {
     this.#depth--;
   }
 
-  #escapedString(start: number, first: number): string {
-    let text = this.text.slice(start + 1, first);
-    let from = first;
-    for (let at = first; ; ) {
-      const code = this.text.charCodeAt(at);
-      if (code === backslash) {
-        escapeToken.lastIndex = at;
-        const written = escapeToken.exec(this.text)?.[0];
-        if (written === undefined) throw new JsonSyntaxError("escape", at);
-        text += this.text.slice(from, at) + (JSON.parse(`"${written}"`) as string);
-        at += written.length;
-        from = at;
-      } else if (code === quote) {
-        this.#pass(at + 1);
-        return replaceLoneSurrogates(text + this.text.slice(from, at));
-      } else if (code >= firstPrintable) {
-        at++;
-      } else {
-        throw new JsonSyntaxError("closingQuote", at, start);
-      }
+  #decodeString(): string {
+    const end = this.#loadValue();
+    const [start, text] = [this.position, this.#window.slice(this.#at, end)];
+    try {
+      return replaceLoneSurrogates(JSON.parse(this.raw()));
+    } catch {
+      const { 1: fault, index } = [...text.matchAll(escapeOrFault)].find((match) => match[1] !== undefined)!;
+      throw fault === "\\"
+        ? new JsonSyntaxError("escape", start + index)
+        : new JsonSyntaxError("closingQuote", start + index, start);
     }
-  }
-
-  /**
-   * Returns the offset after a string's closing quote, which is the first quote preceded by an even number of
-   * backslashes.
-   */
-  #stringEnd(start: number): number {
-    for (let end = this.text.indexOf('"', start + 1); end !== -1; ) {
-      let before = end;
-      while (this.text.charCodeAt(before - 1) === backslash) before--;
-      if ((end - before) % 2 === 0) return end + 1;
-      end = this.text.indexOf('"', end + 1);
-    }
-    throw new JsonSyntaxError("closingQuote", this.text.length, start);
-  }
-
-  #bracketsEnd(): number {
-    const { text } = this;
-    let at = this.#at;
-    let depth = 0;
-    do {
-      const code = text.charCodeAt(at);
-      if (code === quote) {
-        at = this.#stringEnd(at);
-        continue;
-      }
-      if (code === openBrace || code === openBracket) depth++;
-      else if (code === closeBrace || code === closeBracket) depth--;
-      else if (Number.isNaN(code)) throw new JsonSyntaxError("value", at);
-      at++;
-    } while (depth > 0);
-    return at;
-  }
-
-  #wordEnd(): number {
-    let at = this.#at;
-    while (at < this.text.length && !endsWord(this.text.charCodeAt(at))) at++;
-    if (at === this.#at) this.#fail("value");
-    return at;
   }
 
   #token(pattern: RegExp): string {
+    if (typeof this.#source !== "string") this.#loadValue();
     pattern.lastIndex = this.#at;
-    const token = pattern.exec(this.text)?.[0];
-    if (token === undefined) this.#fail("value");
-    this.#pass(this.#at + token.length);
+    if (!pattern.test(this.#window)) this.#fail("value");
+    const token = this.#window.slice(this.#at, pattern.lastIndex);
+    this.#pass(pattern.lastIndex);
     return token;
   }
 
+  /** Extends the window until it contains the next value, and returns the result of {@link findValueEnd}. */
+  #loadValue(): number {
+    for (;;) {
+      const end = findValueEnd(this.#window, this.#at);
+      if (end < this.#window.length || !this.#advanceWindow()) return end;
+    }
+  }
+
+  /** Moves the window to the next token, and at least doubles its unread part. Returns false if it cannot grow. */
+  #advanceWindow(): boolean {
+    const [source, start, unread] = [this.#source, this.position, this.#window.length - this.#at];
+    const length = Math.min(2 * unread + windowBytes, source.length - start, constants.MAX_STRING_LENGTH);
+    if (typeof source === "string" || length === unread) return false;
+    [this.#window, this.#base, this.#at] = [source.toString("latin1", start, start + length), start, 0];
+    return true;
+  }
+
+  #peek(): number {
+    return this.#window.charCodeAt(this.#at);
+  }
+
   #expect(code: number, expected: ExpectedJsonToken): void {
-    if (this.text.charCodeAt(this.#at) !== code) this.#fail(expected);
+    if (this.#peek() !== code) this.#fail(expected);
     this.#pass(this.#at + 1);
   }
 
+  /** Consumes the window up to an offset, and any whitespace after it. */
   #pass(end: number): void {
     this.#at = end;
-    this.#end = end;
-    // Most documents have no whitespace between tokens.
-    if (this.text.charCodeAt(end) <= 0x20) this.#skipSpace();
-  }
-
-  #skipSpace(): void {
-    const { text } = this;
-    let at = this.#at;
-    while (isSpace(text.charCodeAt(at))) at++;
-    this.#at = at;
+    this.#end = this.#base + end;
+    do while (isSpace(this.#peek())) this.#at++;
+    while (this.#at === this.#window.length && this.#advanceWindow());
   }
 
   #fail(expected: ExpectedJsonToken): never {
-    throw new JsonSyntaxError(expected, this.#at);
+    throw new JsonSyntaxError(expected, this.position);
   }
 }
+
+function parsePiece(text: string, offset: number): unknown {
+  try {
+    return JSON.parse(text);
+  } catch {
+    throw new JsonSyntaxError("value", offset);
+  }
+}
+
+/** Returns the offset after the value at `start`. It exceeds the text's length if a quote or a bracket is not closed. */
+function findValueEnd(text: string, start: number): number {
+  const first = text.charCodeAt(start);
+  if (first === quote) return findStringEnd(text, start);
+  if (first === openBrace || first === openBracket) return findBracketsEnd(text, start);
+  let at = start;
+  while (at < text.length && !endsWord(text.charCodeAt(at))) at++;
+  return at;
+}
+
+/** Matches up to the next bracket or escaped string. The bound limits the stack of the regular expression engine. */
+const withoutBrackets = /[^"{}[\]]*(?:"[^"\\]*"[^"{}[\]]*){0,200}/y;
+
+function findBracketsEnd(text: string, start: number): number {
+  for (let at = start, depth = 0; at < text.length; at = withoutBrackets.lastIndex) {
+    const code = text.charCodeAt(at);
+    if (code === openBrace || code === openBracket) depth++;
+    else if (code !== quote && --depth === 0) return at + 1;
+    withoutBrackets.lastIndex = code === quote ? findStringEnd(text, at) : at + 1;
+    if (!withoutBrackets.test(text)) break;
+  }
+  return text.length + 1;
+}
+
+/** Returns the offset after a string's closing quote, which is the first one after an even number of backslashes. */
+function findStringEnd(text: string, start: number): number {
+  for (let end = text.indexOf('"', start + 1); end !== -1; end = text.indexOf('"', end + 1)) {
+    let before = end;
+    while (text.charCodeAt(before - 1) === backslash) before--;
+    if ((end - before) % 2 === 0) return end + 1;
+  }
+  return text.length + 1;
+}
+
+const isPlain = (code: number): boolean =>
+  code >= 0x20 && code < 0x80 && code !== quote && code !== backslash;
 
 const isSpace = (code: number): boolean => code === 0x20 || code === 0x0a || code === 0x0d || code === 0x09;
 

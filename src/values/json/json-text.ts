@@ -98,13 +98,12 @@ interface JsonParseContext {
 const getSharedValues = memoize((_: JsonParseContext) => new Map<string, Json>());
 
 function readShared(reading: JsonParseContext): Json {
-  const { scanner } = reading;
-  const { position } = scanner;
-  const source = scanner.raw();
+  const source = reading.scanner.raw();
   const values = getSharedValues(reading);
   if (values.has(source)) return values.get(source)!;
-  scanner.rewind(position);
-  const json = read(reading, true);
+  const scanner = new JsonScanner(source);
+  const json = read({ ...reading, scanner }, true);
+  scanner.finish();
   if (source.length <= maxStringKeyLength) values.set(source, json);
   return json;
 }

@@ -221,12 +221,13 @@ test("a killed state push is finished by the same command", async () => {
     operation: "state rm",
     prepare: (instances) => prepareRemoval(instances, ['conn3x_file.web__a["b"]']),
   });
-  const pulled = formatState(combineStates(await readShardStates(storage)));
+  const pulled = [...formatState(combineStates(await readShardStates(storage)))].join("");
   const text = pulled
     .replace(/(?<="serial": )\d+/, (serial) => String(Number(serial) + 1))
     .replace('"index_key": "a"', '"index_key": "z"')
     .replace('"index_key": "gone"', '"index_key": "d/x"');
-  const push = (client: FleetStorage) => pushFleetState(client, { ...editTerms, text, force: false });
+  const push = (client: FleetStorage) =>
+    pushFleetState(client, { ...editTerms, content: Buffer.from(text), force: false });
   await killAtEveryWrite(start, push, async (data, label) => {
     const { diagnostics } = await collectDiagnostics(() => push(connectMemoryStorage(data)));
     // A push that was complete has raised the serial.

@@ -69,7 +69,7 @@ describe.skipIf(programs === undefined)("a sharded state in PostgreSQL", () => {
     await (await storage.acquireLease("a-1", { ...request, resume: true })).release("keep");
     expect(mock.calls).toHaveLength(2);
     await storeInstances((await storage.acquireLease("a-1", request)).backend, "x");
-    expect(mock.calls.filter(([statement]) => String(statement).startsWith("SELECT data"))).toHaveLength(1);
+    expect(mock.calls.filter(([statement]) => String(statement).includes("substr(data"))).toHaveLength(1);
   });
 
   test("keeps its leases over a restart of the server, and excludes OpenTofu again afterwards", async () => {

@@ -1,7 +1,7 @@
 /** Tests hostile state backends that send endless or very slow responses, or redirect the state to another server. */
 import { createServer as createHttpServer, type Server as HttpServer, type RequestListener } from "node:http";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
-import { afterEach, describe, expect, test } from "vitest";
+import { afterEach, describe, expect, test, vi } from "vitest";
 import { createHttpBackend } from "../../../src/engine/state/backend/http-backend.ts";
 import { parseHttpSettings } from "../../../src/engine/state/backend/http-settings.ts";
 import { createPgBackend } from "../../../src/engine/state/backend/pg-backend.ts";
@@ -10,6 +10,12 @@ import type { BackendSettingValues } from "../../../src/engine/state/backend/set
 import { peekState } from "../../../src/engine/state/read-without-lock.ts";
 import { BackendError, type StateBackend } from "../../../src/engine/state/state-backend.ts";
 import { lockOptions } from "../../../src/engine/testing/store-instances.ts";
+
+// Reaching the real limit would take four times as long.
+vi.mock(import("../../../src/engine/state/state-backend.ts"), async (importOriginal) => ({
+  ...(await importOriginal()),
+  maxStateResponseBytes: 256 * 2 ** 20,
+}));
 
 const closing: (() => Promise<void>)[] = [];
 afterEach(async () => {

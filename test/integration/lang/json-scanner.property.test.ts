@@ -107,6 +107,20 @@ test("stops at the end of a value when skipping it", () => {
   );
 });
 
+test("reads UTF-8 like a string, wherever a token crosses the end of the window", () => {
+  const anyValue = fc.jsonValue({ stringUnit: "grapheme" });
+  fc.assert(
+    fc.property(anyValue, anyIndent, fc.nat(60), fc.nat(3), (value, indent, inside, cut) => {
+      const whole = JSON.stringify([value, value], null, indent);
+      const text = " ".repeat(2 ** 16 - inside) + whole;
+      const scan = () => new JsonScanner(Buffer.from(text));
+      expect(scanValue(scan())).toEqual(JSON.parse(text));
+      expect(scan().validated()).toBe(whole);
+      expect(() => new JsonScanner(Buffer.from(text).subarray(0, -1 - cut)).skip()).toThrow(JsonSyntaxError);
+    }),
+  );
+});
+
 test("reports the source offsets of keys and values", () => {
   const scanner = new JsonScanner(' { "k\\n" : [ 1 , "x" ] } ');
   scanner.object((key, start, end) => {

@@ -17,7 +17,7 @@ import { hasEncryptionSettings } from "../../encryption/with-encryption.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { getLocalStatePath } from "../../state/backend/local-backend.ts";
 import { selectedWorkspace } from "../../state/backend/workspace.ts";
-import { readTextIfExists } from "../../state/state-file-text.ts";
+import { readTextIfExists } from "../../state/read-state-file.ts";
 
 const inDataDirectory = (path: string): string => join(process.env.TF_DATA_DIR || ".terraform", path);
 

@@ -2,6 +2,7 @@
  * @module Reads the state through OpenTofu or Terraform, which handle backends, workspaces and encryption. It also
  * recovers unsaved state changes from the journal of an interrupted embedded-engine run.
  */
+import { constants } from "node:buffer";
 import type { Configuration } from "../../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeRunDirectory } from "../../../platform/files/run-directory.ts";
@@ -13,14 +14,15 @@ import { fileBackend } from "../../state/file-backend.ts";
 import { type DiscardJournalResult, discardJournal } from "../../state/journal/discard-journal.ts";
 import { openStore } from "../../state/open-store.ts";
 import { readState } from "../../state/read-state.ts";
+import { readTextIfExists } from "../../state/read-state-file.ts";
 import type { ReadStateWithoutLockResult } from "../../state/read-without-lock.ts";
 import {
   BackendError,
   diagnosticFromBackendError,
   requestFailures,
+  requireStorableSize,
   type StateBackend,
 } from "../../state/state-backend.ts";
-import { readTextIfExists } from "../../state/state-file-text.ts";
 import { type EngineExecutable, findProgram, queryEnvironment } from "../program/engine-executable.ts";
 import { extractJson, runEngine } from "../program/engine-process.ts";
 import { loadKeyVariables } from "../program/key-variables.ts";
@@ -89,12 +91,19 @@ async function readStateFileText(
 }
 
 const decryptText = async (text: string, name: string, inputs: EncryptionInputs): Promise<string> =>
-  (await (await prepareStateEncryption(inputs))(fileBackend(name)).decrypt?.(text, name)) ?? text;
+  String(
+    (await (await prepareStateEncryption(inputs))(fileBackend(name)).decrypt?.(Buffer.from(text), name)) ??
+      text,
+  );
 
 /** Decrypts a file such as `errored.tfstate`, because OpenTofu's `state push` accepts only clear text. */
-export async function decryptPushedState(text: string, inputs: EncryptionInputs): Promise<StatePullResult> {
+export async function decryptPushedState(
+  content: Buffer,
+  inputs: EncryptionInputs,
+): Promise<StatePullResult> {
   try {
-    return { text: await decryptText(text, "The pushed state", inputs) };
+    requireStorableSize("an external engine", content.length, constants.MAX_STRING_LENGTH);
+    return { text: await decryptText(String(content), "The pushed state", inputs) };
   } catch (error) {
     if (!(error instanceof BackendError)) throw error;
     const { diagnostic } = error;

@@ -16,9 +16,9 @@ import {
 import { migrationConflictError, parseBackendConfigOptions } from "../../state/backend/init-backend.ts";
 import { readEngineRecord, readRecord } from "../../state/backend/saved-backend-config.ts";
 import { listWorkspaces } from "../../state/backend/workspace-operations.ts";
+import { hasSameContent } from "../../state/edit.ts";
 import { peekState } from "../../state/read-without-lock.ts";
 import { isEmptyState, type StateFile } from "../../state/state.ts";
-import { formatState } from "../../state/write-state.ts";
 
 const ignore = (): undefined => undefined;
 
@@ -67,7 +67,7 @@ function losesData(source: StateFile, destination: StateFile): boolean {
   const { lineage, serial } = source;
   if (destination.lineage === lineage ? destination.serial < serial : isEmptyState(destination)) return false;
   // The engine's own copy, which an interrupted migration leaves, has a new lineage.
-  return formatState({ ...destination, lineage, serial }) !== formatState(source);
+  return !hasSameContent({ ...destination, lineage }, source);
 }
 
 const unknownSourceError = (init: string): Diagnostic =>

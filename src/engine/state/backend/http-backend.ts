@@ -12,6 +12,7 @@ import {
 import type { HttpRequest, HttpResponse } from "../../../platform/http/http-message.ts";
 import { formatLockInfo, type LockInfo, parseLockInfo } from "../lock-info.ts";
 import { BackendError, requestFailures, type StateBackend } from "../state-backend.ts";
+import { isBlank } from "../state-content.ts";
 import { listConnectionWarnings } from "./connection-problem.ts";
 import { parseRetryAfter, sendRequest } from "./http-request.ts";
 import type { HttpSettings } from "./http-settings.ts";
@@ -149,7 +150,7 @@ async function send(
  *
  * @throws BackendError if the body is a web page or does not match its checksum
  */
-function extractState({ headers, body }: HttpResponse, address: URL): string | undefined {
+function extractState({ headers, body }: HttpResponse, address: URL): Buffer | undefined {
   const sum = headers["content-md5"];
   if (typeof sum === "string" && sum !== createHash("md5").update(body).digest("base64"))
     throw new BackendError(
@@ -157,14 +158,13 @@ function extractState({ headers, body }: HttpResponse, address: URL): string | u
       "Failed to read state",
       `The response from ${formatSafeUrl(address)} does not match its Content-MD5 header, so it may have been corrupted in transit. Try again.`,
     );
-  const text = body.toString("utf8");
-  if (/^\s*</.test(text))
+  if (/^\s*</.test(body.toString("utf8", 0, 1000)))
     throw new BackendError(
       "state-read-failed",
       "Failed to read state",
       `${formatSafeUrl(address)} returned a web page instead of a state. The page may come from a login form or a proxy. Check "address", "username" and "password".`,
     );
-  return text.trim() === "" ? undefined : text;
+  return isBlank(body) ? undefined : body;
 }
 
 const describeLockHolder = (info: Partial<LockInfo> | undefined, address: URL) => ({

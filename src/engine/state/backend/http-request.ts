@@ -6,13 +6,10 @@ import { setTimeout as delay } from "node:timers/promises";
 import { sendHttpRequest } from "../../../platform/http/http-client.ts";
 import { HttpError } from "../../../platform/http/http-error.ts";
 import type { HttpRequest, HttpResponse } from "../../../platform/http/http-message.ts";
+import { maxStateResponseBytes } from "../state-backend.ts";
 import type { HttpConnectionOptions } from "./http-settings.ts";
 
-/**
- * The maximum response sizes in bytes: one for downloading the state, and one for all other requests. Both are far
- * above realistic sizes.
- */
-const maxStateBytes = 256 * 2 ** 20;
+/** The maximum size in bytes of a response that does not contain the state. */
 const maxMessageBytes = 2 ** 20;
 
 /**
@@ -67,7 +64,7 @@ const sendOnce = (
     {
       timeLimit: deadline - Date.now(),
       idleTimeout: transport.timeout,
-      maxResponseBytes: request.method === "GET" ? maxStateBytes : maxMessageBytes,
+      maxResponseBytes: request.method === "GET" ? maxStateResponseBytes : maxMessageBytes,
       followsRedirects: true,
       tls: {
         ca: transport.ca,

@@ -327,7 +327,7 @@ describe("a state that cannot be uploaded", () => {
     server.respond = undefined;
     const text = readFileSync("errored.tfstate", "utf8");
     expect(
-      await pushState({ path: backend(), operation: "state push", lockTimeout: 0 }, text, false),
+      await pushState({ path: backend(), operation: "state push", lockTimeout: 0 }, Buffer.from(text), false),
     ).toEqual([]);
     expect(listInstanceKeys(server.state)).toEqual(["x", "y"]);
     expect(await store()).toEqual([]);

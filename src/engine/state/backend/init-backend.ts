@@ -21,11 +21,12 @@ import { historyPath } from "../../../platform/files/state-paths.ts";
 import { rm } from "../../../platform/files/write.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
 import { pushState } from "../edit.ts";
+import { encodeToBuffer } from "../encode-text.ts";
 import { peekState } from "../read-without-lock.ts";
 import { hasShardedMarker } from "../sharded-marker.ts";
 import { isEmptyState, type StateFile } from "../state.ts";
 import type { StateBackend } from "../state-backend.ts";
-import { formatState } from "../write-state.ts";
+import { serializeState } from "../write-state.ts";
 import { remoteBackends } from "./backends.ts";
 import {
   areSettingsEqual,
@@ -231,7 +232,7 @@ async function migrateState(
     return { diagnostics: [migrationConflictError(before, usable)] };
   const pushed = await pushState(
     { path: usable, operation: "init", lockTimeout },
-    formatState(source.file),
+    encodeToBuffer(serializeState(source.file)),
     false,
   );
   if (hasErrors(pushed)) return { diagnostics: pushed };

@@ -20,7 +20,7 @@ import { leaseTable, readReservation } from "./pg-lease-table.ts";
 import { describeLockHolder, findLockHolder } from "./pg-lock-holder.ts";
 import { createPgSession, isMissingTableError, type PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
-import { formatTableName, prepareTable } from "./pg-table.ts";
+import { formatTableName, prepareTable, readStateRow } from "./pg-table.ts";
 import { describeReservation } from "./reservation.ts";
 import { createRemoteBackend, type RemoteLockResult, type StateServer } from "./state-server.ts";
 
@@ -88,21 +88,18 @@ function createPgServer(settings: PgSettings, workspace: string, name: string): 
     await query(`DELETE FROM ${table} WHERE name = $1`, [workspace], requestFailures.write);
   }
 
-  async function read(): Promise<string | undefined> {
-    const title = requestFailures.read;
+  async function read(): Promise<Buffer | undefined> {
     try {
-      const [row] = await query(`SELECT data FROM ${table} WHERE name = $1`, [workspace], title);
-      return typeof row?.data === "string" ? row.data : undefined;
+      return (await readStateRow(session, settings, workspace))?.content;
     } catch (error) {
       if (isMissingTableError(error)) return undefined;
       throw error;
     }
   }
 
-  async function write(content: Uint8Array): Promise<void> {
-    const text = Buffer.from(content).toString("utf8");
+  async function write(content: Buffer): Promise<void> {
     const statement = `INSERT INTO ${table} AS stored (name, data) VALUES ($1, $2) ON CONFLICT (name) DO UPDATE SET data = $2 WHERE stored.name = $1`;
-    await query(statement, [workspace, text], requestFailures.write);
+    await query(statement, [workspace, content], requestFailures.write);
   }
 
   async function lock(): Promise<RemoteLockResult> {

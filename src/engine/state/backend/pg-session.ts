@@ -4,7 +4,7 @@ import type { Socket } from "node:net";
 import type { Client, QueryResultRow } from "pg";
 import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
 import { describeConnectionError } from "../../../platform/http/http-error.ts";
-import { BackendError } from "../state-backend.ts";
+import { BackendError, maxStateResponseBytes } from "../state-backend.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
 /** The time limit for one query, in milliseconds. */
@@ -15,9 +15,6 @@ const queryTimeout = 60_000;
  * keepalive, and Node.js gives up on it after ten seconds without a network.
  */
 const heartbeatInterval = 10_000;
-
-/** The size limit for a query result in bytes, far above the size of a realistic state. */
-const maxResponseBytes = 256 * 2 ** 20;
 
 /** The value of a statement's parameter. A buffer is sent as it is, to a `text` or `bytea` parameter. */
 export type PgValue = string | Buffer | null;
@@ -158,8 +155,8 @@ export function createPgSession(
   function limitResponseSize(opened: Socket): Socket {
     before = 0;
     const timer = setInterval(() => {
-      if (opened.bytesRead - before > maxResponseBytes)
-        opened.destroy(new Error(`the response is larger than ${maxResponseBytes / 2 ** 20} MiB`));
+      if (opened.bytesRead - before > maxStateResponseBytes)
+        opened.destroy(new Error(`the response is larger than ${maxStateResponseBytes / 2 ** 20} MiB`));
     }, 50);
     timer.unref();
     return opened.on("close", () => clearInterval(timer));

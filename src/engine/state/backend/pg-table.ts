@@ -1,8 +1,9 @@
 /**
- * @module Creates the state table of OpenTofu's `pg` backend if it does not exist.
+ * @module Creates and reads the state table of OpenTofu's `pg` backend.
  * Source: https://opentofu.org/docs/language/settings/backends/pg/
  */
 import type { DiagnosticCodeAndSummary } from "../../../diagnostics/diagnostic.ts";
+import { requestFailures } from "../state-backend.ts";
 import type { PgSession } from "./pg-session.ts";
 import type { PgSettings } from "./pg-settings.ts";
 
@@ -41,6 +42,27 @@ export async function prepareTable(
   }
   if (!skips.index)
     await query(`CREATE UNIQUE INDEX IF NOT EXISTS ${quoteIdentifier(index)} ON ${table} (name)`, [], title);
+}
+
+/** The length in characters of the pieces in which a state is read, because the client converts each value to a string. */
+const pieceLength = 2 ** 26;
+
+/**
+ * Returns the state of a workspace and the ID of the transaction that wrote it, or undefined if it has no row.
+ *
+ * @throws BackendError
+ */
+export async function readStateRow(
+  { query }: Pick<PgSession, "query">,
+  settings: PgSettings,
+  workspace: string,
+): Promise<{ readonly content: Buffer; readonly version: string } | undefined> {
+  const statement = `SELECT state.xmin::text AS version, start, substr(data, start, ${pieceLength}) AS piece
+    FROM ${formatTableName(settings)} AS state, generate_series(1, greatest(octet_length(data), 1), ${pieceLength}) AS start
+    WHERE name = $1`;
+  const rows = await query(statement, [workspace], requestFailures.read);
+  const pieces = rows.toSorted((a, b) => a.start - b.start).map(({ piece }) => Buffer.from(piece ?? ""));
+  return rows[0] && { content: Buffer.concat(pieces), version: rows[0].version };
 }
 
 const quoteIdentifier = (name: string): string => `"${name.replaceAll('"', '""')}"`;

@@ -9,7 +9,7 @@ import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { replaceFile } from "../../../platform/files/replace-file.ts";
 import { rmSync } from "../../../platform/files/write.ts";
 import { isJsonObject } from "../../../values/json/json-tree.ts";
-import { readTextIfExists } from "../state-file-text.ts";
+import { readTextIfExists } from "../read-state-file.ts";
 import type { BackendSettingValues } from "./settings.ts";
 import { localDirectory } from "./state-server.ts";
 

@@ -3,16 +3,14 @@
  * features: a journal of unsaved changes, a local lock file, and detection of changes to the stored state.
  */
 
-import { createHash } from "node:crypto";
 import { dirname } from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
 import { makeDirectory } from "../../../platform/files/make-directory.ts";
 import { journalPath, remoteStatePrefix } from "../../../platform/files/state-paths.ts";
-import { isJsonObject } from "../../../values/json/json-tree.ts";
 import { computeShortHash } from "../../../values/sha256.ts";
 import { defaultWorkspace } from "../../../values/urn.ts";
-import { joinTextParts } from "../encode-text.ts";
+import { encodeToBuffer } from "../encode-text.ts";
 import { createFileJournalStorage } from "../journal/file-journal-storage.ts";
 import { RemoteJournalStorage } from "../journal/remote-journal-storage.ts";
 import type { SegmentStore } from "../journal/segment-store.ts";
@@ -24,7 +22,14 @@ import {
   type StateLockParameters,
 } from "../lock.ts";
 import { createLockInfo, type LockInfo, stateLockedError } from "../lock-info.ts";
-import { diagnosticFromBackendError, type StateBackend, type WorkspaceCatalog } from "../state-backend.ts";
+import {
+  diagnosticFromBackendError,
+  maxRemoteStateBytes,
+  requireStorableSize,
+  type StateBackend,
+  type WorkspaceCatalog,
+} from "../state-backend.ts";
+import { contentHash } from "../state-content.ts";
 
 /** The operations that a remote state store must provide. */
 export interface StateServer {
@@ -42,12 +47,12 @@ export interface StateServer {
    * Returns the state as JSON, or undefined if no state is stored.
    * @throws BackendError
    */
-  read(): Promise<string | undefined>;
+  read(): Promise<Buffer | undefined>;
   /**
    * Replaces the stored state.
    * @throws BackendError
    */
-  write(content: Uint8Array): Promise<void>;
+  write(content: Buffer): Promise<void>;
   /**
    * Acquires the state lock, or returns a description of its current holder.
    * @throws BackendError
@@ -102,6 +107,7 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
     name,
     journal: remoteJournal ?? createFileJournalStorage(journalPath(localPath)),
     foldInterval,
+    maxBytes: maxRemoteStateBytes,
     isRemote: true,
     cautions: server.cautions,
     workspaces: server.workspaces,
@@ -120,12 +126,13 @@ export function createRemoteBackend(type: string, identity: string, server: Stat
       }
     },
     async read() {
-      return { text: await server.read() };
+      return { content: await server.read() };
     },
     computeHash: contentHash,
     encode(parts) {
-      const text = joinTextParts(parts);
-      return { bytes: [Buffer.from(text)], size: Buffer.byteLength(text), hash: contentHash(text) };
+      const content = encodeToBuffer(parts);
+      requireStorableSize(name, content.length, maxRemoteStateBytes);
+      return { bytes: [content], size: content.length, hash: contentHash(content) };
     },
     readCurrentHash: async () => contentHash(await server.read()),
     backUp: async () => undefined,
@@ -198,33 +205,3 @@ async function releaseLocks(
     await localLock.release();
   }
 }
-
-/**
- * Hashes the content of a state, ignoring formatting, JSON key order and the serial. A server may reformat the JSON,
- * and OpenTofu increments the serial even if the content is unchanged.
- *
- * @returns a hexadecimal hash, or `none` if the state is missing or empty
- */
-export function contentHash(text: string | undefined): string {
-  if (text === undefined || text.trim() === "") return "none";
-  return createHash("sha256").update(normalizeState(text)).digest("hex");
-}
-
-/**
- * Returns the state in a canonical form for hashing. Invalid JSON is returned unchanged, because the parser rejects it
- * later.
- */
-function normalizeState(text: string): string {
-  try {
-    const { serial: _, terraform_version: __, ...written } = JSON.parse(text);
-    return JSON.stringify(written, sortKeys);
-  } catch {
-    return text;
-  }
-}
-
-/** A `JSON.stringify` replacer that sorts the keys of objects. */
-const sortKeys = (_name: string, value: unknown): unknown =>
-  isJsonObject(value)
-    ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
-    : value;

@@ -47,9 +47,9 @@ export async function listWorkspaces(backend: StateBackend): Promise<WorkspaceLi
  */
 export const createWorkspace = (backend: StateBackend, lockTimeout: number): Promise<readonly Diagnostic[]> =>
   withStateLock({ path: backend, operation: "workspace new", lockTimeout }, async () => {
-    const { text, problem } = await backend.read();
+    const { content, problem } = await backend.read();
     if (problem !== undefined) return [problem];
-    if (!text)
+    if (!content?.length)
       await backend.write(backend.encode(serializeState({ ...emptyStateFile, lineage: randomUUID() })));
     return [];
   });

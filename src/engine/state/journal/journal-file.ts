@@ -5,7 +5,7 @@
 import { closeSync, fdatasync, fstatSync, ftruncateSync, writeSync } from "node:fs";
 import { dirname } from "node:path";
 import { promisify } from "node:util";
-import { readRegularSync } from "../../../platform/files/read-regular.ts";
+import { readChunksSync } from "../../../platform/files/read-regular.ts";
 import { syncDirectory } from "../../../platform/files/replace-file.ts";
 import { openSync } from "../../../platform/files/write.ts";
 
@@ -32,7 +32,7 @@ export class JournalFile {
     this.#path = path;
     this.#file = openSync(path, "a", 0o600);
     const { size } = fstatSync(this.#file);
-    this.#length = size === 0 ? 0 : readRegularSync(path).lastIndexOf("\n") + 1;
+    this.#length = size === 0 ? 0 : measureCompleteLines(path);
     this.#torn = this.#length < size;
   }
 
@@ -82,6 +82,16 @@ export class JournalFile {
     await (this.#next ?? this.#flushing).catch(() => undefined);
     closeSync(this.#file);
   }
+}
+
+/** Returns the offset after the last newline of a file. */
+function measureCompleteLines(path: string): number {
+  let [offset, length] = [0, 0];
+  for (const chunk of readChunksSync(path, Buffer.allocUnsafe(2 ** 19))) {
+    if (chunk.includes("\n")) length = offset + chunk.lastIndexOf("\n") + 1;
+    offset += chunk.length;
+  }
+  return length;
 }
 
 /** Writes the whole string, continuing after short writes, and returns the number of bytes written. */

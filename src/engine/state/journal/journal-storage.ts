@@ -27,8 +27,18 @@ export interface JournalStorage {
   close(): Promise<void>;
 }
 
-/** Joins lines to the text of a journal, in which each line ends with a newline. */
-export const joinLines = (lines: readonly string[]): string => lines.map((line) => `${line}\n`).join("");
+/** The length in characters after which {@link joinLines} starts another piece. */
+const journalPieceLength = 2 ** 23;
+
+/** Joins lines to the text of a journal, in which each line ends with a newline. A long text has several pieces. */
+export function joinLines(lines: readonly string[]): readonly string[] {
+  const pieces = [""];
+  for (const line of lines) {
+    if (pieces.at(-1)!.length >= journalPieceLength) pieces.push("");
+    pieces[pieces.length - 1] += `${line}\n`;
+  }
+  return pieces;
+}
 
 /** Splits the text of a journal. A final line without a newline was cut off by a crash, and is dropped. */
 export const splitLines = (text: string): string[] => text.split("\n").slice(0, -1);

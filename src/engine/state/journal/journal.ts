@@ -28,7 +28,7 @@ import type { InstanceKey, ParsedResourceAddress } from "../../../values/address
 import { JsonScanner } from "../../../values/json/json-scanner.ts";
 import { JsonSyntaxError } from "../../../values/json/json-syntax-error.ts";
 import { parseJsonOrUndefined } from "../../../values/json/json-tree.ts";
-import { StateError } from "../json-type-checks.ts";
+import { createSharedFieldReaders, type SharedFieldReaders, StateError } from "../json-type-checks.ts";
 import { readInstance, readOutputs } from "../read-state.ts";
 import type { MutableState, StateInstance, StateOutput } from "../state.ts";
 import { BackendError, type StateBackend } from "../state-backend.ts";
@@ -125,8 +125,9 @@ export function readJournal(lines: readonly string[], hash: string): ReadJournal
   const start = findReplayStart(hash, base, rest);
   const entries: JournalEntry[] = [];
   const notes: string[] = [];
+  const shared = createSharedFieldReaders("a resource");
   for (const [i, text] of rest.entries()) {
-    const entry = tryReadEntry(text);
+    const entry = tryReadEntry(text, shared);
     if (entry === undefined) return { kind: "damaged", why: `line ${i + 2} cannot be parsed`, whole: i + 1 };
     if (entry === "folded") continue;
     if (entry.kind === "note") notes.push(entry.text);
@@ -180,16 +181,16 @@ function readHeader(text: string): JournalBaseVersion | undefined {
   return { lineage, serial, hash: base };
 }
 
-function tryReadEntry(text: string): JournalEntry | "folded" | undefined {
+function tryReadEntry(text: string, shared: SharedFieldReaders): JournalEntry | "folded" | undefined {
   try {
-    return readEntry(text);
+    return readEntry(text, shared);
   } catch (error) {
     if (error instanceof StateError || error instanceof JsonSyntaxError) return undefined;
     throw error;
   }
 }
 
-function readEntry(text: string): JournalEntry | "folded" | undefined {
+function readEntry(text: string, shared: SharedFieldReaders): JournalEntry | "folded" | undefined {
   const checked = parseJsonOrUndefined(text);
   if (typeof checked !== "object" || checked === null) return undefined;
   if ("folded" in checked) return "folded";
@@ -199,7 +200,7 @@ function readEntry(text: string): JournalEntry | "folded" | undefined {
     const { resource, key, deposed } = (checked as Record<string, JournalInstanceAddress>)[kind]!;
     return { kind, resource, key, ...(deposed === undefined ? {} : { deposed }) };
   }
-  return scanEntry(new JsonScanner(text));
+  return scanEntry(new JsonScanner(text), shared);
 }
 
 interface JournalInstanceAddress {
@@ -209,17 +210,21 @@ interface JournalInstanceAddress {
 }
 
 /** Parses an entry with the JSON scanner, because `JSON.parse` would lose the precision of large numbers. */
-function scanEntry(scanner: JsonScanner): JournalEntry | undefined {
+function scanEntry(scanner: JsonScanner, shared: SharedFieldReaders): JournalEntry | undefined {
   let entry: JournalEntry | undefined;
   scanner.object((name) => {
     if (name === "outputs") entry = { kind: "outputs", outputs: readOutputs(scanner) };
-    else if (name === "put" || name === "begin") entry = readInstanceEntry(name, scanner);
+    else if (name === "put" || name === "begin") entry = readInstanceEntry(name, scanner, shared);
     else scanner.skip();
   });
   return entry;
 }
 
-function readInstanceEntry(kind: "put" | "begin", scanner: JsonScanner): JournalEntry | undefined {
+function readInstanceEntry(
+  kind: "put" | "begin",
+  scanner: JsonScanner,
+  shared: SharedFieldReaders,
+): JournalEntry | undefined {
   let module = "";
   let type = "";
   let name = "";
@@ -228,7 +233,7 @@ function readInstanceEntry(kind: "put" | "begin", scanner: JsonScanner): Journal
     if (member === "module") module = scanner.string();
     else if (member === "type") type = scanner.string();
     else if (member === "name") name = scanner.string();
-    else if (member === "instance") instance = readInstance(scanner, `${type}.${name}`);
+    else if (member === "instance") instance = readInstance(scanner, `${type}.${name}`, shared);
     else scanner.skip();
   });
   return instance === undefined ? undefined : { kind, module, type, name, instance };

@@ -109,7 +109,7 @@ export class RemoteJournalStorage implements JournalStorage {
       if (this.#denial !== undefined) this.#usesFallback = true;
       const file = new JournalFile(this.#usesFallback ? this.#fallback.name : this.#copyPath);
       this.#file = file;
-      if (file.isEmpty) file.append(joinLines(this.#inherited));
+      if (file.isEmpty) for (const piece of joinLines(this.#inherited)) file.append(piece);
     }
     this.#file?.append(`${line}\n`);
     if (this.#denial === undefined) this.#pending.push(line);

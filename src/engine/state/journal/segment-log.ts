@@ -64,12 +64,12 @@ export class SegmentLog {
     await this.#delete(await this.#writeFirstSegment(lines));
   }
 
-  /** Adds a segment to this run's generation. After a failure, the next call must pass the same lines. */
+  /** Adds segments to this run's generation. After a failure, the next call must pass the same lines. */
   async append(lines: readonly string[]): Promise<void> {
-    const name = formatName(this.#generation!, this.#nextPosition);
+    const texts = joinLines(lines);
     // A late segment is harmless, so the write does not have to wait for the check.
-    await Promise.all([this.#store.write(name, joinLines(lines)), this.#checkOwner()]);
-    this.#nextPosition++;
+    await Promise.all([this.#write(this.#generation!, this.#nextPosition, texts), this.#checkOwner()]);
+    this.#nextPosition += texts.length;
   }
 
   /** Removes the journal, including the segments that earlier runs left behind. */
@@ -92,15 +92,23 @@ export class SegmentLog {
     const first = formatName(generation, 0);
     // Deleting the missing segment checks the permission. A journal that cannot be removed would block later runs.
     await this.#store.delete([first]);
-    await this.#store.write(first, joinLines(lines));
+    // Segment 0 makes the generation the current one, so it is written last.
+    const [head, ...tail] = joinLines(lines);
+    await this.#write(generation, 1, tail);
+    await this.#store.write(first, head!);
     if ((await this.#store.isOwner?.(first)) === false) {
       // The lock was lost during the write, and this generation could hide the journal of the next run.
       await this.#store.delete([first]);
       throw this.#createTakeoverError();
     }
     this.#generation = generation;
-    this.#nextPosition = 1;
+    this.#nextPosition = 1 + tail.length;
     return names;
+  }
+
+  async #write(generation: string, position: number, texts: readonly string[]): Promise<void> {
+    for (const [i, text] of texts.entries())
+      await this.#store.write(formatName(generation, position + i), text);
   }
 
   /** Deletes segments in an order that never makes an older or incomplete generation the current one. */

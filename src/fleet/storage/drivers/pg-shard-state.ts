@@ -8,7 +8,7 @@ import { createPgSegmentStore, formatArray, journalTable } from "../../../engine
 import { leaseTable } from "../../../engine/state/backend/pg-lease-table.ts";
 import type { PgValue } from "../../../engine/state/backend/pg-session.ts";
 import type { PgSettings } from "../../../engine/state/backend/pg-settings.ts";
-import { formatTableName } from "../../../engine/state/backend/pg-table.ts";
+import { formatTableName, readStateRow } from "../../../engine/state/backend/pg-table.ts";
 import { createFencedError, createModifiedError } from "../../../engine/state/backend/reservation.ts";
 import { requestFailures } from "../../../engine/state/state-backend.ts";
 import type { PgAccess } from "./pg-objects.ts";
@@ -40,11 +40,10 @@ export function createPgShardState(
     throw createFencedError(name);
   }
 
-  async function read(): Promise<string | undefined> {
-    const statement = `SELECT data, xmin::text AS version FROM ${states} WHERE name = $1`;
-    const [row] = await reader.query(statement, [workspace], requestFailures.read);
+  async function read(): Promise<Buffer | undefined> {
+    const row = await readStateRow(reader, settings, workspace);
     version = row?.version ?? null;
-    return row?.data ?? undefined;
+    return row?.content;
   }
 
   const segments = createPgSegmentStore(reader, settings, workspace, name);

@@ -63,7 +63,8 @@ export function createFencedSegmentStore(segments: SegmentStore, head: FencedObj
       head.requireLease();
       stored.add(name);
       await segments.write(name, text);
-      const next = { ...counts, [getGeneration(name)]: getPosition(name) + 1 };
+      const generation = getGeneration(name);
+      const next = { ...counts, [generation]: Math.max(counts[generation] ?? 0, getPosition(name) + 1) };
       await commit(next).catch(async (error: unknown) => {
         // An earlier attempt may have been stored although it failed, so the retry needs the current entity tag.
         await head.read().catch(() => undefined);

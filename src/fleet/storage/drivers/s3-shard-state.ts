@@ -1,6 +1,7 @@
 /** @module Reads and writes the state and the journal of a shard in S3. */
 import { randomBytes } from "node:crypto";
 import { createS3SegmentStore } from "../../../engine/state/backend/s3/s3-journal.ts";
+import { isBlank } from "../../../engine/state/state-content.ts";
 import { FencedObject } from "./s3-fenced-object.ts";
 import { createFencedSegmentStore, fenceJournalHead } from "./s3-journal-head.ts";
 import type { S3Lease } from "./s3-lease-record.ts";
@@ -44,8 +45,7 @@ export function createS3ShardState(
     segments: createFencedSegmentStore(segments, head),
     async read() {
       const content = await state.read();
-      const text = content && removePadding(content).toString("utf8");
-      return text?.trim() ? text : undefined;
+      return content === undefined || isBlank(content) ? undefined : removePadding(content);
     },
     write: (content) => state.write(addPadding(content)),
     delete: () => state.delete(),

@@ -1,11 +1,17 @@
 /** @module Presents the stored state and journal of a shard as a `StateBackend` that uses no local files. */
 import { createHash } from "node:crypto";
 import { errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { contentHash, foldInterval } from "../../../engine/state/backend/state-server.ts";
-import { joinTextParts } from "../../../engine/state/encode-text.ts";
+import { foldInterval } from "../../../engine/state/backend/state-server.ts";
+import { encodeToBuffer } from "../../../engine/state/encode-text.ts";
 import { RemoteJournalStorage } from "../../../engine/state/journal/remote-journal-storage.ts";
 import type { LockInfo } from "../../../engine/state/lock-info.ts";
-import { requestFailures, type StateBackend } from "../../../engine/state/state-backend.ts";
+import {
+  maxRemoteStateBytes,
+  requestFailures,
+  requireStorableSize,
+  type StateBackend,
+} from "../../../engine/state/state-backend.ts";
+import { contentHash, isBlank } from "../../../engine/state/state-content.ts";
 import { once } from "../../../values/memoize.ts";
 import type { ShardState } from "./shard-driver.ts";
 
@@ -19,19 +25,25 @@ export interface ShardBackendOptions {
 }
 
 /** Hashes a state as it is written. Both backends return exactly the text that they have stored. */
-function hashText(text: string | undefined): string {
-  const trimmed = text?.trimEnd() ?? "";
-  return trimmed === "" ? "none" : createHash("sha256").update(trimmed).digest("hex");
+function hashText(content: Buffer | undefined): string {
+  if (content === undefined || isBlank(content)) return "none";
+  const trimmed = content.subarray(0, content.findLastIndex((byte) => byte > 0x20) + 1);
+  return createHash("sha256").update(trimmed).digest("hex");
 }
+
+/** The size limit of a shard in bytes. Its plan records the state in one JSON string. */
+const maxShardBytes = 400 * 2 ** 20;
 
 export function createShardBackend(state: ShardState, options: ShardBackendOptions): StateBackend {
   const { isRoot, lease, listWorkspaces, encrypt } = options;
   const computeHash = isRoot ? contentHash : hashText;
+  const maxBytes = isRoot ? maxRemoteStateBytes : maxShardBytes;
   const { lock, forceUnlock } = requestFailures;
   const backend = encrypt({
     name: state.name,
     journal: new RemoteJournalStorage(state.segments, undefined),
     foldInterval,
+    maxBytes,
     isRemote: true,
     isShard: true,
     workspaces: { list: listWorkspaces, deleteCurrent: state.delete },
@@ -45,12 +57,12 @@ export function createShardBackend(state: ShardState, options: ShardBackendOptio
         forceUnlock.summary,
         `${state.name} is unlocked by ending its reservation.`,
       ),
-    read: async () => ({ text: await state.read() }),
+    read: async () => ({ content: await state.read() }),
     computeHash,
     encode(parts) {
-      const text = joinTextParts(parts);
-      const bytes = Buffer.from(text);
-      return { bytes: [bytes], size: bytes.length, hash: computeHash(text) };
+      const bytes = encodeToBuffer(parts);
+      requireStorableSize(state.name, bytes.length, maxBytes);
+      return { bytes: [bytes], size: bytes.length, hash: computeHash(bytes) };
     },
     readCurrentHash: async () => computeHash(await state.read()),
     backUp: async () => undefined,
@@ -75,7 +87,7 @@ function rememberHash(backend: StateBackend): StateBackend {
     async read() {
       getHash = undefined;
       const result = await backend.read();
-      getHash = once(() => backend.computeHash(result.text));
+      getHash = once(() => backend.computeHash(result.content));
       return result;
     },
     readCurrentHash: async () => getHash?.() ?? backend.readCurrentHash(),

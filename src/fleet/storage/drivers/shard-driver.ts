@@ -66,7 +66,7 @@ export interface VersionedStore<Content> {
 export interface ShardState {
   readonly name: string;
   readonly segments: SegmentStore;
-  read(): Promise<string | undefined>;
+  read(): Promise<Buffer | undefined>;
   /** Replaces the state. It fails without the lease, and if the state has changed since it was last read or written. */
   write(content: Buffer): Promise<void>;
   /** Deletes the state. It fails without the lease. */

@@ -4,6 +4,7 @@ import { sendHttpRequest } from "../../../../platform/http/http-client.ts";
 import { HttpError } from "../../../../platform/http/http-error.ts";
 import type { HttpOptions } from "../../../../platform/http/http-message.ts";
 import { percentEncode } from "../../../../values/lexical-rules.ts";
+import { maxStateResponseBytes } from "../../state-backend.ts";
 import type { AwsConnectionSettings } from "./s3-settings.ts";
 
 /** A signed request. The SDK has encoded its path, but not its query. */
@@ -32,7 +33,7 @@ export function createRequestHandler(
   const options: HttpOptions = {
     timeLimit: 10 * 60_000,
     idleTimeout: 30_000,
-    maxResponseBytes: 256 * 2 ** 20,
+    maxResponseBytes: maxStateResponseBytes,
     reusesConnections: true,
     tls: { ca, skipsVerification: isInsecure },
     proxy,

@@ -5,6 +5,7 @@
 import { posix } from "node:path";
 import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../../diagnostics/diagnostic.ts";
 import { requestFailures, type StateBackend } from "../../state-backend.ts";
+import { isBlank } from "../../state-content.ts";
 import { listConnectionWarnings } from "../connection-problem.ts";
 import { createRemoteBackend } from "../state-server.ts";
 import { type Bucket, createBucket } from "./bucket.ts";
@@ -22,8 +23,8 @@ export function createS3Backend(settings: S3Settings, workspace: string): StateB
     name,
     cautions: listCautions(settings),
     async read() {
-      const text = (await bucket.get(key, requestFailures.read))?.body.toString("utf8");
-      return text?.trim() ? text : undefined;
+      const content = (await bucket.get(key, requestFailures.read))?.body;
+      return content === undefined || isBlank(content) ? undefined : content;
     },
     async write(content) {
       await bucket.put(key, content, requestFailures.write, { tags: settings.stateTags });

@@ -2,36 +2,36 @@
  * @module Reads a local state file. An empty file normally means that no state exists yet, because OpenTofu creates the
  * file when it takes the lock. If a backup contains a state, however, the empty file indicates data loss.
  */
-import { isAscii } from "node:buffer";
 import { createHash } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { readRegular, streamFile } from "../../platform/files/read-regular.ts";
+import { isBlank } from "./state-content.ts";
 
-export type ReadStateTextResult =
+export type ReadStateContentResult =
   | {
-      readonly text: string | undefined;
+      readonly content: Buffer | undefined;
       /** Whether the state is stored with another encryption method than the one that the next write will use. */
       readonly needsReencryption?: boolean;
       readonly problem?: undefined;
     }
-  | { readonly text?: undefined; readonly needsReencryption?: undefined; readonly problem: Diagnostic };
+  | { readonly content?: undefined; readonly needsReencryption?: undefined; readonly problem: Diagnostic };
 
 /**
- * Reads a state file. The text is undefined if the file does not exist. An empty file with a non-empty backup is an
+ * Reads a state file. The content is undefined if the file does not exist. An empty file with a non-empty backup is an
  * error.
  *
  * @throws the file system error if the file cannot be read
  */
-export async function readStateFileText(path: string): Promise<ReadStateTextResult> {
-  const text = await readStableText(path);
-  if (text === undefined || text.trim() !== "") return { text };
-  const backup = await readTextIfExists(`${path}.backup`);
-  return backup === undefined || backup.trim() === "" ? { text } : { problem: emptyStateFileError(path) };
+export async function readStateFile(path: string): Promise<ReadStateContentResult> {
+  const content = await readStableFile(path);
+  if (content === undefined || !isBlank(content)) return { content };
+  const backup = await readBytesIfExists(`${path}.backup`);
+  return backup === undefined || isBlank(backup) ? { content } : { problem: emptyStateFileError(path) };
 }
 
 /** Reads a file again if it changed during the read, because the holder of the lock overwrites the state in place. */
-async function readStableText(path: string): Promise<string | undefined> {
+async function readStableFile(path: string): Promise<Buffer | undefined> {
   const readVersion = () =>
     stat(path).then(
       ({ ino, ctimeMs }) => `${ino} ${ctimeMs}`,
@@ -39,8 +39,8 @@ async function readStableText(path: string): Promise<string | undefined> {
     );
   for (let attemptsLeft = 5; ; attemptsLeft--) {
     const version = await readVersion();
-    const text = await readTextIfExists(path);
-    if (attemptsLeft === 1 || version === (await readVersion())) return text;
+    const content = await readBytesIfExists(path);
+    if (attemptsLeft === 1 || version === (await readVersion())) return content;
   }
 }
 
@@ -62,9 +62,7 @@ export async function hashFileIfExists(path: string): Promise<string | undefined
 
 /** Reads a file as UTF-8, or returns undefined if it does not exist. */
 export async function readTextIfExists(path: string): Promise<string | undefined> {
-  const bytes = await readBytesIfExists(path);
-  // For ASCII, both encodings give the same text, but Node.js keeps a large Latin-1 string outside the JavaScript heap.
-  return bytes?.toString(isAscii(bytes) ? "latin1" : "utf8");
+  return (await readBytesIfExists(path))?.toString();
 }
 
 /** Reads a file, or returns undefined if it does not exist. */
