@@ -23,7 +23,7 @@ const layers = parseTable({
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
   "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
-  "lang/jinja": "diagnostics platform/files lang/regexp",
+  "lang/jinja": "values diagnostics platform/files lang/regexp",
   secrets: "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
   "host/shell": "values",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
