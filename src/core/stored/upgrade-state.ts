@@ -2,8 +2,7 @@
 
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { wasSkipped } from "../../revision/skipped-instances.ts";
-import { fromJson } from "../../values/json/json.ts";
-import { parseRetainedJson } from "../../values/json/json-text.ts";
+import { fromJson, parseJson } from "../../values/json/json.ts";
 import { isJsonObject, type Json } from "../../values/json/json-tree.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { formatPath } from "../../values/path.ts";
@@ -38,7 +37,7 @@ export function upgradeState(
   if (version < Math.min(schema.version, oldestReadableVersion)) return { diagnostics: [outdatedStateError] };
   let json: Json;
   try {
-    json = parseRetainedJson(text);
+    json = parseJson(text);
   } catch {
     return invalidObjectResult(type, "It is not valid JSON. Restore the state from a backup.");
   }

@@ -11,9 +11,6 @@ export type LazyTextChunk = string | (() => string);
 
 export const resolvePart = (part: LazyTextChunk): string => (typeof part === "string" ? part : part());
 
-export const joinTextParts = (parts: Iterable<LazyTextChunk>): string =>
-  Array.from(parts, resolvePart).join("");
-
 /** Encodes text as one UTF-8 buffer, which can be four times as long as a string. */
 export const encodeToBuffer = (parts: Iterable<LazyTextChunk>): Buffer =>
   Buffer.concat([...encodeChunks(parts)]);

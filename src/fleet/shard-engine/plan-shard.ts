@@ -5,6 +5,7 @@ import type { Provider } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getStepFamily } from "../../engine/apply/step-sequences/find-step-sequences.ts";
 import { isSameJson } from "../../engine/apply/store-results.ts";
+import { checkStateSize } from "../../engine/embedded/check-state-size.ts";
 import { detectDrift } from "../../engine/embedded/detect-drift.ts";
 import { loadForRun, planState } from "../../engine/embedded/plan-state.ts";
 import { checkForDeadlock, checkForForeignResources } from "../../engine/embedded/run-blocking-checks.ts";
@@ -12,7 +13,6 @@ import { DiagnosticCollector } from "../../engine/evaluate/diagnostic-collector.
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import { checkRandomValues } from "../../engine/evaluate/names/check-random-values.ts";
 import { skipUnreachableHosts } from "../../engine/inspect/hosts.ts";
-import { checkStateSize } from "../../engine/plan/check-state-size.ts";
 import { type PlannedInstance, toPlannedChange } from "../../engine/plan/planned-instance.ts";
 import type { PlanningResult } from "../../engine/plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";

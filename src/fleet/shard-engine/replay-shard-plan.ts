@@ -9,7 +9,7 @@ import type { LoadedConfiguration } from "../../engine/evaluate/load-configurati
 import type { PlanningResult } from "../../engine/plan/planning-result.ts";
 import type { Plan, PlannedChange } from "../../engine/plan.ts";
 import { replayResponses, stalePlanError } from "../../engine/saved/provider-recording.ts";
-import { joinTextParts } from "../../engine/state/encode-text.ts";
+import { encodeToBuffer } from "../../engine/state/encode-text.ts";
 import { headerLine, listUnfinishedLines, readJournal } from "../../engine/state/journal/journal.ts";
 import { readState } from "../../engine/state/read-state.ts";
 import { MutableState } from "../../engine/state/state.ts";
@@ -28,7 +28,9 @@ type RecordedState = Pick<ShardRecording, "identity" | "state" | "journal">;
 export const recordPriorState = ({ identity, state, begun }: StateStore): RecordedState => ({
   identity,
   // A state that has never been written has no lineage, which the format requires.
-  state: joinTextParts(serializeState(state.toFile({ ...identity, lineage: identity.lineage || "none" }))),
+  state: String(
+    encodeToBuffer(serializeState(state.toFile({ ...identity, lineage: identity.lineage || "none" }))),
+  ),
   journal: [headerLine(identity), ...listUnfinishedLines(begun)],
 });
 

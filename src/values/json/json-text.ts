@@ -66,17 +66,6 @@ export function parseJsonParts(text: string, selection: JsonSelection): Json {
   return json;
 }
 
-/**
- * Like {@link parseJson}, for a text that stays in memory anyway. It is faster for a large document, because the strings
- * of the result refer to the text instead of being copied.
- */
-export function parseRetainedJson(text: string): Json {
-  const scanner = new JsonScanner(text);
-  const json = readNextJson(scanner);
-  scanner.finish();
-  return json;
-}
-
 /** Parses the scanner's next value. */
 export const readNextJson = (scanner: JsonScanner): Json => read({ scanner, intern: (part) => part }, true);
 
