@@ -4,6 +4,8 @@ import type { SourceRange } from "../../diagnostics/source.ts";
 import type { Attribute, Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import type { Kind, StepKind } from "../../resources/framework/kind.ts";
 import type { ModulePathSegment } from "../../values/address.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { memoize } from "../../values/memoize.ts";
 import type { AnalyzerAnnotations, Circuit, ModuleCall, NamedExpression, RetrySettings } from "../model.ts";
 import type { ModuleHostValues } from "../per-host/host-values.ts";
 import type { ProcedureStepRole } from "../procedure-model.ts";
@@ -236,6 +238,24 @@ export interface ModuleCallDeclaration
 
 /** A step or module call. Unlike handlers, both run in source order. */
 export type StepOrModuleCall = StepDeclaration | ModuleCallDeclaration;
+
+const groupByName = memoize((members: readonly { readonly name: string }[]) =>
+  groupBy(members, ({ name }) => name),
+);
+
+/** Returns the steps, handlers or module calls of a list that have a name, without searching the list each time. */
+export const findMembersNamed = <M extends { readonly name: string }>(
+  members: readonly M[],
+  name: string,
+): readonly M[] => (groupByName(members).get(name) ?? []) as readonly M[];
+
+const indexPositions = memoize(
+  (steps: readonly StepDeclaration[]) => new Map(steps.map((step, i) => [step, i])),
+);
+
+/** Returns the same as `steps.indexOf(step)`, without searching the list each time. */
+export const getPosition = (steps: readonly StepDeclaration[], step: StepDeclaration): number =>
+  indexPositions(steps).get(step) ?? -1;
 
 /** Returns the steps and module calls of a circuit in execution order. */
 export const listStepsAndCalls = ({ steps, calls }: CircuitDeclaration): readonly StepOrModuleCall[] =>

@@ -9,6 +9,7 @@ import { quoted } from "../../diagnostics/quote-names.ts";
 import { suggestOrListChoices } from "../../diagnostics/suggestions.ts";
 import type { Block, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { isInvalidExpression } from "../../lang/hcl/syntax-tree.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { buildCallLocals, lowerCall } from "../calls/compile-module-call.ts";
 import { buildCalledCircuitHosts } from "../calls/module-interface.ts";
 import { checkCollectionTypes } from "../check/collection-types.ts";
@@ -17,7 +18,6 @@ import { checkMoves } from "../declare/circuit-moved-blocks.ts";
 import {
   type CircuitDeclaration,
   getAnnotations,
-  type HandlerDeclaration,
   type KindRegistry,
   listStepsAndCalls,
   type SshDeclaration,
@@ -51,7 +51,7 @@ import { lowerMaintenance } from "./maintenance.ts";
 import { buildCircuitLogin, usesTargetLogin } from "./member-login.ts";
 import { lowerMoves } from "./moved-blocks.ts";
 import { checkModuleOnRemove } from "./removal-settings.ts";
-import { createHostScope } from "./scope.ts";
+import { createHostScope, selectMembers } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { lowerHandler, lowerStep } from "./step-or-handler.ts";
 import { buildAt } from "./syntax-builder.ts";
@@ -272,14 +272,18 @@ function lowerMembers(
 ): readonly ResourceOrModuleCall[] {
   const { circuit, report } = context;
   const members: ResourceOrModuleCall[] = [];
-  const earlier: StepOrModuleCall[] = [];
+  const compiled = new Set<StepOrModuleCall>();
+  const earlier = selectMembers(circuit, (member) => compiled.has(member));
+  const notifications = groupNotifications(circuit);
   let lastStep: readonly string[] = [];
   for (const { role, member } of orderMembers(circuit)) {
     const previous = members.at(-1);
     const before = previous === undefined ? first : [getMemberAddress(previous)];
     if (role === "handler") {
       const dependsOn = [...new Set([...lastStep, ...before])];
-      const notifying = earlier.filter((step) => notifies(step, member));
+      const notifying = [...new Set(notifications.get(member.name)?.map(({ step }) => step))].filter((step) =>
+        compiled.has(step),
+      );
       const resource = lowerHandler(member, notifying, { earlier, dependsOn }, context);
       if (resource !== undefined) members.push(resource);
       continue;
@@ -291,7 +295,7 @@ function lowerMembers(
       role === "step"
         ? lowerStep(member, { earlier, dependsOn }, context)
         : lowerCall(member, dependsOn, context);
-    earlier.push(member);
+    compiled.add(member);
     if (lowered === undefined) continue;
     members.push({ ...lowered, dependsOnRanges: findDirectDependencies(member.dependsOn, circuit.calls) });
     lastStep = [getMemberAddress(lowered)];
@@ -299,8 +303,14 @@ function lowerMembers(
   return members;
 }
 
-const notifies = (step: StepOrModuleCall, handler: HandlerDeclaration): boolean =>
-  step.notify.some((notification) => notification.handler === handler.name && !notification.isForwarded);
+/** Returns the notifications of the circuit's own handlers by handler name, in execution order. */
+const groupNotifications = (circuit: CircuitDeclaration) =>
+  groupBy(
+    listStepsAndCalls(circuit).flatMap((step) =>
+      step.notify.flatMap(({ handler, isForwarded }) => (isForwarded ? [] : { step, handler })),
+    ),
+    ({ handler }) => handler,
+  );
 
 function toCircuitMember(resource: Resource): CompiledStepOrHandler {
   const origin = resource.origin!;
@@ -351,8 +361,9 @@ function checkNotifications(circuit: CircuitDeclaration, report: DiagnosticCallb
   }
   // A misspelt handler name should cause only one error, so the intended handler is not also reported as unused.
   if (unknown.length > 0 || mayHaveSkippedMembers(circuit) || steps.some(mayNotify)) return;
+  const notifications = groupNotifications(circuit);
   for (const handler of circuit.handlers) {
-    if ((handler.isExposed && circuit.isCalled) || steps.some((step) => notifies(step, handler))) continue;
+    if ((handler.isExposed && circuit.isCalled) || notifications.has(handler.name)) continue;
     report(
       warningDiagnostic(
         "unused-handler",

@@ -11,7 +11,7 @@ import { getReferencePath } from "../declare/reference-list.ts";
 import { resourceName } from "../generated-names.ts";
 import { mayHaveSkippedMember } from "../source/syntax-error-ranges.ts";
 import { orderMembers } from "./execution-order.ts";
-import { type EarlierStepsAndModules, indexEarlierMembers } from "./scope.ts";
+import { type EarlierStepsAndModules, selectMembers } from "./scope.ts";
 
 export type CircuitDeclarationsByName = ReadonlyMap<string, CircuitDeclaration>;
 
@@ -42,23 +42,25 @@ export const resolveCircuitDependencies = (
 ): readonly string[] =>
   unique(
     circuit.dependsOn.flatMap((item) =>
-      resolveDependency(item, circuits, indexEarlierMembers([]), circuit, report),
+      resolveDependency(
+        item,
+        circuits,
+        selectMembers(circuit, () => false),
+        circuit,
+        report,
+      ),
     ),
   );
 
 /** Resolves the `depends_on` of a step or module call to addresses. */
 export const resolveStepDependencies = (
   step: StepOrModuleCall,
-  earlier: readonly StepOrModuleCall[],
+  earlier: EarlierStepsAndModules,
   circuit: CircuitDeclaration,
   circuits: CircuitDeclarationsByName,
   report: DiagnosticCallback,
 ): readonly string[] =>
-  unique(
-    step.dependsOn.flatMap((item) =>
-      resolveDependency(item, circuits, indexEarlierMembers(earlier), circuit, report),
-    ),
-  );
+  unique(step.dependsOn.flatMap((item) => resolveDependency(item, circuits, earlier, circuit, report)));
 
 /**
  * Returns the address of a step, handler or module call as a one-element list. The list is empty if the resource type

@@ -2,6 +2,7 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { groupBy } from "../../values/group-by.ts";
 import {
   type CircuitDeclaration,
   followsHandlers,
@@ -28,8 +29,9 @@ export function orderMembers(circuit: CircuitDeclaration): readonly ExecutionOrd
   const { handlers } = circuit;
   const steps = listStepsAndCalls(circuit).filter((step) => !followsHandlers(step));
   const waiting = findFirstDependents(steps);
+  const byDependent = groupBy(handlers, ({ name }) => waiting.get(name));
   const handlersBefore = (step: StepOrModuleCall | undefined): ExecutionOrderEntry[] =>
-    handlers.filter(({ name }) => waiting.get(name) === step).map((member) => ({ role: "handler", member }));
+    (byDependent.get(step) ?? []).map((member) => ({ role: "handler", member }));
   return [
     ...steps.flatMap((step): ExecutionOrderEntry[] => [
       ...handlersBefore(step),

@@ -9,14 +9,10 @@
 
 import type { Attribute, Expression } from "../../lang/hcl/syntax-tree.ts";
 import { maintenanceRecordType } from "../../revision/handlers/maintenance-action.ts";
-import {
-  type KindRegistry,
-  listStepsAndCalls,
-  type MaintenanceDeclaration,
-  type StepDeclaration,
-} from "../declare/declaration.ts";
+import type { KindRegistry, MaintenanceDeclaration, StepDeclaration } from "../declare/declaration.ts";
 import { plainStepSettings } from "../declare/maintenance.ts";
 import type { Resource, ResourceOrigin } from "../model.ts";
+import { selectMembers } from "./scope.ts";
 import type { StepCompileContext } from "./step-compile-context.ts";
 import { lowerStep, withAttribute } from "./step-or-handler.ts";
 import { buildAt, type SyntaxNodeBuilder } from "./syntax-builder.ts";
@@ -118,7 +114,11 @@ function lowerAsHandler(
   generated: readonly Attribute[],
   context: StepCompileContext,
 ): Resource | undefined {
-  const resource = lowerStep(action, { earlier: listStepsAndCalls(context.circuit), dependsOn: [] }, context);
+  const resource = lowerStep(
+    action,
+    { earlier: selectMembers(context.circuit, () => true), dependsOn: [] },
+    context,
+  );
   return (
     resource && {
       ...resource,

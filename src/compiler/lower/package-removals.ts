@@ -6,7 +6,8 @@
  * refers to values that are not available to the step that receives the list.
  */
 import { type Attribute, type Expression, findAttribute } from "../../lang/hcl/syntax-tree.ts";
-import type { CircuitDeclaration, StepDeclaration } from "../declare/declaration.ts";
+import { memoize } from "../../values/memoize.ts";
+import { type CircuitDeclaration, getPosition, type StepDeclaration } from "../declare/declaration.ts";
 import { literalString } from "../hosts/literal-expressions.ts";
 import { addListFallback } from "./for-each-fallback.ts";
 import { bindLaterStepEach, repeatForLaterStep } from "./later-step-each.ts";
@@ -31,15 +32,16 @@ export function buildPackageRemovals(
 ): readonly Attribute[] {
   if (!hasRemovalLists(step) || step.settings === undefined || isInProcedure) return [];
   const build = buildAt(step.settings);
-  const index = steps.indexOf(step);
+  const index = getPosition(steps, step);
+  const removals = listPossibleRemovals(steps);
   const others = {
-    removed_earlier: steps.slice(0, index),
-    removed_later: steps.slice(step.forEach === undefined ? index + 1 : index),
+    removed_earlier: removals.filter((other) => getPosition(steps, other) < index),
+    removed_later: removals.filter((other) =>
+      other === step ? step.forEach : getPosition(steps, other) > index,
+    ),
   };
   return Object.entries(others).flatMap(([name, candidates]) => {
-    const lists = candidates.flatMap((other) =>
-      other.runOn === undefined ? (buildRemovedNames(other, scope, build) ?? []) : [],
-    );
+    const lists = candidates.flatMap((other) => buildRemovedNames(other, scope, build) ?? []);
     return lists.length === 0 ? [] : build.attribute(name, build.call("flatten", build.tuple(lists)));
   });
 }
@@ -81,19 +83,22 @@ const hasRemovalLists = ({ kind }: StepDeclaration): boolean =>
 const findArgument = ({ settings }: StepDeclaration, name: string): Expression | undefined =>
   findAttribute(settings?.body, name)?.expression;
 
-/**
- * Builds the list of package names that a step removes on the same host. Returns undefined if the step removes no
- * packages.
- */
+/** Returns the steps that may remove packages from their own host. */
+const listPossibleRemovals = memoize((steps: readonly StepDeclaration[]): readonly StepDeclaration[] =>
+  steps.filter((step) => {
+    const state = hasRemovalLists(step) && step.runOn === undefined && findArgument(step, "state");
+    return state && removedStates.includes(literalString(state) ?? "absent");
+  }),
+);
+
+/** Builds the list of package names that one of {@link listPossibleRemovals} removes. */
 function buildRemovedNames(
   other: StepDeclaration,
   scope: CircuitNameScope,
   build: SyntaxNodeBuilder,
 ): Expression | undefined {
-  const state = hasRemovalLists(other) ? findArgument(other, "state") : undefined;
-  if (state === undefined) return undefined;
+  const state = findArgument(other, "state")!;
   const text = literalString(state);
-  if (text !== undefined && !removedStates.includes(text)) return undefined;
   const states = build.tuple(removedStates.map((word) => build.string(String(word))));
   return buildNames(other, scope, build, (resolve) =>
     text === undefined

@@ -5,7 +5,7 @@
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import {
   type CircuitDeclaration,
-  listStepsAndCalls,
+  findMembersNamed,
   type StepDeclaration,
   type StepOrModuleCall,
 } from "../declare/declaration.ts";
@@ -29,12 +29,12 @@ export interface CircuitNameScope {
   /** The description of the enclosing block in messages, such as `step "config"`. */
   readonly where: string;
   /** The earlier steps that expressions may refer to, keyed by name. */
-  readonly steps: ReadonlyMap<string, StepDeclaration>;
+  readonly steps: Pick<ReadonlyMap<string, StepDeclaration>, "get"> & { keys(): Iterable<string> };
   /**
    * The names of the earlier module calls that expressions may refer to. Absent for SSH secrets and for the `ssh`
    * settings of the `circuit` block, which cannot use module outputs.
    */
-  readonly modules?: ReadonlySet<string> | undefined;
+  readonly modules?: Pick<ReadonlySet<string>, "has"> | undefined;
   /** The variable through which generated code accesses the current host, such as `each` in `each.value`. */
   readonly hostRoot: "each" | "host" | typeof generatedHostVariable;
   /** Builds a reference to the current host object, `{ name, address, port, …, vars }`. */
@@ -59,19 +59,25 @@ type SharedNameScopeFields = Pick<CircuitNameScope, "circuit" | "where" | "steps
 
 /** The steps and modules that run before the current step, which may therefore refer to them. */
 export type EarlierStepsAndModules = Pick<CircuitNameScope, "steps"> & {
-  readonly modules: ReadonlySet<string>;
+  readonly modules: Pick<ReadonlySet<string>, "has">;
 };
 
-export const indexEarlierMembers = (earlier: readonly StepOrModuleCall[]): EarlierStepsAndModules => ({
-  steps: new Map(earlier.flatMap((one) => ("call" in one ? [] : [[one.name, one] as const]))),
-  modules: new Set(earlier.flatMap((one) => ("call" in one ? [one.name] : []))),
+/** Returns a view of some of a circuit's steps and module calls. Creating it takes constant time. */
+export const selectMembers = (
+  circuit: CircuitDeclaration,
+  isEarlier: (member: StepOrModuleCall) => boolean,
+): EarlierStepsAndModules => ({
+  steps: {
+    get: (name) => findMembersNamed(circuit.steps, name).findLast(isEarlier),
+    keys: () => new Set(circuit.steps.filter(isEarlier).map(({ name }) => name)),
+  },
+  modules: { has: (name) => findMembersNamed(circuit.calls, name).some(isEarlier) },
 });
 
 export const findMembersBefore = (
   { block }: StepOrModuleCall,
   circuit: CircuitDeclaration,
-): EarlierStepsAndModules =>
-  indexEarlierMembers(listStepsAndCalls(circuit).filter((one) => one.block.start < block.start));
+): EarlierStepsAndModules => selectMembers(circuit, (one) => one.block.start < block.start);
 
 /**
  * Creates the name resolution scope for a resource with one instance per host. In it, `host` compiles to `each.value`.

@@ -7,6 +7,7 @@ import { combineWithCallerCondition } from "../calls/module-interface-names.ts";
 import { checkSettings } from "../check/settings.ts";
 import {
   type CircuitDeclaration,
+  findMembersNamed,
   getAnnotations,
   type HandlerDeclaration,
   type ResourceTypeDeclaration,
@@ -37,7 +38,7 @@ import {
   createForEachScope,
   createHostKeyScope,
   createHostScope,
-  indexEarlierMembers,
+  type EarlierStepsAndModules,
 } from "./scope.ts";
 import {
   buildSharedTriggers,
@@ -53,7 +54,7 @@ import { buildConditionArguments, buildHandlerTriggers } from "./triggers.ts";
 /** The position of a step, handler or module call in the execution order. */
 export interface ExecutionOrderPosition {
   /** The steps and module calls that run earlier in the same `circuit` block. */
-  readonly earlier: readonly StepOrModuleCall[];
+  readonly earlier: EarlierStepsAndModules;
   /** The addresses for the generated `depends_on` argument. */
   readonly dependsOn: readonly string[];
 }
@@ -333,7 +334,7 @@ const createScopeBase = (
   circuit,
   facts,
   where,
-  ...indexEarlierMembers(position.earlier),
+  ...position.earlier,
 });
 
 function buildResourceIdentity(
@@ -356,7 +357,7 @@ function buildResourceIdentity(
       ...getAnnotations(member),
       ...origin,
       ...(origin.role === "handler" &&
-        circuit.steps.some((step) => step.name === member.name) && { sharesStepName: true as const }),
+        findMembersNamed(circuit.steps, member.name).length > 0 && { sharesStepName: true as const }),
     },
     range: member.block.header,
   };

@@ -2,11 +2,11 @@
 import { type DiagnosticCallback, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { quoted } from "../../diagnostics/quote-names.ts";
 import { hostNameVariable } from "../calls/module-interface-names.ts";
-import { type CircuitDeclaration, listStepsAndCalls } from "../declare/declaration.ts";
+import type { CircuitDeclaration } from "../declare/declaration.ts";
 import { formatFileAndLine } from "../declare/labels.ts";
 import { circuitLocalName, hostsLocalName } from "../generated-names.ts";
 import { resolveExpression } from "../lower/resolve-references.ts";
-import { type CircuitNameScope, generatedHostVariable, indexEarlierMembers } from "../lower/scope.ts";
+import { type CircuitNameScope, generatedHostVariable, selectMembers } from "../lower/scope.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
 import type { NamedExpression } from "../model.ts";
 import { findHostDependencies } from "./host-dependencies.ts";
@@ -24,7 +24,7 @@ export function lowerCircuitLocals(
   const scope: CircuitNameScope = {
     circuit,
     where: "a local value",
-    ...indexEarlierMembers(listStepsAndCalls(circuit)),
+    ...selectMembers(circuit, () => true),
     facts,
     hostRoot: generatedHostVariable,
     host: (build) => build.path(generatedHostVariable),

@@ -44,10 +44,11 @@ export function withFactChecks(
   const isChecked = ([name]: FactPath) => attributes[name!]?.changeable && !uncheckedFacts.includes(name!);
   const isPinned = mayFollowWaits(circuit) && findAttribute(facts.body, "known_in_plan") !== undefined;
   const order = orderMembers(circuit);
+  const positions = new Map(order.map(({ member }, i) => [getMemberAddress(circuit, member)[0], i]));
   const isWait = (entry: ExecutionOrderEntry) => entry.role === "step" && awaitsHost(entry.member.kind);
   return members.flatMap((member) => {
     const address = "address" in member ? member.address : `module.${member.name}`;
-    const start = order.findIndex((entry) => getMemberAddress(circuit, entry.member)[0] === address);
+    const start = positions.get(address) ?? -1;
     const wait = order[start - 1];
     if (wait === undefined ? start !== 0 || !isPinned : !isWait(wait)) return [member];
     const end = order.findIndex((entry, i) => i >= start && isWait(entry));

@@ -1,6 +1,6 @@
 /** @module Determines whether an expression in a circuit differs between hosts, and which steps it needs. */
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
-import type { CircuitDeclaration } from "../declare/declaration.ts";
+import { type CircuitDeclaration, findMembersNamed } from "../declare/declaration.ts";
 import { resourceName } from "../generated-names.ts";
 import { rewriteExpression, visitExpression } from "../lower/rewrite-expression.ts";
 import { buildAt } from "../lower/syntax-builder.ts";
@@ -30,7 +30,7 @@ export function findHostDependencies(expression: Expression, circuit: CircuitDec
       const { root, name } = readNamedReference(node, bound) ?? {};
       usesFacts ||= root === "host" && name === "facts";
       const named = <T extends { readonly name: string }>(wanted: string, members: readonly T[]) =>
-        root === wanted ? members.filter((member) => member.name === name) : [];
+        root === wanted && name !== undefined ? findMembersNamed(members, name) : [];
       for (const local of named("local", circuit.locals)) reachable.add(local.expression);
       for (const call of named("module", circuit.calls)) modules.add(call.name);
       for (const step of named("step", circuit.steps)) {

@@ -61,7 +61,7 @@ function checkAvailable(
     return errorDiagnostic(code, summary, `local.${name} depends on host.facts. ${detail}`, { range });
   }
   const [missing] = [
-    ...[...steps].filter((step) => !scope.steps.has(step)).map((step) => `step "${step}"`),
+    ...[...steps].filter((step) => !scope.steps.get(step)).map((step) => `step "${step}"`),
     ...[...modules].filter((call) => !scope.modules?.has(call)).map((call) => `module "${call}"`),
   ];
   if (missing === undefined) return undefined;

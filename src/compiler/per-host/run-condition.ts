@@ -24,8 +24,10 @@ export function buildRunCondition(
   const host = scope.hostName(build);
   const entries = [
     ...(usesFacts && !("summary" in facts) ? [build.index(facts(build), host)] : []),
-    ...[...scope.steps.values()]
-      .filter(({ name, forEach, runOnce }) => steps.has(name) && forEach === undefined && !runOnce)
+    ...[...steps]
+      .flatMap((name) => scope.steps.get(name) ?? [])
+      .filter(({ forEach, runOnce }) => forEach === undefined && !runOnce)
+      .sort((a, b) => a.block.start - b.block.start)
       .map((step) => buildInstancesOnHost(step, scope, build)),
     // The caller omits a host from this map if the arguments cannot be evaluated for it.
     ...(isPerHost && circuit.hostValues ? [build.index(build.path("var", whenVariable), host)] : []),

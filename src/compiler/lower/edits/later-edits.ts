@@ -8,10 +8,17 @@
 import { trustSettings } from "../../../host/login/index.ts";
 import { type Attribute, type Block, type Expression, findAttribute } from "../../../lang/hcl/syntax-tree.ts";
 import { secretEditMarker } from "../../../resources/framework/later-edits.ts";
-import { getPathTraits } from "../../../resources/framework/paths/path-traits.ts";
+import { getPathTraits, type PathTraits } from "../../../resources/framework/paths/path-traits.ts";
 import { getNameBelow, removeExtraSlashes } from "../../../values/host-path.ts";
-import type { StepDeclaration } from "../../declare/declaration.ts";
+import { memoize } from "../../../values/memoize.ts";
+import {
+  type CircuitDeclaration,
+  findMembersNamed,
+  getPosition,
+  type StepDeclaration,
+} from "../../declare/declaration.ts";
 import { literalString } from "../../hosts/literal-expressions.ts";
+import { findHostDependencies } from "../../per-host/host-dependencies.ts";
 import { addListFallback } from "../for-each-fallback.ts";
 import { buildFirstHost } from "../host-order.ts";
 import { bindLaterStepEach, repeatForLaterStep } from "../later-step-each.ts";
@@ -66,8 +73,8 @@ export function buildLaterEdits(
       : undefined;
   }
   const delivering = { step, path, isDirectory, context, scope, build };
-  const lists = circuit.steps
-    .slice(circuit.steps.indexOf(step) + 1)
+  const lists = [...(indexEditsByPath(circuit).get(removeExtraSlashes(spell(path)) || "/") ?? [])]
+    .filter((other) => getPosition(circuit.steps, other) > getPosition(circuit.steps, step))
     .flatMap((other) => buildEdits(other, delivering) ?? []);
   if (lists.length === 0) return undefined;
   const all = build.call("flatten", build.tuple(lists));
@@ -85,6 +92,30 @@ export function buildLaterEdits(
     lists.every(isSingleEdit) ? build.tuple(lists) : build.call("one", nonEmpty),
   );
 }
+
+/** Lists the steps that may be later edits under their path and under each directory above it, in their order. */
+const indexEditsByPath = memoize(
+  (circuit: CircuitDeclaration): ReadonlyMap<string, ReadonlySet<StepDeclaration>> => {
+    const { steps } = circuit;
+    const index = new Map<string, Set<StepDeclaration>>();
+    for (const [end, step] of steps.entries()) {
+      const path = findArgument(step.settings, "path");
+      if (path === undefined || getAmendedPart(step) === undefined) continue;
+      // The spelling depends on the position of the delivering step, but changes only at and before a step that it refers to.
+      const starts = new Set([end]);
+      for (const start of starts) {
+        const inlined = inlineSettings(path, steps, start, end);
+        for (const name of findHostDependencies(inlined, circuit).steps)
+          for (const other of findMembersNamed(steps, name))
+            starts.add(getPosition(steps, other)).add(getPosition(steps, other) - 1);
+        const parts = removeExtraSlashes(spell(inlined)).split("/");
+        for (const key of parts.map((_, i) => parts.slice(0, i + 1).join("/") || "/"))
+          index.set(key, (index.get(key) ?? new Set()).add(step));
+      }
+    }
+    return index;
+  },
+);
 
 const isSingleEdit = (node: Expression): boolean => node.kind === "call" && node.name === "jsonencode";
 
@@ -121,8 +152,8 @@ function buildEdits(other: StepDeclaration, delivering: DeliveringStep): Express
   const path = findEditedPath(other, delivering);
   if (path === undefined) return undefined;
   const { steps } = delivering.context.circuit;
-  const preceding = steps.slice(steps.indexOf(step), steps.indexOf(other));
-  const inline = (expression: Expression) => inlineSettings(expression, preceding);
+  const inline = (expression: Expression) =>
+    inlineSettings(expression, steps, getPosition(steps, step), getPosition(steps, other));
   if (!isDelivered(delivering, inline(path), other)) return undefined;
   const problems: unknown[] = [];
   const report = (problem: unknown) => problems.push(problem);
@@ -168,17 +199,19 @@ function findEditedPath(
   other: StepDeclaration,
   { step, isDirectory }: DeliveringStep,
 ): Expression | undefined {
-  const { kind, settings } = other;
-  const role = kind && getPathTraits(kind.schema);
-  const amends = role?.overrides?.with.some((name) => findArgument(settings, name))
-    ? "permissions"
-    : role?.amends;
+  const amends = getAmendedPart(other);
   // The permissions of a single file are settings of its step, so a step that sets others is a conflict.
   if (amends === undefined || (amends === "permissions" && !isDirectory) || setsWriteOnly(other))
     return undefined;
   if (getLoginText(other) !== getLoginText(step) || getText(other.runOn) !== getText(step.runOn))
     return undefined;
-  return findArgument(settings, "path");
+  return findArgument(other.settings, "path");
+}
+
+/** Returns the part of an existing file that a step changes, if it changes one. */
+function getAmendedPart({ kind, settings }: StepDeclaration): PathTraits["amends"] {
+  const role = kind && getPathTraits(kind.schema);
+  return role?.overrides?.with.some((name) => findArgument(settings, name)) ? "permissions" : role?.amends;
 }
 
 /** Returns the source of a step's `ssh` settings. Trusted accounts alone do not make it a different login. */
@@ -192,20 +225,29 @@ function getLoginText({ ssh }: StepDeclaration) {
  * Replaces references to arguments, such as `step.code.path`, with their expressions. This applies to all arguments of the
  * delivering step, and to those that identify the object of a later step that always runs.
  *
- * @param steps the delivering step, followed by the later steps that the expression may refer to
+ * @param start the position of the delivering step in `steps`
+ * @param end the position of the first step that the expression cannot refer to
  */
-const inlineSettings = (expression: Expression, steps: readonly StepDeclaration[]): Expression =>
+const inlineSettings = (
+  expression: Expression,
+  steps: readonly StepDeclaration[],
+  start: number,
+  end: number,
+): Expression =>
   rewriteExpression(expression, (node, bound) => {
     if (node.kind !== "attributeAccess" || node.object.kind !== "attributeAccess") return undefined;
     const { object: root, name } = node.object;
     if (root.kind !== "variable" || root.name !== "step" || bound.size > 0) return undefined;
-    const index = steps.findIndex((one) => one.name === name);
+    const index =
+      findMembersNamed(steps, name)
+        .map((one) => getPosition(steps, one))
+        .find((position) => start <= position && position < end) ?? -1;
     const step = steps[index];
     if (step === undefined || step.forEach !== undefined) return undefined;
-    if (index > 0 && (step.when || step.runOnce || !step.kind?.schema.attributes[node.name]?.identity))
+    if (index > start && (step.when || step.runOnce || !step.kind?.schema.attributes[node.name]?.identity))
       return undefined;
     const own = findArgument(step.settings, node.name);
-    return own && buildAt(node).parentheses(inlineSettings(own, steps.slice(0, index)));
+    return own && buildAt(node).parentheses(inlineSettings(own, steps, start, index));
   });
 
 /** Checks whether the way in which two paths are written proves that the step delivers the edited path. */
