@@ -14,10 +14,10 @@ export interface Step {
 }
 
 /** The position of a step in the apply. */
-interface StepOrder {
+export interface StepOrder {
   readonly resource: string;
   /** All resources that are applied before the step. */
-  readonly predecessors: readonly string[];
+  readonly predecessors: { readonly length: number; includes(resource: string): boolean };
   /** The name of the step's host. With `run_on`, it is not the machine that the step changes. */
   readonly host?: string | undefined;
   /** Among the steps with the same `host`, those with a lower rank run first (rule X13). */
@@ -89,7 +89,15 @@ export class HostModel<S extends Step = Step> {
 
   /** Returns the claims on the objects that contain an object, from the outside in. */
   above(key: Key): readonly StepClaim<S>[] {
-    return getObjectKey(key).flatMap((_, length) => this.at(key.slice(0, length)));
+    if (this.#directories.length > 0)
+      return getObjectKey(key).flatMap((_, length) => this.at(key.slice(0, length)));
+    const found: StepClaim<S>[] = [];
+    let node: KeyNode<S> | undefined = this.#root;
+    for (const segment of getObjectKey(key)) {
+      for (const claim of node?.claims ?? []) found.push(claim);
+      node = node?.parts.get(segment);
+    }
+    return found;
   }
 
   /** Returns the claims on the parts of an object, at any depth. */

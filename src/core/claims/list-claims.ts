@@ -123,10 +123,12 @@ function claimOwnObject(
     ...nameListSettings(kind.schema),
     ...within.flatMap((claim) => (claim.key.length > key.length ? claim.setting : [])),
   ];
-  const properties = attributeEntries(kind.schema).flatMap(([setting, attribute]): readonly Claim[] => {
+  const observed = attributeEntries(kind.schema).filter(
+    ([setting, { observed }]) => observed && !covered.includes(setting),
+  );
+  const properties = observed.flatMap(([setting, attribute]): readonly Claim[] => {
     const value = object[setting] ?? attribute.default;
-    if (!attribute.observed || value === undefined || hasUnknown(value) || covered.includes(setting))
-      return [];
+    if (value === undefined || hasUnknown(value)) return [];
     const text = encode(value);
     const accepts = (other: string) => isEquivalent(attribute, decode(text), decode(other));
     return [{ key: propertyKey(key, setting), role: "sets", value: text, accepts, setting }];

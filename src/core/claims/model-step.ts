@@ -3,7 +3,7 @@
  * not depend on that policy, so they use `listOwnerClaims` and `getExtent` instead.
  */
 import { type Claim, isFilePart, isIdClaim } from "../../model/claim.ts";
-import type { Step } from "../../model/host-model.ts";
+import type { Step, StepOrder } from "../../model/host-model.ts";
 import { getKeyPath, getProperty } from "../../model/key.ts";
 import { kinds } from "../../resources/index.ts";
 import { parseDriftPolicy } from "../../revision/drift-policy.ts";
@@ -23,7 +23,6 @@ export type DeclaredInstance = Pick<
   | "marks"
   | "subject"
   | "resource"
-  | "predecessors"
   | "range"
   | "realNames"
   | "wanted"
@@ -31,7 +30,9 @@ export type DeclaredInstance = Pick<
   | "currentFiles"
   | "addSecrets"
 > &
-  Partial<Pick<Change, "before" | "decision">>;
+  Partial<Pick<Change, "before" | "decision">> & {
+    readonly predecessors?: StepOrder["predecessors"] | undefined;
+  };
 
 /** A step of the host model, with the instance that it stands for. */
 export interface ModelStep<I = DeclaredInstance> extends Step {

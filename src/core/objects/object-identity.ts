@@ -4,6 +4,7 @@ import type { RealNames } from "../../resources/framework/fact-query.ts";
 import { formatId, getIdHooks } from "../../resources/framework/instance-id.ts";
 import { kinds } from "../../resources/index.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { withEntry } from "../../values/compact-entries.ts";
 import { removeExtraSlashes } from "../../values/host-path.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
 import { memoize } from "../../values/memoize.ts";
@@ -101,7 +102,7 @@ export function withProvisionalId(
   if (when !== undefined && !isNull(when) && when.data !== true) return undefined;
   if (!parts.every((part) => part !== undefined && isWhollyKnown(part))) return undefined;
   const id = parts.flatMap((part) => (isNull(part!) ? [] : [toPlain(part!)])).join(", ");
-  return { type: config.type, data: new Map([...fields, ["id", stringValue(id)]]) };
+  return { type: config.type, data: withEntry(fields, "id", stringValue(id)) };
 }
 
 const isAttributeStep = (step: PathStep, name: string): boolean =>

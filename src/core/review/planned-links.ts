@@ -16,17 +16,20 @@ const isTarget = ({ key }: Claim): boolean => getProperty(key) === "target";
 /** The symbolic links that the steps on one host declare, by their configured and their resolved paths. */
 export class PlannedLinks {
   readonly #links = new HostModel<ModelStep>();
+  #isEmpty = true;
 
   /** Records the links of the instances, and returns their steps with all paths resolved through the recorded links. */
   resolve(instances: readonly DeclaredInstance[]): readonly ModelStep[] {
     const steps = instances.map(toModelStep);
     for (const step of steps) {
       const claims = step.claims.filter((claim) => isLink(claim) || isTarget(claim) || claim.entries);
+      this.#isEmpty &&= claims.length === 0;
       this.#links.add(
         step,
         claims.map((claim) => ({ ...claim, key: claim.configuredKey ?? claim.key })),
       );
     }
+    if (this.#isEmpty) return steps;
     // A path reaches a link below another link only after it has been resolved through the outer one.
     for (const step of steps.filter(({ claims }) => claims.some(isLink))) {
       const real = this.#resolveStep(step);

@@ -18,7 +18,7 @@ export function declareInstance(
   name: string,
   settings: PlainObject,
   predecessors: readonly string[] = [],
-): DeclaredInstance {
+): DeclaredInstance & { readonly predecessors: readonly string[] } {
   const type = `conn3x_${kind}`;
   const resource = `${type}.${name}`;
   const definition = kinds.get(type)!;

@@ -6,7 +6,7 @@ import { inModule } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { compareText } from "../../values/set-order.ts";
 import { rankNodes } from "../graph/rank-nodes.ts";
-import { sortTopologically } from "../graph/topological-sort.ts";
+import { type Predecessors, sortTopologically } from "../graph/topological-sort.ts";
 import { listCallers, type ModuleInstance } from "./modules/module-instance.ts";
 import type { InstanceIdentity } from "./resources/instance-identity.ts";
 
@@ -28,7 +28,7 @@ export interface LoadedCircuitBlock {
 interface ResourceWithDependencies {
   readonly resource: Resource;
   readonly after: readonly string[];
-  readonly allPredecessors: readonly string[];
+  readonly predecessors: Predecessors;
 }
 
 /** Sorts circuits by their dependencies, then by file name and declaration, and lists the resources in that order. */
@@ -39,9 +39,13 @@ export function orderCircuits<R extends ResourceWithDependencies>(
 ): { readonly circuitOrder: CircuitOrder; readonly resources: ReadonlyMap<string, R> } {
   const names = listDeclaredCircuits(root).filter((name) => circuits.has(name));
   const dependencies = new Map(names.map((name) => [name, new Set<string>()]));
-  for (const { resource, allPredecessors } of names.length > 1 ? resources.values() : []) {
+  const latest = new Map<string, Predecessors>();
+  for (const [name, { resource, predecessors }] of names.length > 1 ? [...resources].reverse() : []) {
     const own = resource.origin?.circuit ?? "";
-    for (const address of allPredecessors) {
+    // A later resource of the circuit that depends on this one has already contributed its dependencies.
+    if (!dependencies.has(own) || latest.get(own)?.includes(name)) continue;
+    latest.set(own, predecessors);
+    for (const address of predecessors.list()) {
       const { circuit = "", sharesFacts } = resources.get(address)!.resource.origin ?? {};
       // Shared facts are gathered ahead of their circuit, so `base` can list the addresses of `app` and still run first.
       if (circuit !== own && circuits.has(circuit) && !sharesFacts) dependencies.get(own)?.add(circuit);

@@ -20,13 +20,14 @@ import type { FunctionDefinition } from "../../lang/eval/function-definition.ts"
 import { inModule, withoutModuleKeys } from "../../values/address.ts";
 import { LazyMap } from "../../values/lazy-map.ts";
 import type { ValuePathWithMarks } from "../../values/marks.ts";
+import { once } from "../../values/memoize.ts";
 import { type ResourceSchema, schemaType } from "../../values/schema/schema.ts";
 import { schemaMarks } from "../../values/schema/sensitive-paths.ts";
 import { compareText } from "../../values/set-order.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { Type } from "../../values/type.ts";
 import type { Value } from "../../values/value.ts";
-import { computeTransitiveClosure, sortTopologically } from "../graph/topological-sort.ts";
+import { computeTransitiveClosure, type Predecessors, sortTopologically } from "../graph/topological-sort.ts";
 import { selectedWorkspace } from "../state/backend/workspace.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { type CircuitOrder, type LoadedCircuitBlock, orderCircuits } from "./circuit-order.ts";
@@ -74,7 +75,9 @@ export interface LoadedResource extends ResourceReferences {
   readonly createBeforeDestroy: boolean;
   /** The addresses of the resource's direct dependencies, from references and `depends_on`. */
   readonly after: readonly string[];
-  /** The sorted addresses of the resource's direct and indirect dependencies. */
+  /** The resource's direct and indirect dependencies. */
+  readonly predecessors: Predecessors;
+  /** The sorted addresses of {@link predecessors}. They are listed on first use, because all lists together grow quadratically. */
   readonly allPredecessors: readonly string[];
   /** The direct and indirect dependencies in the form that the state file uses, which omits module instance keys. */
   readonly dependencies: readonly string[];
@@ -306,9 +309,9 @@ function loadResources(
 ): ReadonlyMap<string, LoadedResource> {
   const partial = new Map<
     string,
-    Omit<LoadedResource, "allPredecessors" | "dependencies" | "createBeforeDestroy">
+    Omit<LoadedResource, "predecessors" | "allPredecessors" | "dependencies" | "createBeforeDestroy">
   >();
-  const barriers = new Map<string, readonly string[]>();
+  const barriers = new Map<string, () => readonly string[]>();
   for (const module of modules) {
     const callers = listCallers(module);
     const callWaits = callers.flatMap(({ module: from, call }) =>
@@ -321,7 +324,10 @@ function loadResources(
       const waits = [...index.resolveDependsOn(module, resource.dependsOn), ...callWaits];
       const after = [...new Set([...waits, ...referred.references])];
       const named = qualifyResource(withCallSettings(resource, callers), module);
-      barriers.set(named.address, listBarriers(module, resource.address));
+      barriers.set(
+        named.address,
+        once(() => listBarriers(module, resource.address)),
+      );
       partial.set(named.address, {
         ...shared,
         ...referred,
@@ -342,16 +348,26 @@ function loadResources(
   if (action !== undefined) problems.report(createBeforeDestroyError(action));
   return new Map(
     names.map((address) => {
-      const allPredecessors = [...all.get(address)!].sort(compareText);
-      const order = {
-        allPredecessors,
-        dependencies: toStoredDependencies([
-          ...allPredecessors,
-          ...[address, ...allPredecessors].flatMap((one) => barriers.get(one)!),
+      const predecessors = all.get(address)!;
+      const listSorted = once(() => predecessors.list().sort(compareText));
+      const listStored = once(() =>
+        toStoredDependencies([
+          ...listSorted(),
+          ...[address, ...listSorted()].flatMap((one) => barriers.get(one)!()),
         ]),
+      );
+      const loaded: LoadedResource = {
+        ...partial.get(address)!,
+        predecessors,
         createBeforeDestroy: created.has(address),
+        get allPredecessors() {
+          return listSorted();
+        },
+        get dependencies() {
+          return listStored();
+        },
       };
-      return [address, { ...partial.get(address)!, ...order }];
+      return [address, loaded];
     }),
   );
 }
@@ -359,13 +375,13 @@ function loadResources(
 /** Returns the addresses of the resources that set `create_before_destroy` or inherit it from a dependent resource. */
 function findCreateBeforeDestroy(
   resources: ReadonlyMap<string, Pick<LoadedResource, "lifecycle">>,
-  allPredecessors: ReadonlyMap<string, ReadonlySet<string>>,
+  allPredecessors: ReadonlyMap<string, Predecessors>,
 ): ReadonlySet<string> {
   const found = new Set<string>();
   for (const [address, { lifecycle }] of resources) {
     if (!lifecycle.createBeforeDestroy) continue;
     found.add(address);
-    for (const before of allPredecessors.get(address) ?? []) found.add(before);
+    for (const before of allPredecessors.get(address)!.list()) found.add(before);
   }
   return found;
 }

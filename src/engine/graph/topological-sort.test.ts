@@ -22,7 +22,32 @@ test("reports a self-dependency as a cycle", () => {
 
 test("includes indirect dependencies in the transitive closure", () => {
   const chain = graph({ a: [], b: ["a"], c: ["b"] });
-  expect([...computeTransitiveClosure(chain).get("c")!].sort()).toEqual(["a", "b"]);
+  expect(computeTransitiveClosure(chain).get("c")!.list()).toEqual(["a", "b"]);
+});
+
+test("finds the same dependencies as a search from each node in any acyclic graph", () => {
+  const edges = fc.array(fc.tuple(fc.nat(15), fc.nat(15)), { maxLength: 40 });
+  const names = Array.from({ length: 16 }, (_, i) => `${i}`);
+  fc.assert(
+    fc.property(edges, fc.shuffledSubarray(names, { minLength: names.length }), (pairs, order) => {
+      const listDirect = (name: string) =>
+        pairs.flatMap(([from, to]) => (`${from}` === name && to < from ? `${to}` : []));
+      const closure = computeTransitiveClosure(new Map(order.map((name) => [name, listDirect(name)])));
+      for (const name of names) {
+        const reached = new Set(listDirect(name));
+        for (const one of reached) for (const next of listDirect(one)) reached.add(next);
+        const found = closure.get(name)!;
+        expect(found.list().sort()).toEqual([...reached].sort());
+        expect(new Set(names.filter(found.includes))).toEqual(reached);
+        expect(found.length).toBe(reached.size);
+      }
+    }),
+  );
+});
+
+test("computes the transitive closure of a chain of 100,000 nodes", () => {
+  const chain = new Map(Array.from({ length: 100_000 }, (_, i) => [`${i}`, [`${i - 1}`]]));
+  expect(computeTransitiveClosure(chain).get("99999")!.length).toBe(99_999);
 });
 
 test("sorts a chain of 100,000 nodes without overflowing the stack", () => {

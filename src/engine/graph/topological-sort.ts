@@ -44,19 +44,53 @@ export function sortTopologically(dependencies: DependenciesByNode): Topological
   return { names, cycle };
 }
 
-/** Returns the direct and indirect dependencies of each node. The graph must be acyclic. */
+/** The direct and indirect dependencies of one node. */
+export interface Predecessors {
+  readonly length: number;
+  includes(name: string): boolean;
+  /** Returns a new list in topological order. */
+  list(): string[];
+}
+
+/**
+ * Returns the direct and indirect dependencies of each node. The graph must be acyclic. They are stored as ranges of the
+ * topological order, so a node in a chain of any length needs only one range.
+ */
 export function computeTransitiveClosure(
   dependencies: DependenciesByNode,
-): ReadonlyMap<string, ReadonlySet<string>> {
-  const all = new Map<string, Set<string>>();
-  for (const name of sortTopologically(dependencies).names) {
-    const set = new Set<string>();
-    for (const dependency of dependencies.get(name)!) {
-      if (!dependencies.has(dependency)) continue;
-      set.add(dependency);
-      for (const further of all.get(dependency) ?? []) set.add(further);
-    }
-    all.set(name, set);
+): ReadonlyMap<string, Predecessors> {
+  const { names } = sortTopologically(dependencies);
+  const positions = new Map(names.map((name, position) => [name, position]));
+  const all = new Map<string, Predecessors & { readonly ranges: readonly Range[] }>();
+  for (const name of names) {
+    const ranges = mergeRanges(
+      dependencies.get(name)!.flatMap((dependency): readonly Range[] => {
+        const start = positions.get(dependency);
+        return start === undefined ? [] : [...(all.get(dependency)?.ranges ?? []), [start, start + 1]];
+      }),
+    );
+    all.set(name, {
+      ranges,
+      length: ranges.reduce((sum, [start, end]) => sum + end - start, 0),
+      includes(other) {
+        const position = positions.get(other) ?? -1;
+        return ranges.some(([start, end]) => start <= position && position < end);
+      },
+      list: () => ranges.flatMap(([start, end]) => names.slice(start, end)),
+    });
   }
   return all;
+}
+
+/** Consecutive positions, excluding `end`. */
+type Range = readonly [start: number, end: number];
+
+function mergeRanges(ranges: readonly Range[]): readonly Range[] {
+  const merged: Range[] = [];
+  for (const range of ranges.toSorted((a, b) => a[0] - b[0])) {
+    const last = merged.at(-1);
+    if (last === undefined || last[1] < range[0]) merged.push(range);
+    else if (last[1] < range[1]) merged[merged.length - 1] = [last[0], range[1]];
+  }
+  return merged;
 }

@@ -8,7 +8,6 @@ import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { loadForEvaluation } from "../evaluate/load-configuration.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
 import { getInstanceSubject, type InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
-import { computeTransitiveClosure } from "../graph/topological-sort.ts";
 
 export interface ResourceGraphNode {
   readonly subject: InstanceIdentity;
@@ -31,12 +30,10 @@ export function buildResourceGraph(
     { configuration, schema, variables: [], functions, planTime, unset: "unknown" },
     problems,
   );
-  const all = computeTransitiveClosure(
-    new Map([...resources].map(([address, { after }]) => [address, after])),
-  );
   const graph = new Map(
     [...resources].map(([address, { resource, after }]) => {
-      const isImplied = (one: string) => after.some((other) => other !== one && all.get(other)?.has(one));
+      const isImplied = (one: string) =>
+        after.some((other) => other !== one && resources.get(other)?.predecessors.includes(one));
       const subject = getInstanceSubject(resource, address, undefined);
       return [address, { subject, after: after.filter((one) => !isImplied(one)) }] as const;
     }),

@@ -7,6 +7,7 @@ import { isEmbeddedEngineLimit } from "../../diagnostics/embedded-engine-limit.t
 import { createOverlapTest } from "../../diagnostics/range-overlap.ts";
 import type { SourceFile, SourceRange } from "../../diagnostics/source.ts";
 import { evaluate } from "../../lang/eval/evaluate.ts";
+import { adaptOptimization } from "../../platform/v8/flags.ts";
 import type { InstanceKey } from "../../values/address.ts";
 import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
@@ -39,6 +40,7 @@ import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
 import { createScopeFactory, type ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { createUnknownNameResolver } from "../evaluate/names/unsupported-references.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
+import { CachingEvaluator } from "../evaluate/resources/cached-evaluation.ts";
 import {
   expandResource,
   getInstanceBindings,
@@ -52,9 +54,9 @@ import type { ShardBoundary } from "../evaluate/resources/shard-boundary.ts";
 import { isDroppedAttributeWarning } from "../evaluate/variables/dropped-attributes.ts";
 import { checkRootVariables } from "../evaluate/variables/early-validation.ts";
 import type { VariableInput } from "../evaluate/variables/input-value.ts";
-import { type EvaluatedInstanceConfig, evaluateInstanceConfig } from "../plan/instance-config.ts";
+import { type EvaluatedInstanceConfig, evaluateCachedConfig } from "../plan/instance-config.ts";
 import { createInstanceReporter } from "../plan/instance-diagnostics.ts";
-import { createValueInterner, internLogin, type ValueInterner } from "../plan/objects/value-interner.ts";
+import { createValueInterner, type ValueInterner } from "../plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "../plan/outputs.ts";
 import { checkImports } from "../plan/stored/imports.ts";
 
@@ -234,15 +236,17 @@ function validateResources(
   isSelected: InstanceFilter = () => true,
 ): readonly DeclaredInstance[] {
   const holders: DeclaredInstance[] = [];
-  const share = createValueInterner();
+  const [share, evaluator] = [createValueInterner(), new CachingEvaluator(context.scopes)];
   for (const resource of loaded.resources.values()) {
     const expansion = tryExpandResource(resource, context.scopes, context.problems);
     // A resource with zero instances is validated using a placeholder instance. References to it stay unknown.
     if (expansion !== "unknown" && listInstanceKeys(expansion).length > 0)
       values.declare(resource.resource.address, expansion, resource.type.objectType);
-    for (const instance of listInstancesToValidate(expansion))
+    const instances = listInstancesToValidate(expansion);
+    if (context.validated === undefined) adaptOptimization(instances.length * loaded.resources.size);
+    for (const instance of instances)
       if (isSelected(resource.resource.address, instance.key, instance.expansion))
-        holders.push(...validateInstance(resource, instance, context, share));
+        holders.push(...validateInstance(resource, instance, context, share, evaluator));
   }
   return holders;
 }
@@ -378,6 +382,7 @@ function validateInstance(
   { key, expansion }: InstanceToValidate,
   { scopes, provider, problems, validated, visit }: ValidationContext,
   share: ValueInterner,
+  evaluator: CachingEvaluator,
 ): readonly DeclaredInstance[] {
   const { resource, type } = loaded;
   const self = expansion === undefined ? unknownBindings : getInstanceBindings(expansion, key);
@@ -389,17 +394,15 @@ function validateInstance(
   if (!report(checkRunOnHost(loaded, scopes.scope(self, undefined, loaded.module)))) return [];
   report(evaluateRetryPolicy({ loaded }, self, scopes, "passed").problems ?? []);
   const accesses: RecordedResourceReference[] = [];
-  const configured = evaluateInstanceConfig(
-    { loaded, self, refreshed: undefined },
-    scopes,
+  const configured = evaluateCachedConfig(
+    { loaded, self, refreshed: undefined, subject, share },
+    evaluator,
     accesses,
     reportAndContinue,
   );
   if (configured === undefined) return [];
   visit?.(loaded, subject, key, configured);
-  const { marks } = configured;
-  // Reuse one object for identical `ssh` blocks, so that they are validated only once.
-  const config = internLogin(configured.config, subject.host, share);
+  const { config, marks } = configured;
   const isData = resource.mode === "data";
   const invalid = isData
     ? provider.validateDataConfig(type.name, config)
@@ -423,7 +426,7 @@ function validateInstance(
       subject,
       resource: address,
       range,
-      predecessors: loaded.allPredecessors,
+      predecessors: loaded.predecessors,
     },
   ];
 }
