@@ -97,7 +97,11 @@ export async function runRules(
   const found: RuleViolation[] = [];
   for (const { run, complete, failure } of listRuleCalls(rules, request)) {
     try {
-      for await (const violation of (await run()) ?? []) found.push(complete(violation));
+      const result = run() ?? [];
+      // Waiting would cost more than most rules do.
+      if (Symbol.iterator in Object(result))
+        for (const violation of result as Iterable<Violation>) found.push(complete(violation));
+      else for await (const violation of (await result) ?? []) found.push(complete(violation));
     } catch (error) {
       throw failure(explain(error));
     }

@@ -82,7 +82,9 @@ const maxCacheEntries = 2000;
 function findSecretsInString(text: string): readonly Omit<DetectedSecret, "path">[] {
   const known = searchCache.get(text);
   if (known !== undefined) return known;
-  const found = secretPatterns.flatMap(([description, pattern]) =>
+  // `matchAll` copies its pattern, which costs more than searching a short string.
+  const matching = secretPatterns.filter(([, pattern]) => text.search(pattern) >= 0);
+  const found = matching.flatMap(([description, pattern]) =>
     [...text.matchAll(pattern)].flatMap(([all, group]) => {
       const secret = group?.replace(/^["']|["']$/g, "");
       return secret !== undefined && isHarmlessValue(secret) ? [] : [{ description, text: secret ?? all }];
@@ -107,9 +109,9 @@ export function findSecrets(
   // Steps such as `ini` have separate `key` and `value` settings. Use `key` as the name of the value, so that
   // `key = "password"` identifies `value` as a secret.
   if (isJsonObject(json))
-    return Object.entries(json).flatMap(([key, inner]) =>
-      inner === null ? [] : findSecrets(inner, [...path, key], key === "value" ? String(json.key) : key),
-    );
+    return Object.keys(json)
+      .filter((key) => json[key] !== null)
+      .flatMap((key) => findSecrets(json[key], [...path, key], key === "value" ? String(json.key) : key));
   const text = asPlainString(json);
   if (text === undefined) return [];
   if (secretKey.test(String(name)) && !isHarmlessValue(text))

@@ -17,7 +17,7 @@ import {
 } from "../../engine/index.ts";
 import {
   type ConfigurationDeclarations,
-  changeJson,
+  changeData,
   collectDeclarations,
   exactJson,
   getProviderLogin,
@@ -26,6 +26,7 @@ import {
   runData,
   sortInstances,
 } from "../../engine/json/index.ts";
+import { isSameData } from "../../values/caching/same-data.ts";
 import { once } from "../../values/memoize.ts";
 import { createUrnResolver, type UrnResolver } from "../../values/urn.ts";
 import type { ResourceChange, Snapshot } from "../analyzer.ts";
@@ -70,7 +71,7 @@ export class AnalyzerInputBuilder {
    */
   readonly evaluate: ReturnType<typeof createRootEvaluator>;
   readonly #configuration: Configuration;
-  readonly #context: Parameters<typeof changeJson>[1];
+  readonly #context: Parameters<typeof changeData>[1];
   readonly #redactor = new SecretRedactor();
   /** The cache of converted changes, keyed by instance address. */
   readonly #converted = new Map<string, { readonly change: PlannedChange; readonly json: ResourceChange }>();
@@ -114,10 +115,13 @@ export class AnalyzerInputBuilder {
    * returns the same object.
    */
   convertChanges(changes: readonly PlannedChange[]): readonly ResourceChange[] {
+    let previous: ResourceChange | undefined;
     return sortInstances(changes).map((change) => {
       const earlier = this.#converted.get(change.address);
       if (earlier !== undefined && isSameChange(earlier.change, change)) return earlier.json;
-      const json = JSON.parse(changeJson(change, this.#context, this.#redactor.redactChange(change)));
+      const json = changeData(change, this.#context, this.#redactor.redactChange(change));
+      for (const part of ["change", "conn3x"] as const) shareEqualValues(json[part], previous?.[part]);
+      previous = json;
       if (earlier === undefined) this.#converted.set(change.address, { change, json });
       return json;
     });
@@ -167,6 +171,13 @@ export class AnalyzerInputBuilder {
       applyable: planHasChanges(plan),
     };
   }
+}
+
+/** Replaces the values of an object with the equal ones of another. Instances of a step differ little, so this saves memory. */
+function shareEqualValues(object: object, other: object = {}): void {
+  for (const [name, value] of Object.entries(other))
+    if (typeof value === "object" && isSameData(Reflect.get(object, name), value))
+      Reflect.set(object, name, value);
 }
 
 /**

@@ -5,7 +5,7 @@
 import { isSecretName } from "../../diagnostics/source-masking.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
-import { markPaths, unmarkDeep, withMark } from "../../values/marks.ts";
+import { containsAnyMark, markPaths, unmarkDeep, withMark } from "../../values/marks.ts";
 import { rebuild } from "../../values/nested-values.ts";
 import { isWithinPath } from "../../values/path.ts";
 import { collectStrings } from "../../values/secrets/secret-registry.ts";
@@ -35,6 +35,7 @@ export class SecretRedactor {
 
   /** Redacts the parts of a value that are marked as sensitive. */
   redactMarked(value: Value): Value {
+    if (!containsAnyMark(value)) return value;
     return value.marks?.size ? this.redactAll(value) : rebuild(value, (inner) => this.redactMarked(inner));
   }
 

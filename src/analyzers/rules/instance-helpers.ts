@@ -9,7 +9,8 @@ import { asPlainString } from "../input/redact.ts";
  * Returns the resource type without its `conn3x_` prefix, such as `file` for `conn3x_file`. Returns an empty string for
  * resources from other providers.
  */
-export const getKindName = ({ type }: ResourceChange): string => /^conn3x_(.*)/.exec(type)?.[1] ?? "";
+export const getKindName = ({ type }: ResourceChange): string =>
+  type.startsWith("conn3x_") ? type.slice("conn3x_".length) : "";
 
 /**
  * Checks whether a Conn3x resource should exist on its host: it is enabled, and its `state` is neither `absent` nor
@@ -18,7 +19,8 @@ export const getKindName = ({ type }: ResourceChange): string => /^conn3x_(.*)/.
 export const isPresentResource = (resource: ResourceChange, ...kinds: readonly string[]): boolean =>
   resource.conn3x.active &&
   (kinds.length === 0 ? getKindName(resource) !== "" : kinds.includes(getKindName(resource))) &&
-  !["absent", "purged"].includes(String(resource.change.after?.state));
+  resource.change.after?.state !== "absent" &&
+  resource.change.after?.state !== "purged";
 
 /** Checks whether the configuration assigns a value to a setting. The value may be unknown. */
 export const isSet = ({ change, conn3x: { written } }: ResourceChange, name: string): boolean =>
@@ -44,8 +46,10 @@ export function getKnownText(resource: ResourceChange, name: string): string {
  * Returns the known parts of a string setting without `#` comments. A `#` that follows a quotation mark is kept,
  * because it may be inside a string.
  */
-export const getUncommentedText = (resource: ResourceChange, name: string): string =>
-  getKnownText(resource, name).replace(/^([^\n"'#]*)(?<!\S)#.*/gm, "$1");
+export function getUncommentedText(resource: ResourceChange, name: string): string {
+  const text = getKnownText(resource, name);
+  return text.includes("#") ? text.replace(/^([^\n"'#]*)(?<!\S)#.*/gm, "$1") : text;
+}
 
 export const getLogin = ({ change }: ResourceChange): JsonObject =>
   asObject((change.after ?? change.before)?.ssh);

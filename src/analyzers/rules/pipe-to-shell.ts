@@ -66,7 +66,9 @@ export const pipeToShell: BuiltInRule = {
   *analyzeResource(resource) {
     if (!isPresentResource(resource)) return;
     for (const name of hasScriptContent(resource) ? [...scriptSettings, "content"] : scriptSettings) {
-      const script = getUncommentedText(resource, name)
+      const text = getUncommentedText(resource, name);
+      if (text === "") continue;
+      const script = text
         .replaceAll("\\\n", " ")
         .replace(/\becho +(?:'[^'\n]*'|"[^"$`\n]*") *(?=$|[;&])/gm, "");
       if (patterns.some((pattern) => pattern.test(script)))

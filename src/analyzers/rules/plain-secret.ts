@@ -57,8 +57,9 @@ export const plainSecret: BuiltInRule = {
     for (const [name, { literal }] of Object.entries(written))
       if (literal && credential.test(name))
         yield { path: name.split("."), message: `The setting "${name}" is hard-coded. ${advice}` };
-    const searched = Object.keys({ ...after, ...written })
-      .filter((name) => isSet(resource, name) && !excludedSettings.includes(name))
+    const searched = Object.keys(after ?? {})
+      .concat(Object.keys(written).filter((name) => after?.[name] === undefined))
+      .filter((name) => after?.[name] !== null && isSet(resource, name) && !excludedSettings.includes(name))
       .map((name) => [
         name,
         typeof after?.[name] === "object" ? after[name] : getUncommentedText(resource, name),

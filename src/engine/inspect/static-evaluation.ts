@@ -50,7 +50,11 @@ export function buildStaticPlan(options: ValidateOptions): {
     options,
     ({ resource, type }, subject, key, { config, marks }) => {
       if (resource.mode === "data" || getPath(config, at("when"))?.data === false) return;
-      const after = markPaths(config, [...marks, ...findSensitivePaths(type, config)]);
+      // Marking the unset secrets would hide nothing, and would copy the login for each instance.
+      const secrets = findSensitivePaths(type, config).filter(
+        ({ path }) => getPath(config, path)?.data !== null,
+      );
+      const after = markPaths(config, [...marks, ...secrets]);
       changes.push({
         ...subject,
         type: type.name,

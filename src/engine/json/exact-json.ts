@@ -4,13 +4,15 @@
  */
 
 import { BigFloat } from "../../values/big-float.ts";
-import { isEntries } from "../../values/compact-entries.ts";
+import { CompactEntries, isEntries, type Layout } from "../../values/compact-entries.ts";
 import { jsonText, toJson } from "../../values/json/json.ts";
+import { memoize } from "../../values/memoize.ts";
 import { isElements } from "../../values/nested-values.ts";
-import { sortedEntries } from "../../values/set-order.ts";
+import { compareText, sortedEntries } from "../../values/set-order.ts";
 import { numberType } from "../../values/type.ts";
 import { isUnknown, type Value } from "../../values/value.ts";
 import { escapeLikeGo, jsonString } from "../state/json-layout.ts";
+import type { Json } from "./snapshot.ts";
 
 /** Formats a value as single-line JSON. Unknown values are omitted from objects and become null in lists. */
 export function exactJson(value: Value | undefined): string {
@@ -25,6 +27,28 @@ export function exactJson(value: Value | undefined): string {
   const known = sortedEntries(data).filter(([, inner]) => !isUnknown(inner));
   return `{${known.map(([name, inner]) => `${jsonString(name)}:${exactJson(inner)}`).join(",")}}`;
 }
+
+/** Returns the same data as parsing {@link exactJson}. Objects with the same `ssh` block share its data. */
+export function toJsonData(value: Value | undefined): Json {
+  const data = value?.data ?? null;
+  if (data === null || typeof data !== "object") return data;
+  if (isElements(data)) return data.map(toJsonData);
+  if (!(data instanceof CompactEntries)) return JSON.parse(exactJson(value));
+  const object = { ...getBlank(data.layout) };
+  data.forEach((inner, name) => {
+    if (isUnknown(inner)) delete object[name];
+    else if (inner.data !== null) object[name] = name === "ssh" ? toLoginData(inner) : toJsonData(inner);
+  });
+  return object;
+}
+
+const toLoginData = memoize<Value, Json>(toJsonData);
+
+/** Returns an object of nulls with sorted names. A copy of it is much smaller than an object that grows by each name. */
+const getBlank = memoize(
+  ({ names }: Layout): Record<string, Json> =>
+    Object.fromEntries(names.toSorted(compareText).map((name) => [name, null])),
+);
 
 /**
  * Builds a JSON object from values that are already serialized, which preserves the precision of numbers. Undefined
@@ -41,3 +65,15 @@ export const arrayJson = (texts: readonly string[]): string => `[${texts.join(",
 
 /** Serializes plain JavaScript data as JSON, with the same escaping as Go. */
 export const plainJson = (data: unknown): string => escapeLikeGo(JSON.stringify(data));
+
+export const toJsonFields = (data: object): Record<string, string> =>
+  Object.fromEntries(Object.entries(data).map(([name, value]) => [name, plainJson(value)]));
+
+/** Serializes plain data like {@link plainJson}, except that a function in it returns the JSON for its place. */
+export function mixedJson(data: unknown): string {
+  if (typeof data === "function") return data();
+  if (typeof data !== "object" || data === null) return plainJson(data ?? null);
+  if (Array.isArray(data)) return arrayJson(data.map(mixedJson));
+  const members = Object.entries(data).filter(([, inner]) => inner !== undefined);
+  return `{${members.map(([name, inner]) => `${jsonString(name)}:${mixedJson(inner)}`).join(",")}}`;
+}

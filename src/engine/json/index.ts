@@ -10,7 +10,7 @@ export { exactJson, objectJson, plainJson } from "./exact-json.ts";
 export { explainReasons, getDriftCause } from "./explain-reasons.ts";
 export { isBookkeeping, leavesAccess } from "./is-bookkeeping.ts";
 export { sortInstances } from "./modules-json.ts";
-export { changeJson, planJson } from "./plan-json.ts";
+export { changeData, planJson } from "./plan-json.ts";
 export { outputChangesJson } from "./plan-outputs-json.ts";
 export { readSnapshot, type SnapshotFile } from "./read-snapshot.ts";
 export {

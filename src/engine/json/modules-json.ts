@@ -11,7 +11,7 @@ import {
 import { compareText } from "../../values/set-order.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { compareKeys } from "../state/write-state.ts";
-import { arrayJson, objectJson, plainJson } from "./exact-json.ts";
+import { arrayJson, objectJson, plainJson, toJsonFields } from "./exact-json.ts";
 
 /** The fields that identify a resource instance. */
 export interface InstanceAddressFields {
@@ -30,21 +30,27 @@ export interface InstanceNaming {
 }
 
 /** Returns the JSON fields that identify an instance in a resource change or a resource object. */
-export const instanceFields = (
+export function instanceData(
   { address, type, name, key }: InstanceAddressFields,
   { providerName }: InstanceNaming,
-) => {
+) {
   const module = formatModulePath({ modules: getModulePath(address) });
   return {
-    address: plainJson(address),
-    module_address: module === "" ? undefined : plainJson(module),
-    mode: plainJson("managed"),
-    type: plainJson(type),
-    name: plainJson(name),
-    index: key === undefined ? undefined : plainJson(key),
-    provider_name: plainJson(providerName),
+    address,
+    ...(module !== "" && { module_address: module }),
+    mode: "managed",
+    type,
+    name,
+    ...(key !== undefined && { index: key }),
+    provider_name: providerName,
   };
-};
+}
+
+/** Returns the fields of {@link instanceData} as JSON strings. */
+export const instanceFields = (
+  instance: InstanceAddressFields,
+  naming: InstanceNaming,
+): Record<string, string> => toJsonFields(instanceData(instance, naming));
 
 /**
  * Returns the URN (uniform resource name) of a resource instance as a JSON string, or undefined if it does not have
@@ -55,7 +61,8 @@ export const urnJson = (address: string, urnOf: UrnResolver): string | undefined
   return urn === undefined ? undefined : plainJson(urn);
 };
 
-const getModulePath = (address: string): InstanceAddress["modules"] => parseAddress(address)?.modules ?? [];
+const getModulePath = (address: string): InstanceAddress["modules"] =>
+  address.startsWith("module.") ? (parseAddress(address)?.modules ?? []) : [];
 
 /** Sorts instances as OpenTofu does: by module, type, name and key. */
 export function sortInstances<T extends InstanceAddressFields>(items: readonly T[]): readonly T[] {

@@ -8,7 +8,7 @@
 import { type Configuration, getProviderName } from "../../compiler/index.ts";
 import { providerSchema } from "../../core/index.ts";
 import type { Decision, PropertyChange } from "../../revision/plan-decision.ts";
-import { getPath } from "../../values/nested-values.ts";
+import { getPath, isWhollyKnown } from "../../values/nested-values.ts";
 import { at, type Path } from "../../values/path.ts";
 import type { UrnResolver } from "../../values/urn.ts";
 import { isNull, nullValue, type Value } from "../../values/value.ts";
@@ -18,12 +18,28 @@ import { getActionReason, getPlanActions, reasonData } from "./action-names.ts";
 import { classifyEffect } from "./change-effect.ts";
 import { checksData } from "./checks-json.ts";
 import { configurationJson } from "./configuration-json.ts";
-import { arrayJson, exactJson, objectJson, plainJson } from "./exact-json.ts";
-import { type InstanceNaming, instanceFields, modulesJson, sortInstances, urnJson } from "./modules-json.ts";
+import {
+  arrayJson,
+  exactJson,
+  mixedJson,
+  objectJson,
+  plainJson,
+  toJsonData,
+  toJsonFields,
+} from "./exact-json.ts";
+import {
+  type InstanceNaming,
+  instanceData,
+  instanceFields,
+  modulesJson,
+  sortInstances,
+  urnJson,
+} from "./modules-json.ts";
 import { outputChangesJson, plannedOutputsJson, priorOutputsJson } from "./plan-outputs-json.ts";
 import { findRelevantAttributes } from "./relevant-attributes.ts";
 import { type ConfigurationDeclarations, collectDeclarations } from "./resource-declarations.ts";
 import { runData } from "./run-metadata-json.ts";
+import type { ResourceChange } from "./snapshot.ts";
 import { stateValuesJson, storedInstanceJson } from "./state-json.ts";
 import { sensitiveMask, unknownMask } from "./value-mask.ts";
 
@@ -33,7 +49,7 @@ export function planJson(plan: Plan, configuration: Configuration, urnOf: UrnRes
   const changes = sortInstances(plan.changes);
   const context = { naming, declarations: collectDeclarations(configuration) };
   const listOf = (some: readonly PlannedChange[]) =>
-    arrayJson(some.map((change) => changeJson(change, context)));
+    arrayJson(some.map((change) => mixedJson(describeChange(change, context, change, encodeExactly))));
   // Omit drift from a destroy plan to match OpenTofu, which runs the refresh as a separate plan before a destroy.
   const drifted = changes.filter(({ stored }) => stored !== undefined && plan.mode !== "destroy");
   const relevant = findRelevantAttributes(plan, configuration);
@@ -116,42 +132,55 @@ interface ChangeJsonContext {
   readonly declarations: ConfigurationDeclarations;
 }
 
+/** Converts a value for its place in a resource change. */
+type ValueEncoder = (value: Value | undefined) => unknown;
+
+/** Keeps the precision of numbers, in the form that {@link mixedJson} accepts. */
+const encodeExactly: ValueEncoder = (value) => () => exactJson(value);
+
 /**
- * Formats one element of `resource_changes`.
+ * Returns one element of `resource_changes` as data.
  *
  * @param shown a copy of the change with masked secrets, whose values are written instead of the original ones
  */
-export function changeJson(
+export const changeData = (
+  change: PlannedChange,
+  context: ChangeJsonContext,
+  shown: PlannedChange,
+): ResourceChange => describeChange(change, context, shown, toJsonData) as ResourceChange;
+
+function describeChange(
   change: PlannedChange,
   { naming, declarations }: ChangeJsonContext,
-  shown = change,
-): string {
+  shown: PlannedChange,
+  encode: ValueEncoder,
+): object {
   const { decision, before, after, host, circuit, member, unread, movedFrom, importing } = shown;
-  const reason = getActionReason(change);
+  const [reason, urn] = [getActionReason(change), naming.urnOf(change.address)];
   const paths = decision.action === "replace" ? decision.requiresReplace.map(pathData) : [];
-  return objectJson({
-    ...instanceFields(change, naming),
-    previous_address: movedFrom === undefined ? undefined : plainJson(movedFrom),
-    deposed: change.deposed === undefined ? undefined : plainJson(change.deposed),
-    change: objectJson({
-      actions: plainJson(getPlanActions(change)),
-      ...beforeAfterFields(change, before, after),
-      replace_paths: paths.length === 0 ? undefined : plainJson(paths),
-      importing: importing === undefined ? undefined : plainJson({ id: importing }),
-    }),
-    action_reason: reason === undefined ? undefined : plainJson(reason),
-    urn: urnJson(change.address, naming.urnOf),
-    conn3x: objectJson({
-      host: plainJson(host ?? null),
-      circuit: plainJson(circuit ?? null),
-      step: plainJson(member ?? null),
-      ...toJsonFields(reasonData(change)),
-      ...differenceFields(change, decision),
-      unread: unread ? "true" : undefined,
-      existing: exactJson(decision.existing),
-      ...toJsonFields(stepData(change, declarations)),
-    }),
-  });
+  return {
+    ...instanceData(change, naming),
+    ...(movedFrom !== undefined && { previous_address: movedFrom }),
+    ...(change.deposed !== undefined && { deposed: change.deposed }),
+    change: {
+      actions: getPlanActions(change),
+      ...beforeAfterFields(change, before, after, encode),
+      ...(paths.length > 0 && { replace_paths: paths }),
+      ...(importing !== undefined && { importing: { id: importing } }),
+    },
+    ...(reason !== undefined && { action_reason: reason }),
+    ...(urn !== undefined && { urn }),
+    conn3x: {
+      host: host ?? null,
+      circuit: circuit ?? null,
+      step: member ?? null,
+      ...reasonData(change),
+      ...differenceFields(change, decision, encode),
+      ...(unread && { unread: true }),
+      existing: encode(decision.existing),
+      ...stepData(change, declarations),
+    },
+  };
 }
 
 function stepData(change: PlannedChange, declarations: ConfigurationDeclarations) {
@@ -168,43 +197,35 @@ function stepData(change: PlannedChange, declarations: ConfigurationDeclarations
   };
 }
 
-const beforeAfterFields = (change: PlannedChange, before: Value, after: Value) => ({
-  before: exactJson(before),
-  after: exactJson(after),
-  after_unknown: plainJson(unknownMask(after)),
-  before_sensitive: sensitiveMaskJson(change, before),
-  after_sensitive: sensitiveMaskJson(change, after),
+const beforeAfterFields = (change: PlannedChange, before: Value, after: Value, encode: ValueEncoder) => ({
+  before: encode(before),
+  after: encode(after),
+  after_unknown: unknownMask(after),
+  before_sensitive: sensitiveMask(before, getSchema(change)),
+  after_sensitive: sensitiveMask(after, getSchema(change)),
 });
 
-const toJsonFields = (data: object): Record<string, string> =>
-  Object.fromEntries(Object.entries(data).map(([name, value]) => [name, plainJson(value)]));
-
-/** Formats the configuration changes (`edits`) and the changes found on the host (`drift`). */
-function differenceFields(change: PlannedChange, { edits, drift }: Decision) {
+/** Describes the configuration changes (`edits`) and the changes found on the host (`drift`). */
+function differenceFields(change: PlannedChange, { edits, drift }: Decision, encode: ValueEncoder) {
   if (edits.length + drift.length === 0) return {};
   // The values of a difference need not have marks, so both are flagged if either object has a secret at the path.
   const masks = [change.before, change.after].map((object) => sensitiveMask(object, getSchema(change)));
-  const format = (list: readonly PropertyChange[], old: string, now: string) =>
-    list.length === 0 ? undefined : arrayJson(list.map((one) => differenceJson(one, masks, old, now)));
-  return { edits: format(edits, "before", "after"), drift: format(drift, "expected", "found") };
+  const describe = (list: readonly PropertyChange[], old: string, now: string) =>
+    list.map(({ path, before, after }) => ({
+      path: pathData(path),
+      [old]: encode(before),
+      [now]: encode(after),
+      ...(after && !isWhollyKnown(after) && { [`${now}_unknown`]: unknownMask(after) }),
+      ...(masks.some((mask) => isFlagged(mask, pathData(path))) && {
+        [`${old}_sensitive`]: true,
+        [`${now}_sensitive`]: true,
+      }),
+    }));
+  return {
+    ...(edits.length > 0 && { edits: describe(edits, "before", "after") }),
+    ...(drift.length > 0 && { drift: describe(drift, "expected", "found") }),
+  };
 }
-
-const differenceJson = (
-  { path, before, after }: PropertyChange,
-  masks: readonly unknown[],
-  old: string,
-  now: string,
-): string =>
-  objectJson({
-    path: plainJson(pathData(path)),
-    [old]: exactJson(before),
-    [now]: exactJson(after),
-    [`${now}_unknown`]: after === undefined ? undefined : unknownMaskJson(after),
-    ...(masks.some((mask) => isFlagged(mask, pathData(path))) && {
-      [`${old}_sensitive`]: "true",
-      [`${now}_sensitive`]: "true",
-    }),
-  });
 
 /** Checks whether a mask flags the value at the path, one of its containers or one of its parts. */
 const isFlagged = (mask: unknown, [step, ...rest]: readonly (string | number)[]): boolean =>
@@ -213,28 +234,23 @@ const isFlagged = (mask: unknown, [step, ...rest]: readonly (string | number)[])
     ? Object.values(mask ?? {}).some((inner) => isFlagged(inner, []))
     : isFlagged(Object(mask)[step], rest));
 
-const unknownMaskJson = (value: Value): string | undefined => {
-  const mask = plainJson(unknownMask(value));
-  return mask === "{}" ? undefined : mask;
-};
-
 /** Formats one element of `resource_drift`, which compares the stored object with the object on the host. */
 function driftJson(change: PlannedChange, naming: InstanceNaming): string {
   const { stored, before, host } = change;
   const gone = change.decision.reasons.some(({ kind }) => kind === "gone");
   const prior = stored ?? before;
   const found = gone ? nullValue(prior.type) : before;
-  return objectJson({
-    ...instanceFields(change, naming),
-    change: objectJson({
-      actions: plainJson([gone ? "delete" : "update"]),
-      ...beforeAfterFields(change, prior, found),
-    }),
-    urn: urnJson(change.address, naming.urnOf),
-    conn3x: objectJson({
-      host: plainJson(host ?? null),
-      ...differenceFields(change, { ...change.decision, edits: [] }),
-    }),
+  return mixedJson({
+    ...instanceData(change, naming),
+    change: {
+      actions: [gone ? "delete" : "update"],
+      ...beforeAfterFields(change, prior, found, encodeExactly),
+    },
+    urn: naming.urnOf(change.address),
+    conn3x: {
+      host: host ?? null,
+      ...differenceFields(change, { ...change.decision, edits: [] }, encodeExactly),
+    },
   });
 }
 

@@ -29,9 +29,11 @@ function buildMask(value: Value, matches: (value: Value) => boolean, schema?: Bl
   const { data } = value;
   if (isElements(data)) return data.map((inner) => buildMask(inner, matches, schema));
   if (!isEntries(data)) return false;
-  const found = [...data].map(([name, inner]) => {
-    const declared = schema?.attributes[name]?.sensitive === true;
-    return [name, declared || buildMask(inner, matches, schema?.blocks[name])] as const;
+  const found: [string, Json][] = [];
+  data.forEach((inner, name) => {
+    const mask =
+      schema?.attributes[name]?.sensitive === true || buildMask(inner, matches, schema?.blocks[name]);
+    if (mask !== false) found.push([name, mask]);
   });
-  return Object.fromEntries(found.filter(([, mask]) => mask !== false));
+  return Object.fromEntries(found);
 }
