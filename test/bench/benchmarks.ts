@@ -2,6 +2,7 @@
 
 import { tofuBenchmark } from "./baseline/tofu-benchmark.ts";
 import { bulkBenchmark } from "./bulk/bulk-benchmark.ts";
+import { commandsBenchmark } from "./commands-benchmark.ts";
 import { editBenchmark } from "./edit-benchmark.ts";
 import type { Benchmark } from "./figure.ts";
 import { fleetBenchmark } from "./fleet/fleet-benchmark.ts";
@@ -19,6 +20,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   edit: editBenchmark,
   kinds: kindsBenchmark,
   scale: scaleBenchmark,
+  commands: commandsBenchmark,
   fleet: fleetBenchmark,
   zones: zonesBenchmark,
   stack: stackBenchmark,

@@ -40,7 +40,7 @@ export interface CommandUsage {
 }
 
 /** Is loaded into every process. It stores the usage at the exit, without the CPU time before a SIGUSR2. */
-const usageHook = `if (require("node:worker_threads").isMainThread) {
+export const usageHook = `if (require("node:worker_threads").isMainThread) {
   let start;
   process.on("SIGUSR2", () => { start = process.cpuUsage(); });
   process.on("exit", () => {
