@@ -1,6 +1,7 @@
 /** @module Declares the commands that connect to hosts. */
 
 import { adHocOptions, batchOptions, freezeOptions, hostListOptions } from "./ad-hoc/ad-hoc-options.ts";
+import { keyOption } from "./ad-hoc/key-option.ts";
 import { type CommandDefinition, command } from "./command.ts";
 import { analyzerOptions } from "./command-line/analyzer-options.ts";
 import {
@@ -24,6 +25,7 @@ import {
   sessionOptions,
   showPrivate,
   state,
+  stateEngine,
   variableOptions,
 } from "./command-line/shared-options.ts";
 import { unmanagedOptions } from "./command-line/unmanaged-options.ts";
@@ -145,6 +147,15 @@ export const hostCommands: readonly CommandDefinition[] = [
       "This command shows the address, groups and circuits of each host. It connects to the hosts only with -check, and then exits with code 1 if a login fails.",
     options: [...hostListOptions, ...adHocOptions],
     load: async () => (await import("./commands/hosts.ts")).runHosts,
+  }),
+  command({
+    name: "access",
+    summary: "Show who can become root on the hosts, or search for a key",
+    description:
+      "This command lists the accounts that can become root with their keys and passwords, the database superusers, and the step that manages each. It is read-only, needs root privileges and does not lock the state. " +
+      "The exit code is 2 if -key finds the key, 1 if an error occurred, 3 if a host or a source such as LDAP could not be read, and 0 otherwise.",
+    options: [keyOption, ...adHocOptions, state, stateEngine],
+    load: async () => (await import("./commands/access.ts")).runAccess,
   }),
   command({
     name: "run",

@@ -311,7 +311,15 @@ export { describeSampleHost, sampleSystems } from "./data/facts/sample-systems.t
 export { getKeyFileKey } from "./access/authorized_key/key-tracking.ts";
 export { type FirewallQueryKey, firewallFacts } from "./framework/firewall/facts.ts";
 export { formatRule as formatFirewallRule, isCatchAll } from "./framework/firewall/rule.ts";
-export { getKeyFingerprint, isBlankOrComment, parseKeyLine } from "./access/shared/openssh/public-key.ts";
+export { parseOption as parseSshOption } from "./access/shared/openssh/config-line.ts";
+export {
+  getKeyFingerprint,
+  isBlankOrComment,
+  parseKeyLine,
+  parseKeyLines,
+  validatePublicKeys,
+} from "./access/shared/openssh/public-key.ts";
+export { matchList as matchSudoersList, splitSudoersLines } from "./access/sudoers/shell-access.ts";
 export { default as sshdSettingsLibrary } from "./access/shared/openssh/sshd-settings.sh";
 export { removeUnwantedLines, withLine } from "./edits/line/edit.ts";
 export { getJobKey, identifyUnmarkedJob } from "./services/cron/job.ts";

@@ -5,6 +5,9 @@
  * Of the survey's 35 files, `debsums -as` 3.0.2 listed 5, cruft-ng 0.9.54 listed 17 and Enroll 0.9.0 listed 19. Their
  * other output was mostly software and data outside the surveyed paths, and unchanged or generated files.
  */
+export type { AccessRoute, HostAccess } from "./access/route.ts";
+export { surveyAccess } from "./access/survey-access.ts";
+export type { StoredInstance } from "./compare/claims.ts";
 export { listNamedPaths } from "./compare/directories.ts";
 export type { Finding } from "./finding.ts";
 export { getCronProgram, listFindings } from "./list-findings.ts";

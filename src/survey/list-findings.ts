@@ -6,6 +6,7 @@ import { compareText } from "../values/set-order.ts";
 import { privilegedGroups } from "./compare/accounts.ts";
 import { matchesAny } from "./compare/generated-files.ts";
 import type { Finding } from "./finding.ts";
+import { formatServer } from "./read/databases.ts";
 import type { HostObject, Survey, SurveyedFile } from "./survey.ts";
 
 /** A finding with the values from which its fingerprint is computed. */
@@ -122,6 +123,13 @@ function describe(object: HostObject): Description {
         values: [object.options],
       };
     }
+    case "superuser":
+      return {
+        category: "database superuser",
+        name: `${formatServer(object)}${object.name === undefined ? "" : `: ${object.name}`}`,
+        detail: object.name === undefined ? "not readable" : object.role ? `member of ${object.role}` : "new",
+        grantsAccess: true,
+      };
     case "cron": {
       // The arguments and variables of a command often include a password.
       const program = getCronProgram(object.command);

@@ -9,6 +9,7 @@ import { listDiversions, listKeyFiles, listKeys, listMounts } from "./compare/fi
 import { compareFiles, listUnhashedFiles, toMetadata } from "./compare/files.ts";
 import { extractUnits, listRunningUnits } from "./compare/units.ts";
 import { readContents } from "./read/content-query.ts";
+import { isStockSuperuser, listSuperusers } from "./read/databases.ts";
 import { listFiles } from "./read/files-query.ts";
 import { listFirewallRules } from "./read/firewall.ts";
 import { listRemovedPackages } from "./read/packages.ts";
@@ -38,7 +39,7 @@ export async function surveyHost(
   session: ReadOnlySession,
   { host, scope, instances, readsContent }: SurveyRequest,
 ): Promise<Survey> {
-  const run = createQueryRunner(session, host);
+  const run = createQueryRunner(session, host, "Leave out large directories with -exclude-path.");
   const model = buildModel(instances);
   const isExcluded = createExclusionTest(scope);
   const system = await readSystem(run, host, scope);
@@ -47,7 +48,8 @@ export async function surveyHost(
   const compared = compareFiles(system, listing, readsContent).filter(({ path }) => !isExcluded(path));
   const differing = compared.filter((file) => !isClaimed(file, model));
   const { units, stockServices, others } = extractUnits(differing, listing, runningUnits);
-  const keyFiles = listKeyFiles(system).filter(({ file }) => !isExcluded(file));
+  const patterns = (system.sections.get("sshd") ?? "").trim().split(/\s+/).slice(1);
+  const keyFiles = listKeyFiles(system.accounts, patterns).filter(({ file }) => !isExcluded(file));
   const keyPaths = new Set(keyFiles.map(({ file }) => file));
   const files = others.filter(({ path }) => !keyPaths.has(path));
   const edited = files.filter(({ path }) => readsContent || listEdits(path, model).length > 0);
@@ -74,6 +76,7 @@ export async function surveyHost(
     ...listDiversions(system),
     ...compareAccounts(system),
     ...keyFiles.flatMap((one) => listKeys(one, contents.keyFiles.get(one.file))),
+    ...listSuperusers(system.sections).filter((one) => !isStockSuperuser(one)),
     ...inspected,
     ...exposed.map((file) => ({ ...file, status: "permissions" }) as const),
     ...contents.unread,

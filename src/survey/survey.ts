@@ -75,6 +75,7 @@ export type HostObject =
   | SurveyedMembership
   | SurveyedPassword
   | SurveyedKey
+  | SurveyedSuperuser
   | SurveyedCronJob
   | SurveyedCronVariable
   | SurveyedMount
@@ -215,6 +216,18 @@ export interface SurveyedKey {
   readonly key: string;
   /** The options that precede the key, or an empty string. */
   readonly options: string;
+}
+
+/** A superuser of a running database server. */
+export interface SurveyedSuperuser {
+  readonly type: "superuser";
+  readonly product: "PostgreSQL" | "MySQL";
+  /** The port of a PostgreSQL server, or an empty string. */
+  readonly port: string;
+  /** The role, or the account as `USER@HOST`. It is undefined if the server could not be queried. */
+  readonly name?: string;
+  /** The role whose membership makes it a superuser, or an empty string if it is one itself. */
+  readonly role?: string;
 }
 
 /** A job in a user's crontab. */

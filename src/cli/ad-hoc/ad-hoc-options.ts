@@ -1,4 +1,4 @@
-/** @module Declares the options of `conn3x run`, `fetch` and `hosts`, which use the hosts without a plan or a state. */
+/** @module Declares the options of commands such as `conn3x run`, which use the hosts without a plan. */
 
 import { splitPatterns } from "../../engine/index.ts";
 import { maxReasonLength } from "../../host/shell/freeze-file.ts";

@@ -1,4 +1,4 @@
-/** @module Selects the hosts of `conn3x run`, `fetch`, `hosts` or `scan`, and runs a task on them with bounded concurrency. */
+/** @module Selects the hosts of a command such as `conn3x run`, and runs a task on them with bounded concurrency. */
 import { createProvider, hostError } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type Project, type SelectedHosts, selectHosts, type TargetHost } from "../../engine/index.ts";

@@ -2,7 +2,7 @@
 import { findGroupById, type User } from "../../resources/framework/accounts/account-database.ts";
 import { parsePathEntries } from "../read/path-entry.ts";
 import type { SystemFacts } from "../read/system-query.ts";
-import type { HostObject, SurveyedUser } from "../survey.ts";
+import type { HostObject, SurveyedPassword, SurveyedUser } from "../survey.ts";
 
 /** The groups whose members can become root, or read the password hashes. */
 export const privilegedGroups = [
@@ -44,9 +44,7 @@ export function compareAccounts({ accounts, sections, packageManager }: SystemFa
       : undefined;
   };
   const owners = new Map(parsePathEntries(sections.get("homes")).map(({ path, uid }) => [path, uid]));
-  const shadow = new Map(sections.lines("/etc/shadow").map((line) => [line.split(":")[0], line.split(":")]));
-  const getExpiry = (name: string, days = shadow.get(name)?.[7] ?? "") =>
-    /^[1-9]\d{0,5}$/.test(days) ? new Date(Number(days) * 86_400_000).toISOString().slice(0, 10) : undefined;
+  const expiryDates = listExpiryDates(sections);
   const users = [...accounts.users.values()].flatMap((user): readonly HostObject[] => {
     const { name, uid, gid, comment, home, shell } = user;
     const [status, group] = [getStatus(user), findGroupById(accounts, gid)?.name ?? String(gid)];
@@ -61,7 +59,7 @@ export function compareAccounts({ accounts, sections, packageManager }: SystemFa
             comment,
             home,
             hasHome: owners.get(home) === uid,
-            expires: getExpiry(name),
+            expires: expiryDates.get(name),
             shell,
             isSystem: uid < uidMin,
           },
@@ -88,14 +86,32 @@ export function compareAccounts({ accounts, sections, packageManager }: SystemFa
         : [{ type: "membership", user, group, isOrphaned: uid === undefined }];
     }),
   );
+  return [...users, ...groups, ...memberships, ...listPasswords({ accounts, sections })];
+}
+
+/** Returns the dates on which accounts expire, such as `2030-12-31`, by name. */
+export const listExpiryDates = (sections: SystemFacts["sections"]): ReadonlyMap<string, string> =>
+  new Map(
+    sections.lines("/etc/shadow").flatMap((line) => {
+      const { 0: name = "", 7: days = "" } = line.split(":");
+      return /^[1-9]\d{0,5}$/.test(days)
+        ? [[name, new Date(Number(days) * 86_400_000).toISOString().slice(0, 10)]]
+        : [];
+    }),
+  );
+
+/** Returns the passwords that are not locked. */
+export function listPasswords({
+  accounts,
+  sections,
+}: Pick<SystemFacts, "accounts" | "sections">): readonly SurveyedPassword[] {
   // A hash in /etc/passwd takes precedence over the one in /etc/shadow (passwd(5)).
   const hashes = new Map(
     [...sections.lines("/etc/shadow"), ...sections.lines("/etc/passwd")]
       .map((line) => line.split(":", 2) as [string, string | undefined])
       .filter(([name, hash]) => accounts.users.has(name) && hash !== "x"),
   );
-  const passwords = [...hashes].flatMap(([user, hash = "*"]): readonly HostObject[] =>
+  return [...hashes].flatMap(([user, hash = "*"]) =>
     /^[!*]/.test(hash) ? [] : [{ type: "password", user, hash }],
   );
-  return [...users, ...groups, ...memberships, ...passwords];
 }

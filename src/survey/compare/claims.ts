@@ -1,7 +1,7 @@
 /** @module Decides whether the steps on a host account for a surveyed object. */
 import { listStoredClaims } from "../../core/index.ts";
 import { type Claim, isFilePart } from "../../model/claim.ts";
-import { HostModel } from "../../model/host-model.ts";
+import { HostModel, type Step, type StepClaim } from "../../model/host-model.ts";
 import { getProperty, type Key, pathKey, propertyKey } from "../../model/key.ts";
 import { getUnitKey } from "../../resources/framework/index.ts";
 import { getJobKey, getKeyFileKey, getKeyFingerprint, identifyUnmarkedJob } from "../../resources/index.ts";
@@ -16,12 +16,18 @@ export interface StoredInstance {
   readonly type: string;
   /** The stored object, which may have sensitivity marks. */
   readonly object: Value;
+  /** The path of its step, such as `web/config`, if the caller needs to find it again. */
+  readonly name?: string;
 }
 
+/** The claims on one host, with the names of their steps. */
+export type NamedModel = HostModel<Step & { readonly name: string | undefined }>;
+
 /** Returns the model of the claims of the instances on one host. */
-export const buildModel = (instances: readonly StoredInstance[]): HostModel =>
+export const buildModel = (instances: readonly StoredInstance[]): NamedModel =>
   new HostModel(
-    instances.map(({ type, object }) => ({
+    instances.map(({ type, object, name }) => ({
+      name,
       claims: [...listStoredClaims(type, object), ...(type === "conn3x_command" ? claimUfwRule(object) : [])],
       isCertain: true,
       isChanging: false,
@@ -40,9 +46,22 @@ function claimUfwRule(command: Value): readonly Claim[] {
 /** Checks whether a step manages an object as a whole. */
 export function isClaimed(object: HostObject, model: HostModel): boolean {
   if (object.type === "file") return isFileClaimed(object, model);
-  return listKeys(object).some((key) =>
-    listClaims(model, key).some((claim) => getProperty(claim.key) === getProperty(key)),
+  return findClaims(object, model).length > 0;
+}
+
+/** Returns the claims that account for an object. */
+export function findClaims<S extends Step>(
+  object: Exclude<HostObject, SurveyedFile>,
+  model: HostModel<S>,
+): readonly StepClaim<S>[] {
+  const claims = listKeys(object).flatMap((key) =>
+    model
+      .at(key)
+      .filter(({ claim }) => claim.role !== "needs" && getProperty(claim.key) === getProperty(key)),
   );
+  if (object.type !== "superuser" || object.product === "MySQL") return claims;
+  // A step for an ordinary role does not account for its promotion.
+  return claims.filter(({ claim }) => claim.value?.includes(JSON.stringify(object.role || true)));
 }
 
 /** Checks whether a step manages the object at a path. */
@@ -72,6 +91,12 @@ function listKeys(object: Exclude<HostObject, SurveyedFile>): readonly Key[] {
       );
       return [...files.map((file) => [...file, part]), propertyKey(pathKey(object.file), "content")];
     }
+    case "superuser": {
+      const { product, name, role, port } = object;
+      const ids = name === undefined ? [] : listLocalServerSuffixes(port || "3306");
+      if (product === "MySQL") return role ? [] : ids.map((at) => [`mysql_grant:${name} on *.*${at}`]);
+      return ids.map((at) => propertyKey([`postgresql_role:${name}${at}`], role ? "member_of" : "superuser"));
+    }
     case "cron":
       return [object.comment, object.command.replace(/;.*/s, ";"), identifyUnmarkedJob(object)].flatMap(
         (marker) => (marker ? [getJobKey(object.user, marker)] : []),
@@ -88,6 +113,16 @@ function listKeys(object: Exclude<HostObject, SurveyedFile>): readonly Key[] {
     case "firewall":
       return [object.isListed ? ["firewall_rules:rules"] : [`firewall rule:${object.rule}`]];
   }
+}
+
+/** Returns the endings of the IDs of database steps, for the usual ways to reach the local server on a port. */
+function listLocalServerSuffixes(port: string): readonly string[] {
+  const sockets = ["/run/postgresql", "/run/mysqld/mysqld.sock"].flatMap((path) => [path, `/var${path}`]);
+  const hosts = ["localhost", "127.0.0.1", "::1", ...sockets].map((host) => ` at ${host}`);
+  return [
+    ...hosts.map((at) => `${at}:${port}`),
+    ...(port === "5432" || port === "3306" ? ["", ...hosts] : []),
+  ];
 }
 
 /** A step that merely needs an object does not manage it. */

@@ -19,8 +19,10 @@ interface KeyFile {
 }
 
 /** Returns the files in which sshd looks for the keys of each local user (`AuthorizedKeysFile` in sshd_config(5)). */
-export function listKeyFiles({ accounts, sections }: SystemFacts): readonly KeyFile[] {
-  const configured = (sections.get("sshd") ?? "").trim().split(/\s+/).slice(1);
+export function listKeyFiles(
+  accounts: SystemFacts["accounts"],
+  configured: readonly string[],
+): readonly KeyFile[] {
   return [...accounts.users.values()].flatMap(({ name, uid, home }) => {
     const tokens: Readonly<Record<string, string>> = { "%h": home, "%u": name, "%U": String(uid), "%%": "%" };
     const files = [".ssh/authorized_keys", ".ssh/authorized_keys2", ...configured].map((pattern) =>

@@ -1,8 +1,9 @@
 /** @module Sends the last query of a survey, which reads the contents of some files and their stock versions. */
 import { createHash } from "node:crypto";
-import { raw, script } from "../../host/shell/script.ts";
+import { raw, type Script, script } from "../../host/shell/script.ts";
 import { walkFunctions } from "../../host/shell/walk/safe-walk.ts";
 import { safetyCheckFunctions } from "../../host/shell/walk/safety-checks.ts";
+import type { Sections } from "../../resources/framework/query-output-sections.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { UnreadFile } from "../survey.ts";
 import { digestAlgorithms, type FileListing, type PackagedPath } from "./files-query.ts";
@@ -29,6 +30,8 @@ export type Contents = Readonly<Record<keyof ContentRequest, ReadonlyMap<string,
   /** The key files in which sshd may find more keys than the survey has read. */
   readonly unread: readonly UnreadFile[];
 };
+
+type KeyFileContents = Pick<Contents, "keyFiles" | "unread">;
 
 // The owner of a directory could replace a listed file, or a directory above it, with a link to one that only root can
 // read. The walk refuses such a directory, and the inode of the opened file reveals such a file.
@@ -67,7 +70,6 @@ export function readContents(
   const stock = request.originals.flatMap(
     (path) => listing.packaged.get(path)?.find((one) => one.isConfiguration) ?? [],
   );
-  const keyFiles = request.keyFiles.filter((path) => !path.includes("\0"));
   const hash = (content: Buffer) =>
     createHash(digestAlgorithms[system.packageManager]).update(content).digest("hex");
   return run(
@@ -78,7 +80,7 @@ export function readContents(
       safetyCheckFunctions,
       readFunctions,
       ...files.map(({ path, inode, uid }) => script`c3x_print_listed ${path} ${`${inode} ${uid}`}`),
-      ...keyFiles.map((path) => script`c3x_print_key_file ${path}`),
+      ...buildKeyFileReads(request.keyFiles),
       ...request.installScripts.map(
         (path) =>
           script`c3x_section ${`scripts ${path}`}; grep -lF -e ${path} /var/lib/dpkg/info/*.postinst | xargs cat /dev/null`,
@@ -108,14 +110,7 @@ export function readContents(
       return {
         files: contents,
         originals: new Map([...beforeAppending, ...collect("original", stock)]),
-        keyFiles: collect(
-          "keys",
-          keyFiles.map((path) => ({ path })),
-        ),
-        unread: keyFiles.flatMap((path) => {
-          const version = sections.get(`unread ${path}`);
-          return version === undefined ? [] : { type: "unread", path, version };
-        }),
+        ...parseKeyFiles(sections, request.keyFiles),
         installScripts: collect(
           "scripts",
           request.installScripts.map((path) => ({ path })),
@@ -124,6 +119,27 @@ export function readContents(
     },
   );
 }
+
+/**
+ * Like {@link readContents}, for key files alone.
+ *
+ * @throws HostError if the request fails
+ */
+export const readKeyFiles = (run: QueryRunner, paths: readonly string[]): Promise<KeyFileContents> =>
+  run("read the authorized keys", [readFunctions, ...buildKeyFileReads(paths)], (sections) =>
+    parseKeyFiles(sections, paths),
+  );
+
+const buildKeyFileReads = (paths: readonly string[]): readonly Script[] =>
+  paths.flatMap((path) => (path.includes("\0") ? [] : script`c3x_print_key_file ${path}`));
+
+const parseKeyFiles = (sections: Sections, paths: readonly string[]): KeyFileContents => ({
+  keyFiles: new Map(paths.map((path) => [path, sections.bytes(`keys ${path}`) ?? Buffer.alloc(0)])),
+  unread: paths.flatMap((path) => {
+    const version = sections.get(`unread ${path}`);
+    return version === undefined ? [] : { type: "unread", path, version };
+  }),
+});
 
 /** Returns the content without its last line, without its last two lines, and so on for at most 20 lines. */
 function listPrefixes(content: Buffer | undefined, count = 20): readonly Buffer[] {

@@ -10,7 +10,6 @@ import {
 
 const maxResponseBytes = 128 * 1024 * 1024;
 const timeoutSeconds = 600;
-const narrowingAdvice = "Leave out large directories with -exclude-path.";
 
 /** Sends a read-only script that prints sections, and passes them to `parse`. */
 export type QueryRunner = <T>(
@@ -22,9 +21,11 @@ export type QueryRunner = <T>(
 /**
  * Returns a function that runs each query on its own channel. Responses contain secrets, and are never logged.
  * The function rejects with a `HostError` if a request fails, or if its response is incomplete or too large.
+ *
+ * @param narrowingAdvice the next step if a response is too large or takes too long
  */
 export const createQueryRunner =
-  (session: ReadOnlySession, host: string): QueryRunner =>
+  (session: ReadOnlySession, host: string, narrowingAdvice: string): QueryRunner =>
   async (purpose, parts, parse) => {
     const chunks: Buffer[] = [];
     let size = 0;

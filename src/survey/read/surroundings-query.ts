@@ -1,6 +1,7 @@
 /** @module Sends the query that only a scan needs. It reads the paths that the configuration names, and lists the databases. */
 import { raw, script } from "../../host/shell/script.ts";
 import { withAncestors } from "../../values/host-path.ts";
+import { queryDatabases } from "./databases.ts";
 import packagesLibrary from "./packages.sh";
 import { type PathEntry, parsePathEntries } from "./path-entry.ts";
 import type { QueryRunner } from "./run-query.ts";
@@ -28,13 +29,6 @@ const mysqlQuery = `select concat('database ', schema_name) from information_sch
 where schema_name not in ('mysql', 'sys', 'information_schema', 'performance_schema');
 select concat('user ', user, '@', host) from mysql.user
 where host <> 'localhost' or user not regexp '^(root|debian-sys-maint|mysql|(mysql|mariadb)[.].*)$'`;
-
-// The clients log in through the local socket, as the packages' own scripts do. Without a fixed search_path, the
-// superuser would run the operators that any role has defined in the public schema (CVE-2018-1058).
-const printDatabases = script`for c3x_socket in /run/postgresql/.s.PGSQL.*[0-9]; do
-  [ ! -S "$c3x_socket" ] || (cd / && timeout 10 runuser -u postgres -- env PGOPTIONS=-csearch_path=pg_catalog psql -XAtw -p "\${c3x_socket##*.}" -c ${postgresqlQuery}) </dev/null | sed 's/^/PostgreSQL /'
-done
-timeout 10 "$(command -v mariadb || command -v mysql)" --protocol=socket -NBe ${mysqlQuery} </dev/null | sed 's/^/MySQL /'`;
 
 const selectPaths = (paths: readonly string[]): readonly string[] =>
   [...new Set(paths)]
@@ -67,7 +61,7 @@ timeout 30 sh -c 'while IFS= read -r path; do [ ! -e "$path" ] || readlink -f "$
 c3x_print_paths() { printf '%s\n' ${paths}; }
 c3x_section entries; c3x_print_paths | tr '\n' '\000' | timeout 30 xargs -0 stat -c '//%f %u %g %s %i %Z %n'
 c3x_section packaged; c3x_print_paths | sed 's/^/-  /' | c3x_select_packaged_files | cut -d ' ' -f 3-
-c3x_section databases; ${printDatabases}`,
+c3x_section databases; ${queryDatabases(postgresqlQuery, mysqlQuery)}`,
     ],
     (sections) => {
       const entries = parsePathEntries(sections.get("entries"));

@@ -9,6 +9,7 @@ import {
 import type { Sections } from "../../resources/framework/query-output-sections.ts";
 import { sshdSettingsLibrary } from "../../resources/index.ts";
 import type { Survey, SurveyScope } from "../survey.ts";
+import { buildSuperusersScript } from "./databases.ts";
 import { buildFirewallScript } from "./firewall.ts";
 import packagesLibrary from "./packages.sh";
 import { parsePackages } from "./packages.ts";
@@ -22,6 +23,14 @@ export interface SystemFacts extends Pick<Survey, "packageManager" | "packages">
   readonly sections: Sections;
 }
 
+export const notRootError = (host: string): HostError =>
+  new HostError(
+    "become_refused",
+    host,
+    `Only root can survey ${host}`,
+    "Set become = true, or log in as root.",
+  );
+
 /** @throws HostError if the request fails, the effective user is not root, or the package manager is not supported */
 export const readSystem = (run: QueryRunner, host: string, scope: SurveyScope): Promise<SystemFacts> =>
   run(
@@ -34,18 +43,13 @@ export const readSystem = (run: QueryRunner, host: string, scope: SurveyScope): 
       script`if [ "$(id -u)" = 0 ]; then
 c3x_print_system
 c3x_section setid; c3x_print_setid_files ${buildPruneTests(scope)}
+${buildSuperusersScript()}
 c3x_section firewall; (${buildFirewallScript()})
 fi`,
     ],
     (sections) => {
       const packageManager = sections.get("manager");
-      if (packageManager === undefined)
-        throw new HostError(
-          "become_refused",
-          host,
-          `Only root can survey ${host}`,
-          "Set become = true, or log in as root.",
-        );
+      if (packageManager === undefined) throw notRootError(host);
       if (packageManager !== "dpkg" && packageManager !== "rpm" && packageManager !== "apk")
         throw new HostError(
           "invalid_response",

@@ -5,6 +5,15 @@
 # path, so a name with a newline cannot forge an entry.
 c3x_print_stat() { find "$@" -exec stat -c '//%f %u %g %s %i %Z %n' {} +; }
 
+# c3x_find_processes NAME...
+# Prints the directory in /proc of each process with one of the names, except for those in containers.
+c3x_find_processes() {
+  grep -lxF -e "$(printf '%s\n' "$@")" /proc/[0-9]*/comm | while read -r c3x_comm; do
+    # shellcheck disable=SC3013 # Every supported shell has -ef, and POSIX.1-2024 includes it.
+    if [ ! -d "${c3x_comm%/*}/root" ] || [ "${c3x_comm%/*}/root" -ef / ]; then echo "${c3x_comm%/*}"; fi
+  done
+}
+
 # c3x_print_ruleset
 # Prints the live firewall rules with nft, or with iptables if nft is missing or cannot see them.
 c3x_print_ruleset() {

@@ -48,6 +48,8 @@ describeLab("guides", { timeout: 600_000 }, () => {
   test("offboarding ends the login of one person, and keeps their files", async () => {
     const [host] = lab.hosts;
     await host.reset();
+    // With doas, the listing of `conn3x access` would be incomplete.
+    await host.must("rm /etc/doas.conf");
     const keys = new Map<string, string>();
     for (const name of ["alice", "bob"]) {
       const key = await host.must(`ssh-keygen -qt ed25519 -N '' -f /root/${name}; cat /root/${name}.pub`);

@@ -18,19 +18,10 @@ export type SudoShellAccess = "none" | "denied" | "with password" | "without pas
  * @param becomeUser the user that the shell runs as
  */
 export function findGrant(text: string, names: readonly string[], becomeUser = "root"): SudoShellAccess {
-  const lines = text
-    .replaceAll("\\\n", " ")
-    .split("\n")
-    .map((line) =>
-      line
-        .replace(/(?:^|\s)#(?!\d).*/, "")
-        .replace(/\s*,\s*/g, ",")
-        .trim(),
-    );
   const shells = ["ALL", "/bin/sh", "/usr/bin/sh"];
   let grant: SudoShellAccess = "none";
   let hasNoExec = false;
-  for (const line of lines) {
+  for (const line of splitSudoersLines(text)) {
     const [, alias, members = ""] = /^Cmn?d_Alias\s+(\w+)\s*=\s*(.*)$/.exec(line) ?? [];
     const [, scope = "ALL", options] = /^Defaults(?::(\S+))?\s+(.*)$/.exec(line) ?? [];
     const [, users = "", commands = ""] = /^([^#\s]\S*)\s+[^\s=]+\s*=(.*)$/.exec(line) ?? [];
@@ -45,11 +36,23 @@ export function findGrant(text: string, names: readonly string[], becomeUser = "
   return hasNoExec ? "denied" : grant;
 }
 
+/** Returns the logical lines of a sudoers file, without comments and without white space around commas. */
+export const splitSudoersLines = (text: string): readonly string[] =>
+  text
+    .replaceAll("\\\n", " ")
+    .split("\n")
+    .map((line) =>
+      line
+        .replace(/(?:^|\s)#(?!\d).*/, "")
+        .replace(/\s*,\s*/g, ",")
+        .trim(),
+    );
+
 /**
  * Matches names against a comma-separated sudoers list, in which the last match wins. Returns true for a match, false
  * for a negated match such as `!alice`, and undefined if nothing matches.
  */
-function matchList(list: string, names: readonly string[]): boolean | undefined {
+export function matchList(list: string, names: readonly string[]): boolean | undefined {
   const member = list.split(",").findLast((one) => names.includes(one.replace(/^!\s*/, "").trim()));
   return member === undefined ? undefined : !member.startsWith("!");
 }

@@ -1,0 +1,55 @@
+/** @module Finds the steps of a host in a state, without a plan and without decoding the instances of other hosts. */
+import { decodePrivate, isDelegated, lastApplied, type Provider, providerSchema } from "../../core/index.ts";
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import { getHostIdentity } from "../../host/login/index.ts";
+import type { StoredInstance as StoredStep } from "../../survey/index.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { getPath } from "../../values/nested-values.ts";
+import { at } from "../../values/path.ts";
+import { stepPath } from "../../values/step-name.ts";
+import { getInstanceSubject } from "../evaluate/resources/instance-identity.ts";
+import type { StateFile } from "../state/state.ts";
+import { listStoredInstances } from "../state/stored-instances.ts";
+import type { TargetHost } from "./hosts.ts";
+
+/**
+ * Returns a function that lists the instances on a host's machine, as they were last applied. They include the steps of
+ * other hosts that act on it with `run_on`.
+ *
+ * @param report receives the errors for instances that cannot be decoded
+ */
+export function createStoredStepLookup(
+  state: StateFile,
+  provider: Pick<Provider, "upgradeState">,
+  report: (diagnostics: readonly Diagnostic[]) => void,
+): (target: TargetHost) => readonly StoredStep[] {
+  const all = listStoredInstances(state).map((one) => ({
+    ...one,
+    subject: getInstanceSubject(undefined, one.resource, one.stored.key),
+  }));
+  const decode = ({ type, stored, subject }: (typeof all)[number]) => {
+    const { value, diagnostics } = provider.upgradeState(type, stored.schemaVersion, stored.attributes);
+    report(diagnostics);
+    if (value === undefined) return [];
+    const object = lastApplied(value, decodePrivate(providerSchema.resources.get(type)!, stored.private));
+    return {
+      type,
+      object,
+      name: stepPath(subject),
+      circuit: subject.circuit,
+      machine: getHostIdentity(getPath(value, at("ssh"))),
+    };
+  };
+  const byHost = groupBy(all, ({ subject }) => subject.host);
+  const mayBeDelegated = all.filter(({ stored }) => /"delegated": *true/.test(stored.attributes));
+  const delegated = groupBy(
+    mayBeDelegated.flatMap(decode).filter(({ object }) => isDelegated(object)),
+    ({ machine }) => machine,
+  );
+  return ({ host, circuit }) => {
+    const own = (byHost.get(host) ?? []).flatMap(decode).filter(({ object }) => !isDelegated(object));
+    // Two circuits can use one name for different machines.
+    const machine = (own.find((one) => one.circuit === circuit) ?? own[0])?.machine;
+    return [...own.filter((one) => one.machine === machine), ...((machine && delegated.get(machine)) || [])];
+  };
+}
