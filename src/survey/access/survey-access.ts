@@ -36,11 +36,11 @@ export async function surveyAccess(
     host,
     'Check that "sudo -l" responds quickly on the host, and that its key files are small.',
   );
-  const facts = await readAccessFacts(run, host);
-  const model = buildModel(instances);
-  const privileges = listPrivileges(facts, model);
-  const privileged = new Set(privileges.routes.map(({ account }) => account));
   const isSearch = fingerprints.length > 0;
+  const facts = await readAccessFacts(run, host, !isSearch);
+  const model = buildModel(instances);
+  const privileges = isSearch ? { routes: [], unlisted: [] } : listPrivileges(facts, model);
+  const privileged = new Set(privileges.routes.map(({ account }) => account));
   const files = listKeyFiles(facts.accounts, listKeyPatterns(facts)).filter(
     ({ user }) => isSearch || privileged.has(user),
   );

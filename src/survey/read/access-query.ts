@@ -17,8 +17,15 @@ import { notRootError, type SystemFacts } from "./system-query.ts";
  */
 export type AccessFacts = Pick<SystemFacts, "accounts" | "sections">;
 
-/** @throws HostError if the request fails, or the effective user is not root */
-export const readAccessFacts = (run: QueryRunner, host: string): Promise<AccessFacts> =>
+/**
+ * @param readsPrivileges whether to run sudo for each account, and to query the databases
+ * @throws HostError if the request fails, or the effective user is not root
+ */
+export const readAccessFacts = (
+  run: QueryRunner,
+  host: string,
+  readsPrivileges: boolean,
+): Promise<AccessFacts> =>
   run(
     "read the accounts and their privileges",
     [
@@ -26,7 +33,7 @@ export const readAccessFacts = (run: QueryRunner, host: string): Promise<AccessF
       buildAccountsScript([], []),
       script`if [ "$(id -u)" = 0 ]; then
 c3x_print_access
-${buildSuperusersScript()}
+${readsPrivileges ? script`c3x_print_sudo_rules; ${buildSuperusersScript()}` : raw("")}
 fi`,
     ],
     (sections) => {

@@ -18,6 +18,11 @@ c3x_print_access() {
   c3x_find_processes sshd | while read -r c3x_path; do
     [ "$(stat -c %u "$c3x_path")" != 0 ] || c3x_section sshd-command "$(tr '\000' ' ' <"$c3x_path/cmdline")"
   done
+}
+
+# c3x_print_sudo_rules
+# Prints the section "sudo NAME" with the rules or the error of "sudo -l" for each local account.
+c3x_print_sudo_rules() {
   c3x_has sudo || return 0
   cut -d: -f1 /etc/passwd | while IFS= read -r c3x_account; do
     c3x_section "sudo $c3x_account" "$(LC_ALL=C COLUMNS=99999 sudo -n -l -U "$c3x_account" </dev/null 2>&1)"

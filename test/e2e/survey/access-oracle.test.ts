@@ -180,7 +180,7 @@ describeLab("conn3x access on generated hosts", { timeout: 600_000 }, () => {
     );
     write(
       "main.circuit.hcl",
-      `circuit "all" {\nhosts = { ${hosts.join(", ")} }\nstep "facts" {\nfacts {}\n}\n}\n`,
+      `circuit "all" {\nhosts = { ${hosts.join(", ")} }\nstep "none" {\ncommand { run = "true" }\n}\n}\n`,
     );
     const list = async (status: number, ...args: string[]): Promise<readonly string[]> =>
       JSON.parse(await run(status, "access", "-json", ...args)).routes.flatMap(

@@ -12,7 +12,7 @@ describeLab("conn3x access", { timeout: 300_000 }, () => {
 
   /** Resets the hosts `a` and `b`, and returns a project with the given steps, and a public key that no account has. */
   async function createProject(
-    getSteps: (key: string) => Record<string, string> = () => ({ facts: "facts {}" }),
+    getSteps: (key: string) => Record<string, string> = () => ({ none: 'command { run = "true" }' }),
   ) {
     for (const host of lab.hosts) await host.reset().then(() => host.must("rm /etc/doas.conf"));
     const key = (
