@@ -20,14 +20,14 @@ const keyFiles = [
 ];
 
 const rarely = (...values: readonly string[]) =>
-  fc.oneof({ arbitrary: fc.constant(""), weight: 4 }, fc.constantFrom(...values));
+  fc.oneof({ arbitrary: fc.constant(""), weight: 3 }, fc.constantFrom(...values));
 
 const account = fc.record({
   ids: rarely("-o -u 0", "-o -u 1000", "-o -u 1001", "-g docker", "-g ops", "-g dev"),
   groups: rarely("-G sudo", "-G docker", "-G disk", "-G twin", "-G ops", "-G dev", "-G ops,dev"),
   expiry: rarely("-e 2001-01-01", "-e 2090-01-01"),
-  password: fc.constantFrom("none", "none", "set", "locked"),
-  keyFiles: fc.subarray(keyFiles, { maxLength: 2 }),
+  password: fc.constantFrom("none", "set", "set", "locked"),
+  keyFiles: fc.subarray(keyFiles, { minLength: 1, maxLength: 3 }),
   options: rarely("restrict ", 'from="127.0.0.1",no-pty '),
 });
 
@@ -39,20 +39,11 @@ const rule = fc.record({
     user,
     fc.constantFrom("%ops", "%dev", "%#3001", "#2003", "TEAM", "NESTED", "%dev, !u1"),
   ),
-  hosts: fc.constantFrom("ALL", "ALL", "HERE", "elsewhere"),
+  hosts: fc.constantFrom("ALL", "ALL", "ALL", "HERE", "HERE", "elsewhere"),
   runAs: fc.oneof(
     user.map((name) => `(${name})`),
-    fc.constantFrom(
-      "",
-      "(ALL)",
-      "(ALL, !root)",
-      "(#0)",
-      "(%ops)",
-      "(TARGETS)",
-      "(deploy)",
-      "(plain)",
-      "(:docker)",
-    ),
+    fc.constant("(deploy)"),
+    fc.constantFrom("", "(ALL)", "(ALL, !root)", "(#0)", "(%ops)", "(TARGETS)", "(plain)", "(:docker)"),
   ),
   tag: fc.constantFrom("NOPASSWD:", "NOPASSWD:", ""),
   commands: fc.constantFrom(
@@ -68,7 +59,7 @@ const rule = fc.record({
 
 const hostArbitrary = fc.record({
   accounts: fc.array(account, { minLength: names.length, maxLength: names.length }),
-  rules: fc.array(rule, { minLength: 7, maxLength: 7 }),
+  rules: fc.array(rule, { minLength: 12, maxLength: 12 }),
   team: fc.subarray(names, { minLength: 1, maxLength: 2 }),
   targets: fc.subarray(names, { minLength: 1, maxLength: 3 }),
 });
