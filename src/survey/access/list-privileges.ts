@@ -1,5 +1,4 @@
 /** @module Finds the accounts that can become root, directly or through another account. */
-import { formatNameList } from "../../diagnostics/name-list.ts";
 import { findUsersByPrimaryGroup } from "../../resources/framework/accounts/account-database.ts";
 import { privilegedGroups } from "../compare/accounts.ts";
 import { findClaims, type NamedModel } from "../compare/claims.ts";
@@ -59,6 +58,8 @@ export function listPrivileges(facts: AccessFacts, model: NamedModel): HostAcces
     unlisted:
       failed.length === 0
         ? []
-        : [`the sudo rules of ${formatNameList(failed)}, because "sudo -l -U" has failed`],
+        : [
+            `the sudo rules of ${failed.length === 1 ? failed[0] : `${failed.length} accounts`}, because "sudo -l -U" has failed`,
+          ],
   };
 }

@@ -124,6 +124,8 @@ for name in $accounts; do
     echo $0 uid $(id -u)
     for gid in $(id -G); do echo $0 gid $gid; done
     for target in root $2; do uid=$(echo word | sudo $1 -u $target /usr/bin/id -u) && echo $0 sudo $uid; done
+    # sudo also lets a user select one of their own groups, which gains nothing.
+    id -G | grep -qw 3002 && exit
     gid=$(echo word | sudo $1 -g docker /usr/bin/id -g) && echo $0 sudo-group $gid' $name $flag "$accounts"
 done 2>/dev/null; true`;
 
