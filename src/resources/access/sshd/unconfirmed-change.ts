@@ -47,7 +47,7 @@ export function buildUnconfirmedChange(
         script`printf '%s\n' ${includeLine} | c3x_replace ${mainFile} cat - ${mainFile} || exit`,
       ),
       script`c3x_restart; status=$?`,
-      script`c3x_check_port_labels ${newPorts.map(String)} && exit $status`,
+      script`c3x_check_port_labels ${newPorts.map(String)} && exit "$status"`,
     ]),
     undo: lines([
       functions,
