@@ -37,7 +37,9 @@ export function registerSecretSetting(value: string): void {
   if (value.length > globalSecretLength.max || settings.has(value)) return;
   settings.add(value);
   const lines = value.split("\n").filter((line) => findRegisteredSecrets([line]).length > 0);
-  for (const secret of lines.length > 0 ? lines : [value]) secrets.push(secret);
+  // The line break that ends a secret would otherwise join two lines of the result.
+  const whole = value.trimEnd().length >= globalSecretLength.min ? value.trimEnd() : value;
+  for (const secret of lines.length > 0 ? lines : [whole]) secrets.push(secret);
 }
 
 /**
