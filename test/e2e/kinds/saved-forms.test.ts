@@ -30,13 +30,14 @@ describeLab("files as people save them", { timeout: 600_000 }, () => {
   test("MariaDB and PostgreSQL read the declared value of a key with another spelling", async () => {
     await sh(`printf '#!/bin/sh\\nexit 101\\n' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
 ${installScript("-o DPkg::Options::=--force-unsafe-io mariadb-server-core postgresql")}
-printf '[mysqld]\\n#max_connections = 100\\nmax-connections = 500\\n' >/srv/my.cnf
+printf '[mysqld]\\n#max_connections = 100\\nmax-connections = 500\\nMax_Connections = 600\\nlocal-infile = 1\\nskip-local-infile\\n' >/srv/my.cnf
 printf '#max_connections = 100\\nMax_Connections 500\\n' >/srv/postgresql.conf`);
     const setting = { key: "max_connections", value: "40" };
     await made("ini", { ...setting, path: "/srv/my.cnf", section: "mysqld" });
+    await made("ini", { key: "local_infile", value: "1", path: "/srv/my.cnf", section: "mysqld" });
     await made("ini", { ...setting, path: "/srv/postgresql.conf" });
     expect(await sh("mariadbd --defaults-file=/srv/my.cnf --help --verbose 2>&-")).toMatch(
-      /^max-connections +40$/m,
+      /^local-infile +TRUE$.*^max-connections +40$/ms,
     );
     expect(
       await sh("runuser -u postgres -- /usr/lib/postgresql/*/bin/postgres -D /srv -C max_connections"),

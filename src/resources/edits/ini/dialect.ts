@@ -43,12 +43,29 @@ const lowerCase = (name: string): string => name.toLowerCase();
 export interface NameRules {
   readonly key?: (name: string) => string;
   readonly section?: (name: string) => string;
+  /** It applies only to the value that selects a section. */
+  readonly value?: (value: string) => string;
+  /** Returns the name of the key that switches the same option the other way. */
+  readonly opposite?: (name: string) => string;
 }
 
+const toMysqlOption = (name: string): string =>
+  lowerCase(name)
+    .replaceAll("-", "_")
+    .replace(/^(?:loose_)?(?:enable_)?/, "")
+    .replace(/^disable_/, "skip_");
+
 const nameRules: readonly (readonly [files: RegExp, NameRules])[] = [
-  [mysqlFiles, { key: (name) => name.replaceAll("-", "_").replace(/^loose_/, ""), section: lowerCase }],
+  [
+    mysqlFiles,
+    {
+      key: toMysqlOption,
+      section: lowerCase,
+      opposite: (name) => `skip_${toMysqlOption(name)}`.replace(/^skip_skip_/, ""),
+    },
+  ],
   [postgresqlFiles, { key: lowerCase }],
-  [wireguardFiles, { key: lowerCase, section: lowerCase }],
+  [wireguardFiles, { key: lowerCase, section: lowerCase, value: (text) => text.replace(/#.*|\s/g, "") }],
   [/\/smb\.conf$/, { key: (name) => lowerCase(name).replace(/\s/g, ""), section: lowerCase }],
   // The name of a subsection, which is quoted, is case-sensitive.
   [

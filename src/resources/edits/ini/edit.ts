@@ -14,7 +14,6 @@ import {
   getScopeResolver,
   type IniDialectSettings,
   isRecordSection,
-  type NameRules,
 } from "./dialect.ts";
 import {
   type IniEntry,
@@ -52,14 +51,15 @@ function findKey(content: Buffer, settings: IniKey & IniValues) {
   const lines = splitText(content);
   const all = parseIni(lines, getDialect(settings));
   const rules = getNameRules(settings);
-  const isSame = (kind: keyof NameRules, ...names: readonly (string | null)[]) => {
+  const isSame = (kind: "key" | "section", ...names: readonly (string | null)[]) => {
     const [a, b] = names.map((name) => name && (rules[kind]?.(name) ?? name));
     return settings.ignore_case === true ? a?.toLowerCase() === b?.toLowerCase() : a === b;
   };
   const isKey = ({ key }: IniEntry) => isSame("key", key, settings.key);
   const selector = parseSelector(settings);
+  const { value: toValue = String, opposite } = rules;
   const isSelector = ({ key, value }: IniEntry) =>
-    isSame("key", key, selector![0]!) && value === selector![1];
+    isSame("key", key, selector![0]!) && toValue(value) === toValue(selector![1]!);
   const named = all.filter(
     ({ name, entries }) =>
       isSame("section", name, settings.section) && (!selector || entries.some(isSelector)),
@@ -75,6 +75,10 @@ function findKey(content: Buffer, settings: IniKey & IniValues) {
     lines,
     section: sections.at(-1),
     entries: scope.flatMap(({ entries }) => entries.filter(isKey)),
+    /** The entries that would override the key, such as `skip-log-bin` for `log_bin`. */
+    opposites: scope.flatMap(({ entries }) =>
+      entries.filter(({ key }) => opposite && isSame("key", key, opposite(settings.key))),
+    ),
     /** The entries that select the section. */
     selectors: selector ? sections.flatMap(({ entries }) => entries.filter(isSelector)) : [],
     setsSelector: selector !== undefined && isSame("key", selector[0]!, settings.key),
@@ -111,13 +115,16 @@ export const iniPart: FilePart<IniKey, IniValues> = {
   locatedBy: ["section", "section_with", "key", "separator", "inline_comments", "ignore_case"],
   holds: ["value", "values"],
   find(content, settings) {
-    const values = findKey(content, settings).entries.map(({ value }) => value);
-    if (values.length === 0) return undefined;
+    const { entries, opposites } = findKey(content, settings);
+    if (entries.length === 0) return undefined;
+    const overriding = opposites.filter(({ start }) => start > entries.at(-1)!.start);
+    const values = [...entries.map(({ value }) => value), ...overriding.map(({ key }) => key)];
     const isList = settings.values !== null || (settings.value === null && values.length > 1);
     return isList ? { values } : { value: values.join("\n") };
   },
   set(content, desired) {
-    const { lines, section, entries, disabled, model, setsSelector } = findKey(content, desired);
+    const { lines, section, entries, opposites, disabled, model, setsSelector } = findKey(content, desired);
+    if (opposites.length > 0) return iniPart.set(joinLines(removeEntries(lines, opposites)), desired);
     const values = desired.values ?? [desired.value ?? ""];
     const selector = parseSelector(desired);
     if (setsSelector && !values.includes(selector![1]!))

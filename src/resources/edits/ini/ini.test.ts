@@ -172,3 +172,20 @@ test.each([
 ])("compares names as the program of %s does", (path, section, key, before, after) => {
   expect(edit(before, { path, section, key })).toBe(after);
 });
+
+test.each([
+  ["a_b=v\nA-B=1\n", "a_b", "a_b=v\n"],
+  ["a_b=v\nskip-a-b\n", "a_b", "a_b=v\n"],
+  ["disable-a-b\nx=1\n", "a_b", "x=1\na_b=v\n"],
+  ["skip-a=v\nenable-a\n", "skip_a", "skip-a=v\n"],
+])("removes the MySQL options in %j that override %s", (before, key, after) => {
+  expect(edit(`[s]\n${before}`, { path: "/etc/my.cnf", section: "s", key })).toBe(`[s]\n${after}`);
+});
+
+test("selects a WireGuard peer whose key has a comment", () => {
+  const peer = { path: "/etc/wireguard/wg0.conf", section: "Peer", section_with: "PublicKey=a=" };
+  const other = "[Peer]\nPublicKey = b=\n";
+  const content = `${other}\n[Peer]\nPublicKey = a= # laptop\nAllowedIPs = 10.0.0.3/32\n`;
+  expect(edit(content, { ...peer, key: "PublicKey", state: "absent" })).toBe(other);
+  expect(edit(content, { ...peer, key: "AllowedIPs" })).toBe(content.replace("10.0.0.3/32", "v"));
+});
