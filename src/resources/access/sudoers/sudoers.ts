@@ -313,7 +313,9 @@ function checkSudoersPlan({
   const { database, hasSudo, configErrors } = facts.host;
   const lockoutWarnings = warnAboutSudoLockout(planned, getFileText(facts), database, context);
   if (isDesiredAbsent(planned)) return lockoutWarnings;
-
+  const hint = definiteValue(planned.rendered)?.includes("\r\n")
+    ? ". The content has CRLF line endings, so save the circuit with LF line endings."
+    : "";
   return [
     ...(hasSudo ? [] : [missingProgramError("name", "visudo", "the package sudo")]),
     // The refresh has already checked an existing step.
@@ -323,7 +325,7 @@ function checkSudoersPlan({
         "name",
         "sudoers-rule-rejected",
         "Invalid sudoers rule",
-        `visudo rejected ${getSudoersPath(planned)}:${configError}`,
+        `visudo rejected ${getSudoersPath(planned)}:${configError}${hint}`,
       ),
     ),
     ...lockoutWarnings,

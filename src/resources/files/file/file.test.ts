@@ -386,6 +386,7 @@ describe("check", () => {
     ["/srv/a", "u+x", "#!/usr/bin/env python3\r\n", true],
     ["/srv/a", "0700", "#! /bin/bash -e\r\n", true],
     ["/etc/cron.d/a", null, "# Backup\r\n@daily root backup\r\n", true],
+    ["/etc/profile.d/a.sh", null, "export A=1\r\n", true],
     ["/etc/crontab", "0644", "MAILTO=root\r\n", true],
     ["/srv/a", "0755", "#!/usr/bin/perl -w\r\n", false],
     ["/srv/a", "0755", "#!/bin/sh\ncat <<E\na\r\nE\n", false],

@@ -404,6 +404,13 @@ describe("check", () => {
   ])("%s", (summary, settings) => {
     expect(validateConfig(commandKind, commandObject(settings))).toMatchObject([{ summary }]);
   });
+  test.each<[PlainObject, string]>([
+    [{ run: "mkdir a\r\ncd a\r\n" }, "error"],
+    [{ run: "printf 'a\r\n'" }, "warning"],
+    [{ run: null, script: "print(1)\r\n", interpreter: ["python3"] }, "warning"],
+  ])("reports the line endings of %j as a problem of severity %s", (settings, severity) => {
+    expect(validateConfig(commandKind, commandObject(settings))).toMatchObject([{ severity }]);
+  });
   test.each<[string, unknown]>([
     ["run", " "],
     ["environment", { "A-B": "x" }],

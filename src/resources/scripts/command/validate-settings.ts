@@ -54,7 +54,11 @@ export function checkCommand({
   return [
     ...(["run", "script"] as const)
       .filter((name) => hasCarriageReturns(config[name]))
-      .map(carriageReturnWarning),
+      .map((name): Diagnostic => {
+        // Only a script for the shell that has no other line endings cannot be meant that way.
+        const isBroken = !hasInterpreter && /^(?:[^\n]*\r\n)+$/.test(String(config[name]));
+        return { ...carriageReturnWarning(name), severity: isBroken ? "error" : "warning" };
+      }),
     ...warnOfUnexpandedVariables(config.environment),
   ];
 }
