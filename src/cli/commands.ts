@@ -336,7 +336,7 @@ const groups: readonly CommandGroup[] = [
   { name: "state", summary: "Inspect or modify the state without connecting to hosts" },
   { name: "workspace", summary: "Manage separate states of one configuration" },
   { name: "shards", summary: "Divide the state of a fleet into shards, or combine them" },
-  { name: "history", summary: "List the recorded runs, or show one of them", defaultCommand: "list" },
+  { name: "history", summary: "List the recorded runs and their changes", defaultCommand: "list" },
   { name: "runs", summary: "Follow and control the runs that workers execute (preview)" },
   { name: "schedules", summary: "Let workers check a fleet for drift at regular times (preview)" },
   { name: "circuits", summary: "List, show or copy the ready-made circuits" },

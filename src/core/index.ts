@@ -35,6 +35,7 @@ export type { RealNames } from "../resources/framework/fact-query.ts";
 export { createPlannedChanges } from "./plan/planned-changes.ts";
 
 // Helpers for interpreting provider responses and resource state.
+export { describeForHistory } from "./objects/describe-for-history.ts";
 export { hostChangedError } from "./apply/preflight-check.ts";
 export { invalidDurationError, readRetryPolicy } from "./apply/retries.ts";
 export { failureResponse } from "./apply/apply-response.ts";

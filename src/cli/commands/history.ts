@@ -1,5 +1,5 @@
 /** @module Implements the subcommands of `conn3x history`. */
-import { findRuns, readRunById } from "../../engine/history/index.ts";
+import { findChanges, findRuns, readRunById } from "../../engine/history/index.ts";
 import { splitPatterns } from "../../engine/index.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
@@ -9,30 +9,29 @@ import type {
   SingleValueOptionSpec,
 } from "../command-line/option.ts";
 import type { StateOption } from "../command-line/shared-options.ts";
-import { runJson, runListJson } from "../history/record-json.ts";
-import { renderRun, renderRunList } from "../history/record-text.ts";
+import { changeListJson, runJson, runListJson } from "../history/record-json.ts";
+import { renderChangeList, renderRun, renderRunList } from "../history/record-text.ts";
 import { parseTimeArgument } from "../history/time-argument.ts";
 import { fail, unreadableWarnings, warn, withHistory } from "../history/with-history.ts";
+import { formatCount } from "../render/format-count.ts";
 import { recordHtml } from "../render/html/record-html.ts";
 
 type HistoryOption = StateOption | RepeatableOptionSpec<"host" | "step"> | BooleanOptionSpec<"json">;
+type PeriodOption = SingleValueOptionSpec<"since" | "until">;
 
 const defaultCount = 20;
 
 /** Runs `conn3x history list`, which prints the newest runs that match the filters. */
 export function runHistoryList(
   context: CommandContext<
-    HistoryOption | SingleValueOptionSpec<"operation" | "since" | "until" | "last"> | BooleanOptionSpec<"all">
+    HistoryOption | PeriodOption | SingleValueOptionSpec<"operation" | "last"> | BooleanOptionSpec<"all">
   >,
 ): Promise<ExitCode> {
   const { terminal, options } = context;
-  const readTime = (name: "since" | "until", bound: "start" | "end") =>
-    parseTimeArgument(options.value(name) ?? "", bound, Date.now());
   const query = {
     ...readFilter(options),
     operation: options.value("operation"),
-    since: readTime("since", "start") ?? -Infinity,
-    until: readTime("until", "end") ?? Infinity,
+    ...readPeriod(options),
     count: options.flag("all") ? Infinity : Number(options.value("last") ?? defaultCount),
   };
   return withHistory(context, async (store) => {
@@ -43,6 +42,29 @@ export function runHistoryList(
     else
       terminal.out(
         `${renderRunList(runs)}${hasMore ? "\nOlder runs are not shown. Use -all to list them.\n" : ""}`,
+      );
+    warn(terminal, unreadableWarnings(unreadable, store), isJson);
+    return 0;
+  });
+}
+
+/** Runs `conn3x history changes`, which prints the matching changes of all runs in a period. */
+export function runHistoryChanges(
+  context: CommandContext<
+    HistoryOption | PeriodOption | RepeatableOptionSpec<"path"> | BooleanOptionSpec<"expand">
+  >,
+): Promise<ExitCode> {
+  const { terminal, options } = context;
+  const query = { ...readFilter(options), ...readPeriod(options), paths: options.list("path") };
+  return withHistory(context, async (store) => {
+    const { runs, unreadable, withoutPaths } = await findChanges(store, query);
+    const isJson = options.flag("json");
+    if (isJson) terminal.json(`${changeListJson(runs)}\n`);
+    else if (runs.length === 0) terminal.out(`No matching changes were found in ${store.name}.\n`);
+    else terminal.out(renderChangeList(runs, options.flag("expand")));
+    if (withoutPaths > 0)
+      terminal.err(
+        `Note: -path skipped ${formatCount(withoutPaths, "run")} that an earlier version of Conn3x recorded without paths. Use -step to search all runs.\n`,
       );
     warn(terminal, unreadableWarnings(unreadable, store), isJson);
     return 0;
@@ -72,4 +94,9 @@ export function runHistoryShow(
 const readFilter = (options: ParsedOptions<HistoryOption>) => ({
   hosts: splitPatterns(options.list("host")),
   steps: splitPatterns(options.list("step")),
+});
+
+const readPeriod = (options: ParsedOptions<PeriodOption>) => ({
+  since: parseTimeArgument(options.value("since") ?? "", "start", Date.now()) ?? -Infinity,
+  until: parseTimeArgument(options.value("until") ?? "", "end", Date.now()) ?? Infinity,
 });

@@ -23,6 +23,25 @@ const filterOptions = [
   },
 ] as const satisfies readonly OptionSpec[];
 
+const periodOptions = [
+  {
+    kind: "value",
+    name: "since",
+    value: "TIME",
+    check: checkTimeArgument,
+    description: "List only runs that started at or after this time",
+  },
+  {
+    kind: "value",
+    name: "until",
+    value: "TIME",
+    check: checkTimeArgument,
+    description: "List only runs that started at or before this time. A date includes the whole day",
+  },
+] as const satisfies readonly OptionSpec[];
+
+const expand = flag("expand", "List every host and path instead of abbreviating long lists");
+
 // The variables are needed if they contain the passphrase of an encrypted state.
 const locationOptions = [state, engine("Engine that manages the state"), ...variableOptions] as const;
 
@@ -48,20 +67,7 @@ export const historyCommands: readonly CommandDefinition[] = [
         value: "NAME",
         description: "List only runs of this operation, such as apply, procedure or drift",
       },
-      {
-        kind: "value",
-        name: "since",
-        value: "TIME",
-        check: checkTimeArgument,
-        description: "List only runs that started at or after this time",
-      },
-      {
-        kind: "value",
-        name: "until",
-        value: "TIME",
-        check: checkTimeArgument,
-        description: "List only runs that started at or before this time. A date includes the whole day",
-      },
+      ...periodOptions,
       {
         kind: "value",
         name: "last",
@@ -76,6 +82,28 @@ export const historyCommands: readonly CommandDefinition[] = [
     load: async () => (await import("../commands/history.ts")).runHistoryList,
   }),
   command({
+    name: "history changes",
+    summary: "List the changes of the recorded runs, newest first",
+    description:
+      'This command omits drift checks, and the changes that were skipped or turned out to be unnecessary. A TIME has the same forms as in "conn3x history list", such as 2027-01-31 or 30d.',
+    options: [
+      ...filterOptions,
+      {
+        kind: "list",
+        name: "path",
+        value: "PATH",
+        check: (text: string) =>
+          text.startsWith("/") ? undefined : `must be an absolute path, not "${text}"`,
+        description: "Include only changes of steps that manage this path or one below it. Can be repeated",
+      },
+      ...periodOptions,
+      expand,
+      json,
+      ...locationOptions,
+    ],
+    load: async () => (await import("../commands/history.ts")).runHistoryChanges,
+  }),
+  command({
     name: "history show",
     summary: "Show a recorded run and its changes",
     args: [
@@ -88,7 +116,7 @@ export const historyCommands: readonly CommandDefinition[] = [
     ],
     options: [
       ...filterOptions,
-      flag("expand", "List every host instead of abbreviating long lists"),
+      expand,
       {
         kind: "value",
         name: "format",

@@ -8,10 +8,16 @@ const formatVersion = "1.0";
 export const runListJson = (runs: readonly RunSummary[], hasMore: boolean): string =>
   JSON.stringify({ format_version: formatVersion, runs, has_more: hasMore });
 
-/** Renders a run with one entry for each change on each host. `changes` is null if they cannot be read. */
-export function runJson({ summary, changes }: RunRecord): string {
+export const runJson = (record: RunRecord): string =>
+  JSON.stringify({ format_version: formatVersion, ...expandRecord(record) });
+
+export const changeListJson = (records: readonly RunRecord[]): string =>
+  JSON.stringify({ format_version: formatVersion, runs: records.map(expandRecord) });
+
+/** Returns a run with one entry for each change on each host. `changes` is null if they cannot be read. */
+function expandRecord({ summary, changes }: RunRecord): object {
   const entries = changes?.flatMap((group) => {
-    const { step, hosts, type, action, reasons = [], result, error, freeze, movedFrom } = group;
+    const { step, hosts, type, paths, action, reasons = [], result, error, freeze, movedFrom } = group;
     const reason = describeReasons(group);
     const explanation = {
       reason,
@@ -22,6 +28,7 @@ export function runJson({ summary, changes }: RunRecord): string {
       host,
       step,
       type,
+      paths,
       action,
       ...explanation,
       result,
@@ -29,5 +36,5 @@ export function runJson({ summary, changes }: RunRecord): string {
       freeze,
     }));
   });
-  return JSON.stringify({ format_version: formatVersion, ...summary, changes: entries ?? null });
+  return { ...summary, changes: entries ?? null };
 }

@@ -26,20 +26,35 @@ export const renderRunList = (runs: readonly RunSummary[]): string =>
 
 /**
  * Renders a run and a table of its changes.
- * @param isExpanded whether to name every host instead of abbreviating long lists
+ * @param isExpanded whether to name every host and path instead of abbreviating long lists
  */
 export function renderRun({ summary, changes = [] }: RunRecord, isExpanded: boolean): string {
   const details = listRunDetails(summary, formatLocalTime).map(([name, text]) => [`${name}:`, text]);
+  const table = changes.length === 0 ? "" : `\n${renderChanges(changes, isExpanded)}`;
+  return `${renderTable([["Run:", summary.id], ...details])}${table}`;
+}
+
+/** Renders a heading and a table of changes for each run. */
+export const renderChangeList = (records: readonly RunRecord[], isExpanded: boolean): string =>
+  records
+    .map(({ summary: run, changes = [] }) => {
+      const heading = [run.id, formatLocalTime(run.started), run.user, run.operation, run.status];
+      return `${renderTable([heading])}${renderChanges(changes, isExpanded).replace(/^(?=.)/gm, "  ")}`;
+    })
+    .join("\n");
+
+function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): string {
+  const list = (names: readonly string[] = []) =>
+    (isExpanded ? names.join(", ") : formatNameList(names)) || "-";
   const rows = changes.map((group) => [
     group.step,
-    (isExpanded ? group.hosts.join(", ") : formatNameList(group.hosts)) || "-",
+    list(group.hosts),
+    list(group.paths),
     group.action,
     group.result,
     explainChange(group),
   ]);
-  const table =
-    rows.length === 0 ? "" : `\n${renderTable([["STEP", "HOSTS", "ACTION", "RESULT", "REASON"], ...rows])}`;
-  return `${renderTable([["Run:", summary.id], ...details])}${table}`;
+  return renderTable([["STEP", "HOSTS", "PATHS", "ACTION", "RESULT", "REASON"], ...rows]);
 }
 
 const approvalTexts: Readonly<Record<RunSummary["approval"], string>> = {

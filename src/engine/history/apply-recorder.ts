@@ -1,9 +1,11 @@
 /** @module Records the apply of a plan, with any engine. */
 
+import { describeForHistory } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import type { Reason } from "../../revision/plan-decision.ts";
+import { memoize } from "../../values/memoize.ts";
 import { formatPath } from "../../values/path.ts";
 import { stepPath } from "../../values/step-name.ts";
 import { type ApplyOutcome, isComplete } from "../apply-outcome.ts";
@@ -133,14 +135,16 @@ export function* listAppliedChanges(
   }
 }
 
-const describeChange = (change: PlannedChange) => ({
+/** Is cached, because the record is saved many times during a run. */
+const describeChange = memoize((change: PlannedChange) => ({
   step: stepPath(change),
   host: change.host,
   type: change.type,
   // Every step of a procedure is new to its empty state, which is no reason for a change.
   reasons: change.condition === undefined ? change.decision.reasons.map(toRecordedReason) : [],
   movedFrom: change.movedFrom && stepPath(subjectFromAddress(change.movedFrom)),
-});
+  ...describeForHistory(change),
+}));
 
 /** Keeps only the first name of each path, because the keys of a map can be sensitive. */
 const toRecordedReason = ({ paths = [], dependencies = [], ...reason }: Reason): RecordedReason => ({

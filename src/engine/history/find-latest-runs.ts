@@ -3,15 +3,13 @@ import { stepPath } from "../../values/step-name.ts";
 import type { PlannedChange } from "../plan.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { readPart, UnreadableRecordError } from "./find-runs.ts";
-import { type HistoryStore, listRecordKeys } from "./history-store.ts";
+import { type HistoryStore, listRecordKeys, recordBatchSize } from "./history-store.ts";
 import { isComparedWithCheckout, type RunSummary } from "./run-record.ts";
 import { withTimeout } from "./run-recording.ts";
 
 const maxApplies = 200;
 /** The limit for records of any type, because only reading one reveals its type. It covers six weeks of hourly checks. */
 const maxRecords = 1000;
-/** The number of records that are read together, because each read from a remote store takes a round trip. */
-const batchSize = 25;
 
 /** A run, with the planned changes of the steps that it was the last to change on their hosts. */
 export interface LatestRun {
@@ -50,7 +48,7 @@ export async function findLatestRuns(
   const found: LatestRun[] = [];
   while (keys.length > 0 && pending.size > 0 && applies < maxApplies) {
     const batch = keys
-      .splice(0, Math.min(batchSize, maxApplies - applies))
+      .splice(0, Math.min(recordBatchSize, maxApplies - applies))
       .map(({ key }) => read(key).catch(skipUnreadable));
     for (const { run, groups } of (await withTimeout(Promise.all(batch))).flat()) {
       const taken = groups

@@ -1,4 +1,4 @@
-/** @module The data of a recorded run. A record contains names and results, but no values of settings and no output. */
+/** @module The data of a recorded run. A record contains names, paths and results, but no other settings and no output. */
 import * as v from "valibot";
 import type { Reason } from "../../revision/plan-decision.ts";
 import { count, type Infer, listOf, mapOf, openEnum, timestamp } from "../../values/json/json-schemas.ts";
@@ -101,6 +101,8 @@ const changeGroupSchema = v.object({
   hosts: strings,
   /** The resource type, such as `conn3x_file`. */
   type: v.optional(v.string()),
+  /** The paths that the step manages. One that ends in a slash includes its contents. Older records have no list. */
+  paths: v.optional(strings),
   /** A verb, such as `create`, `update`, `delete` or `run`. */
   action: v.string(),
   reasons: v.optional(listOf(reasonSchema)),

@@ -1,10 +1,7 @@
 /** @module Stores a history in an S3 bucket next to the state, with one object for each part of a record. */
 import { createBucket } from "../state/backend/s3/bucket.ts";
 import { getCompanionPrefix, type S3Settings } from "../state/backend/s3/s3-settings.ts";
-import { type HistoryStore, historyFailures } from "./history-store.ts";
-
-/** The number of objects that are deleted at the same time. */
-const batchSize = 16;
+import { type HistoryStore, historyFailures, mapRecords } from "./history-store.ts";
 
 /** Creates a store for the objects `STATE.conn3x/history/RECORD.PART.json`. */
 export function createS3Store(settings: S3Settings, workspace: string): HistoryStore {
@@ -28,10 +25,7 @@ export function createS3Store(settings: S3Settings, workspace: string): HistoryS
       const objects = (await bucket.list(prefix, historyFailures.write)).filter((key) =>
         expired.has(recordKey(key)),
       );
-      for (let start = 0; start < objects.length; start += batchSize)
-        await Promise.all(
-          objects.slice(start, start + batchSize).map((key) => bucket.delete(key, historyFailures.write)),
-        );
+      await mapRecords(objects, (key) => bucket.delete(key, historyFailures.write));
     },
     close: async () => bucket.close(),
   };

@@ -76,7 +76,7 @@ test("the history commands in the guide print the documented output", async () =
     },
   };
   const follow = (section: string) => followPage("guides/drift-and-history.md", { ...reader, section });
-  expect([await follow("Example configuration"), await follow("Review the history")]).toEqual([1, 3]);
+  expect([await follow("Example configuration"), await follow("Review the history")]).toEqual([1, 4]);
   expect(await reader.run(["history"])).toMatch(/^ID .*\n(HASH .* apply +succeeded +1 +2 +HASH\n){2}$/);
   expect(await reader.run(["history", "show", "latest", "-format=html"])).toMatch(/^<!doctype html>/);
   expect(JSON.parse(await reader.run(["history", "-json"])).runs).toHaveLength(2);
@@ -209,6 +209,32 @@ test("records an apply through the API, and escapes a tampered record in every f
   expect(html.stdout).not.toContain("<script");
   expect(text.stdout).toMatch(/^<script>.*web\/page +web1/m);
   expect(html.stdout + text.stdout).not.toContain("\u001b");
+});
+
+test("lists the changes of several runs by period, host, step and path", async () => {
+  const hidden = `step "hidden" {\n file {\n path = "${site.path("srv")}/\${sensitive("x-HUSH")}"\n content = ""\n }\n}\n`;
+  site.write(site.circuit.replace('  step "token"', (token) => hidden + token));
+  await conn3x("apply", "-auto-approve");
+  await conn3x("apply", "-auto-approve", "-var=text=other");
+  await conn3x("drift");
+  const list = async (...args: string[]) =>
+    JSON.parse((await conn3x("history", "changes", "-json", ...args)).stdout).runs.map(listResults);
+  const page = [["web/page web1 update succeeded"], ["web/page web1 create succeeded"]];
+  expect((await list()).map((changes: string[]) => changes.length)).toEqual([2, 5]);
+  expect(await list("-step=page", "-host=web1", "-since=1h")).toEqual(page);
+  expect((await list(`-path=${site.path("srv/site")}/`))[0]).toEqual(page[0]);
+  expect(await list(`-path=${site.path("srv/site/token")}`)).toEqual([["web/token web1 create succeeded"]]);
+  for (const filter of [`-path=${site.path("srv/sit")}`, "-host=web2", "-until=1h"])
+    expect(await list(filter)).toEqual([]);
+  expect(readHistory()).not.toContain("HUSH");
+
+  // Earlier versions recorded no paths.
+  for (const name of listFilesBelow(historyDirectory())) {
+    const path = join(historyDirectory(), name);
+    writeFileSync(path, readFileSync(path, "utf8").replace(/,"paths":\[.*?\]/g, ""));
+  }
+  expect(await list("-step=page")).toEqual(page);
+  expect((await conn3x("history", "changes", "-path=/")).stderr).toContain("-path skipped 2 runs");
 });
 
 test("reports an unknown and an ambiguous run ID", async () => {

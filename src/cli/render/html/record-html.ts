@@ -62,13 +62,14 @@ ${main}
 
 function changesHtml(changes: readonly ChangeGroup[]): string {
   if (changes.length === 0) return "";
-  const headings = ["Step", "Hosts", "Action", "Result", "Reason"].map(
+  const headings = ["Step", "Hosts", "Paths", "Action", "Result", "Reason"].map(
     (name) => `<th scope="col">${name}</th>`,
   );
   const rows = changes.map((group) => {
     const cells = [
       `<code>${escapeHtml(group.step)}</code>`,
       hostsHtml(group.hosts),
+      escapeHtml(group.paths?.join(", ") ?? ""),
       escapeHtml(group.action),
       `<span class="result ${resultClasses.get(group.result) ?? "plain"}">${escapeHtml(group.result)}</span>`,
       escapeHtml(explainChange(group)),

@@ -1,0 +1,38 @@
+/** @module Describes the object of a change for the history, which must contain no secrets. */
+import { getKeyPath } from "../../model/key.ts";
+import { kinds } from "../../resources/index.ts";
+import { wasSkipped } from "../../revision/skipped-instances.ts";
+import { containsAnyMark } from "../../values/marks.ts";
+import { getFields, rebuild } from "../../values/nested-values.ts";
+import { findRegisteredSecrets } from "../../values/secrets/secret-registry.ts";
+import { unknownValue, type Value } from "../../values/value.ts";
+import { listDeclaredClaims } from "../claims/list-claims.ts";
+
+/**
+ * Returns the paths that an instance manages before or after a change, except those that are sensitive or unknown. A path
+ * ends in a slash if the instance also manages the directory's contents.
+ */
+export function describeForHistory(change: {
+  readonly type: string;
+  readonly before: Value;
+  readonly after: Value;
+}): { readonly paths: readonly string[] } {
+  const kind = kinds.get(change.type);
+  if (kind?.role !== "step") return { paths: [] };
+  const [before, after] = [change.before, change.after].map(withoutSecrets);
+  const paths = [before, after]
+    .flatMap((object) => (object === undefined ? [] : listDeclaredClaims(kind, object, {})))
+    .filter(({ role }) => role !== "needs" && role !== "creates-if-missing")
+    .flatMap(({ key, entries, scope }) => getKeyPath(key)?.concat(entries || scope ? "/" : "") ?? []);
+  const distinct = new Set(paths);
+  return { paths: [...distinct].filter((path) => !distinct.has(`${path}/`) && isPublic(path)) };
+}
+
+/** Replaces the sensitive settings with unknown values. The result is undefined if the step is missing or skipped. */
+function withoutSecrets(object: Value): Value | undefined {
+  const fields = getFields(object);
+  if (fields === undefined || wasSkipped(fields)) return undefined;
+  return rebuild(object, (value) => (containsAnyMark(value) ? unknownValue(value.type) : value));
+}
+
+const isPublic = (text: string): boolean => findRegisteredSecrets([text]).length === 0;
