@@ -124,7 +124,7 @@ export const getFleetOptions = (
   signingKey: options.value("signing-key"),
   confirmsCanary: confirmsCanary(options),
   poolOptions,
-  readHistoryPolicy,
+  readHistoryPolicy: () => readHistoryPolicy(options),
   onSubmitted: (run) =>
     terminal.err(
       `Started run ${run} on the workers. To follow it from another machine, run: conn3x runs attach ${run}\n`,

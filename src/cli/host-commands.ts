@@ -20,6 +20,7 @@ import {
   keepGoing,
   limit,
   planModes,
+  reason,
   runOptions,
   selectionOptions,
   sessionOptions,
@@ -89,6 +90,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       allowOutdated,
       confirmCanary,
       includeFrozen,
+      reason,
     ],
     load: async () => (await import("./commands/apply.ts")).runApply,
   }),
@@ -97,7 +99,7 @@ export const hostCommands: readonly CommandDefinition[] = [
     summary: "Destroy the managed objects on the hosts",
     description:
       'By default, objects that existed before Conn3x managed them stay on the hosts. Objects with on_remove = "keep" also stay.',
-    options: [...runOptions, ...analyzerOptions, autoApprove, confirmCanary, includeFrozen],
+    options: [...runOptions, ...analyzerOptions, autoApprove, confirmCanary, includeFrozen, reason],
     load: async () => (await import("./commands/apply.ts")).runDestroy,
   }),
   command({
@@ -137,6 +139,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       flag("dry-run", "Show the plan without running the procedure"),
       autoApprove,
       includeFrozen,
+      reason,
     ],
     load: async () => (await import("./commands/procedure.ts")).runProcedure,
   }),
@@ -164,7 +167,7 @@ export const hostCommands: readonly CommandDefinition[] = [
       "The arguments after -- are joined with spaces and run by the shell on each host, as the same user that runs the steps. " +
       "The exit code is 1 if the command fails on any host.",
     args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
-    options: [...adHocOptions, ...batchOptions],
+    options: [...adHocOptions, ...batchOptions, reason],
     load: async () => (await import("./commands/run.ts")).runRun,
   }),
   command({

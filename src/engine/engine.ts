@@ -253,8 +253,10 @@ export interface FleetRunOptions {
   readonly signingKey?: string | undefined;
   /** Whether the apply waits for a further approval after the first batch of each rollout. It needs workers. */
   readonly confirmsCanary?: boolean;
-  /** Returns the retention of the history if it is in the backend, where workers can write to it. */
-  readonly readHistoryPolicy?: () => { readonly retentionDays?: number | undefined } | undefined;
+  /** Returns the history's retention and the run's reason, if the history is in the backend, where workers can write to it. */
+  readonly readHistoryPolicy?: () =>
+    | { readonly retentionDays?: number | undefined; readonly reason?: string | undefined }
+    | undefined;
   /** Is called with the ID of the run once workers can execute it. */
   readonly onSubmitted?: (run: string) => void;
 }

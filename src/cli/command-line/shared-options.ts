@@ -327,6 +327,13 @@ export const allowOutdated = flag(
   "With -auto-approve, apply even if this checkout lacks changes that were applied",
 );
 
+export const reason: SingleValueOptionSpec<"reason"> = {
+  kind: "value",
+  name: "reason",
+  value: "TEXT",
+  description: "Reason to record in the history, such as a ticket",
+};
+
 export const autoApprove = flag("auto-approve", "Skip the approval prompt");
 
 export type GlobalOption = (typeof globalOptions)[number];

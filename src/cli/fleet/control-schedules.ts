@@ -50,7 +50,7 @@ export async function runSchedulesSet(context: CommandContext<ScheduleSetOption>
     }
     const project = { ...selected, variableOptions: [], statePath: undefined };
     const { schedule, archive } = await signSchedule(
-      { storage, project, signingKey: options.value("signing-key"), history: readHistoryPolicy() },
+      { storage, project, signingKey: options.value("signing-key"), history: readHistoryPolicy(options) },
       { name, timing, selection, surveysHosts, queue: workflowQueue, created: new Date().toISOString() },
     );
     return withTemporal(

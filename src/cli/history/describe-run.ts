@@ -2,6 +2,7 @@
 import type { HistoryLocation, RunDescription } from "../../engine/history/index.ts";
 import { readHistorySettings } from "../../plugins/settings-file.ts";
 import type { CommandContext } from "../command.ts";
+import type { reason } from "../command-line/shared-options.ts";
 
 /** Returns the inputs that determine where a command's history is stored. */
 export const locateHistory = (
@@ -10,23 +11,29 @@ export const locateHistory = (
 ): HistoryLocation => ({ project, engine, settings: readHistorySettings(".") });
 
 /** Returns the settings with which workers record runs, or undefined if the history is disabled or not in the backend. */
-export function readHistoryPolicy(): { readonly retentionDays: number | undefined } | undefined {
+export function readHistoryPolicy(
+  options: CommandContext["options"],
+): { readonly retentionDays: number | undefined; readonly reason: string | undefined } | undefined {
   const { enabled = true, directory, retention_days: retentionDays } = readHistorySettings(".");
   return enabled && !process.env.CONN3X_HISTORY_DIR && directory === undefined
-    ? { retentionDays }
+    ? { retentionDays, reason: readReason(options) }
     : undefined;
 }
 
 /** Returns the description of the current command that `startRecording` requires. */
 export const describeRun = <Run extends Pick<RunDescription, "id" | "approval">>(
-  context: Pick<CommandContext, "engine" | "commandLine">,
+  context: Pick<CommandContext, "engine" | "commandLine" | "options">,
   project: HistoryLocation["project"],
   run: Run,
-): Run & HistoryLocation & Pick<RunDescription, "command"> => ({
+): Run & HistoryLocation & Pick<RunDescription, "command" | "reason"> => ({
   ...locateHistory(context, project),
   ...run,
   command: context.commandLine.map(formatArgument),
+  reason: readReason(context.options),
 });
+
+const readReason = (options: CommandContext["options"]): string | undefined =>
+  options.declaring<typeof reason>("reason")?.value("reason");
 
 /** Converts a normalized argument back to OpenTofu's syntax, and hides the value of a variable. */
 const formatArgument = (argument: string): string =>

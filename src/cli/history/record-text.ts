@@ -11,7 +11,7 @@ import { formatElapsed } from "../render/progress.ts";
 /** Renders a table with one row for each run. */
 export const renderRunList = (runs: readonly RunSummary[]): string =>
   renderTable([
-    ["ID", "STARTED", "USER", "OPERATION", "STATUS", "HOSTS", "CHANGES", "COMMIT"],
+    ["ID", "STARTED", "USER", "OPERATION", "STATUS", "HOSTS", "CHANGES", "COMMIT", "REASON OR SUBJECT"],
     ...runs.map((run) => [
       run.id,
       formatLocalTime(run.started),
@@ -20,9 +20,13 @@ export const renderRunList = (runs: readonly RunSummary[]): string =>
       run.status,
       String(run.hosts),
       String(Object.values({ ...run.results, skipped: 0 }).reduce((sum, count) => sum + count, 0)),
-      run.git === undefined ? "-" : `${run.git.commit.slice(0, 7)}${run.git.dirty ? "-dirty" : ""}`,
+      abbreviateCommit(run) ?? "-",
+      run.reason ?? run.git?.subject ?? "-",
     ]),
   ]);
+
+const abbreviateCommit = ({ git }: RunSummary): string | undefined =>
+  git && `${git.commit.slice(0, 7)}${git.dirty ? "-dirty" : ""}`;
 
 /**
  * Renders a run and a table of its changes.
@@ -39,7 +43,8 @@ export const renderChangeList = (records: readonly RunRecord[], isExpanded: bool
   records
     .map(({ summary: run, changes = [] }) => {
       const heading = [run.id, formatLocalTime(run.started), run.user, run.operation, run.status];
-      return `${renderTable([heading])}${renderChanges(changes, isExpanded).replace(/^(?=.)/gm, "  ")}`;
+      const origin = [abbreviateCommit(run), run.git?.subject, run.reason && `(${run.reason})`];
+      return `${renderTable([[...heading, origin.filter(Boolean).join(" ")]])}${renderChanges(changes, isExpanded).replace(/^(?=.)/gm, "  ")}`;
     })
     .join("\n");
 
@@ -80,7 +85,9 @@ export function listRunDetails(
     ["Duration", finished && formatElapsed(Date.parse(finished) - Date.parse(started))],
     ["User", `${run.user}@${run.machine}`],
     ["Command", command.length > 0 ? ["conn3x", ...command.map(quoteArgument)].join(" ") : undefined],
+    ["Reason", run.reason],
     ["Commit", git && `${git.commit} (${tree})`],
+    ["Subject", git?.subject],
     [
       "Approval",
       `${approvalTexts[approval] ?? approval}${approver === undefined ? "" : `, approved by ${approver}`}`,

@@ -1,9 +1,9 @@
-/** @module Determines the checked-out commit, and whether the working tree differs from it. */
+/** @module Determines the checked-out commit, its subject, and whether the working tree differs from it. */
 import { findGitRepository, queryGit } from "../../platform/process/git-repository.ts";
 import type { RunSummary } from "./run-record.ts";
 
 /**
- * Returns the commit of the repository that contains `directory`, or undefined if there is none. `dirty` is omitted if
+ * Returns the commit of the repository that contains `directory`, or undefined if there is none. It has only its ID if
  * Git cannot be run. This function never rejects.
  */
 export async function readGitStatus(directory: string): Promise<RunSummary["git"]> {
@@ -12,8 +12,12 @@ export async function readGitStatus(directory: string): Promise<RunSummary["git"
   const { commit } = repository;
   // With `--ignore-submodules=dirty`, Git starts no process in a submodule, which has its own configuration.
   const options = ["-z", "--no-renames", "--untracked-files=normal", "--ignore-submodules=dirty"];
-  return queryGit(repository, ["status", "--porcelain", ...options]).then(
-    (output) => ({ commit, dirty: output.split("\0").some(isEdit) }),
+  return Promise.all([
+    queryGit(repository, ["status", "--porcelain", ...options]),
+    // The output starts with a line that names the commit.
+    queryGit(repository, ["rev-list", "-1", "--format=%s", "HEAD", "--"]).catch(() => ""),
+  ]).then(
+    ([status, log]) => ({ commit, dirty: status.split("\0").some(isEdit), subject: log.split("\n")[1] }),
     () => ({ commit }),
   );
 }

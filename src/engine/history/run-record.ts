@@ -63,8 +63,12 @@ const summarySchema = v.object({
   workspace: v.string(),
   /** The version of Conn3x. */
   version: v.string(),
-  /** The checked-out commit. `dirty` is absent if it could not be determined. */
-  git: v.exactOptional(v.object({ commit: v.string(), dirty: v.exactOptional(v.boolean()) })),
+  /** The value of `-reason`, with secrets masked. */
+  reason: v.optional(v.string()),
+  /** The checked-out commit. `dirty` and `subject` are absent if they could not be determined. */
+  git: v.exactOptional(
+    v.object({ commit: v.string(), dirty: v.exactOptional(v.boolean()), subject: v.optional(v.string()) }),
+  ),
   /** The Git trees of the configuration and its local modules. Only a run from a clean working tree has them. */
   trees: v.exactOptional(listOf(treeSchema)),
   /** Identifies the commit after a rebase. It is recorded only if the working tree was clean. */

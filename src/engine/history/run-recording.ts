@@ -31,7 +31,7 @@ import {
 /** The description of a run that is about to start. */
 export interface RunDescription
   extends HistoryLocation,
-    Pick<RunSummary, "id" | "operation" | "command" | "approval"> {}
+    Pick<RunSummary, "id" | "operation" | "command" | "approval" | "reason"> {}
 
 /** The record of a run in progress. */
 export interface RunRecording {
@@ -51,6 +51,7 @@ const noRecording: RunRecording = { update() {}, finish: async () => [], async a
 
 const defaultRetentionDays = 365;
 const maxErrors = 10;
+const maxTextLength = 500;
 /** The time limit for each request to the store, in milliseconds. */
 const saveTimeout = 15_000;
 /** The minimum delay between saves in milliseconds. A large record is saved less often, to limit the cost to 5%. */
@@ -177,7 +178,8 @@ async function describeRun(run: RunDescription, started: Date) {
     command: maskSecrets(run.command, project),
     ...{ engine: engine.name, workspace: selectedWorkspace(process.env), version, approval },
     ...(approver !== undefined && { approver }),
-    ...(git && { git }),
+    reason: maskText(run.reason, project),
+    ...(git && { git: { ...git, subject: maskText(git.subject, project) } }),
     ...(git?.dirty === false && { ...(trees && { trees }), ...(authorship && { authorship }) }),
   };
 }
@@ -232,6 +234,10 @@ function formatRecord(
     ["summary", formatPart("summary", { ...header, hosts: hosts.length, results })],
   ];
 }
+
+/** Prepares a user's text for a summary, whose size is limited. */
+export const maskText = (text: string | undefined, project: RecordedProject): string | undefined =>
+  text ? maskSecrets([text], project)[0]!.slice(0, maxTextLength) : undefined;
 
 function maskSecrets(strings: readonly string[], project: RecordedProject): readonly string[] {
   if (strings.length === 0) return strings;

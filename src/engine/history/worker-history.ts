@@ -12,7 +12,13 @@ import { groupChanges, mergeChangeGroups } from "./change-groups.ts";
 import type { RecordedCheck } from "./check-summary.ts";
 import type { HistoryStore } from "./history-store.ts";
 import type { ChangeGroup, RunStatus, RunSummary } from "./run-record.ts";
-import { findRecordSummary, listErrorTitles, removeExpiredRecords, saveRecord } from "./run-recording.ts";
+import {
+  findRecordSummary,
+  listErrorTitles,
+  maskText,
+  removeExpiredRecords,
+  saveRecord,
+} from "./run-recording.ts";
 
 /** Identifies a run. `user` has the form `USER@MACHINE`. */
 type RunOrigin = Pick<RunSummary, "id" | "started" | "workspace" | "user">;
@@ -39,6 +45,7 @@ export class WorkerHistory {
   async recordApply(
     run: RunOrigin & {
       readonly status: RunStatus;
+      readonly reason?: string | undefined;
       readonly project: Pick<Project, "configuration" | "variables">;
     },
     shards: AsyncIterable<AppliedShard>,
@@ -59,6 +66,7 @@ export class WorkerHistory {
     if (operation === undefined) return;
     const header = {
       ...createHeader(run, operation, "signature"),
+      reason: maskText(run.reason, run.project),
       ...(await findRecordSummary(this.#store, run.id)),
       status: hasFailed && run.status === "succeeded" ? "failed" : run.status,
       finished: new Date().toISOString(),

@@ -29,7 +29,7 @@ export async function recordRun(
   }
   const status = result === "applied" ? "succeeded" : result === "cancelled" ? "interrupted" : "failed";
   await new WorkerHistory(history).recordApply(
-    { ...request, started: request.planTime, status, project },
+    { ...request, started: request.planTime, status, project, reason: request.history.reason },
     readShards(),
   );
 }

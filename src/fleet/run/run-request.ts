@@ -51,6 +51,8 @@ export interface FleetRunRequest {
 export interface HistoryPolicy {
   /** See `retention_days` in the history's settings. */
   readonly retentionDays?: number | undefined;
+  /** The value of `-reason`. */
+  readonly reason?: string | undefined;
 }
 
 export const isScheduledCheck = ({ schedule, procedure }: FleetRunRequest): boolean =>

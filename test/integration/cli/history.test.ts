@@ -55,7 +55,7 @@ test("the history commands in the guide print the documented output", async () =
       .replace(/\b(?:[0-9a-f]{7}|[0-9a-f]{12}|[0-9a-f]{40})\b/g, "HASH")
       .replace(/\d{4}-\d\d-\d\d \d\d:\d\d:\d\d/g, "TIME");
   const commit =
-    "git init -q .; git add *.hcl *.tf; git -c user.name=a -c user.email=a@b commit -qm one --allow-empty";
+    "git init -q .; git add *.hcl *.tf; git -c user.name=a -c user.email=a@b commit -qm 'Tune the workers' --allow-empty";
   let newest = "";
   const reader: PageEnvironment = {
     directory,
@@ -77,19 +77,27 @@ test("the history commands in the guide print the documented output", async () =
   };
   const follow = (section: string) => followPage("guides/drift-and-history.md", { ...reader, section });
   expect([await follow("Example configuration"), await follow("Review the history")]).toEqual([1, 4]);
-  expect(await reader.run(["history"])).toMatch(/^ID .*\n(HASH .* apply +succeeded +1 +2 +HASH\n){2}$/);
+  expect(await reader.run(["history"])).toMatch(
+    /^ID .*\n(HASH .* apply +succeeded +1 +2 +HASH +(OPS-17|Tune the workers)\n){2}$/,
+  );
   expect(await reader.run(["history", "show", "latest", "-format=html"])).toMatch(/^<!doctype html>/);
   expect(JSON.parse(await reader.run(["history", "-json"])).runs).toHaveLength(2);
 });
 
 test("a failed run records each result and the approver, but no value and no output", async () => {
   addCommand("echo printed-HUSH; exit 3");
-  const args = ["apply", "-var", "secret=one-HUSH", "--var=text=two-HUSH"];
+  const args = ["apply", "-var", "secret=one-HUSH", "--var=text=two-HUSH", "-reason=OPS-1 one-HUSH"];
   const { status } = await program.run(args, { cwd: site.directory, input: "yes\n" });
   expect(status).toBe(1);
   const run = await showLatest();
   expect(run).toMatchObject({ status: "failed", approval: "prompt", approver: userInfo().username });
-  expect(run.command).toEqual(["apply", "-var=secret=(hidden)", "-var=text=(hidden)"]);
+  expect(run.reason).toBe("OPS-1 (sensitive value)");
+  expect(run.command).toEqual([
+    "apply",
+    "-var=secret=(hidden)",
+    "-var=text=(hidden)",
+    `-reason=${run.reason}`,
+  ]);
   expect(listResults(run)).toEqual([
     "web/site web1 create succeeded",
     "web/page web1 create succeeded",
@@ -132,7 +140,7 @@ test("records saved plans, state commands, ad hoc commands and destroy, but no r
   const token = 'conn3x_file.web__token["web1"]';
   const commands = [
     ["plan", "-out=saved"],
-    ["apply", "saved"],
+    ["apply", "-reason=OPS-2", "saved"],
     ["apply", "-auto-approve"],
     ["state", "rm", "-dry-run", token],
     ["state", "rm", token],
@@ -153,7 +161,7 @@ test("records saved plans, state commands, ad hoc commands and destroy, but no r
     { operation: "run", command: ["run", "--", "echo", "(hidden)"], results: { succeeded: 1 } },
     { operation: "import" },
     { operation: "state rm" },
-    { operation: "apply", approval: "saved-plan", approver: "bob" },
+    { operation: "apply", approval: "saved-plan", approver: "bob", reason: "OPS-2" },
   ]);
   expect(readHistory()).not.toContain("HUSH");
 });

@@ -36,14 +36,18 @@ describe("Git status", () => {
     ["a detached HEAD", false, "git checkout -q --detach"],
   ])("with %s, dirty is %s", async (_, dirty, script) => {
     sh(`${create()}; ${script}`);
-    expect(await readGitStatus("site")).toEqual({ commit: sh("git rev-parse HEAD"), dirty });
+    expect(await readGitStatus("site")).toEqual({ commit: sh("git rev-parse HEAD"), dirty, subject: "one" });
   });
 
   test("supports linked working trees and SHA-256", async () => {
     sh(
       `${create("--object-format=sha256")}; git worktree add -q other; cd other; git commit -q --allow-empty -m two`,
     );
-    expect(await readGitStatus("other")).toEqual({ commit: sh("git rev-parse other"), dirty: false });
+    expect(await readGitStatus("other")).toEqual({
+      commit: sh("git rev-parse other"),
+      dirty: false,
+      subject: "two",
+    });
   });
 
   test("is undefined before the first commit", async () => {
