@@ -17,7 +17,19 @@ export const changeListJson = (records: readonly RunRecord[]): string =>
 /** Returns a run with one entry for each change on each host. `changes` is null if they cannot be read. */
 function expandRecord({ summary, changes }: RunRecord): object {
   const entries = changes?.flatMap((group) => {
-    const { step, hosts, type, paths, action, reasons = [], result, error, freeze, movedFrom } = group;
+    const {
+      step,
+      hosts,
+      type,
+      paths,
+      details,
+      action,
+      reasons = [],
+      result,
+      error,
+      freeze,
+      movedFrom,
+    } = group;
     const reason = describeReasons(group);
     const explanation = {
       reason,
@@ -29,6 +41,7 @@ function expandRecord({ summary, changes }: RunRecord): object {
       step,
       type,
       paths,
+      details,
       action,
       ...explanation,
       result,

@@ -51,14 +51,11 @@ export const renderChangeList = (records: readonly RunRecord[], isExpanded: bool
 function renderChanges(changes: readonly ChangeGroup[], isExpanded: boolean): string {
   const list = (names: readonly string[] = []) =>
     (isExpanded ? names.join(", ") : formatNameList(names)) || "-";
-  const rows = changes.map((group) => [
-    group.step,
-    list(group.hosts),
-    list(group.paths),
-    group.action,
-    group.result,
-    explainChange(group),
-  ]);
+  const rows = changes.flatMap((group) => {
+    const cells = [group.step, list(group.hosts), list(group.paths), group.action, group.result];
+    const [first = "", ...more] = listExplanations(group);
+    return [[...cells, first], ...more.map((line) => [...cells.map(() => ""), line])];
+  });
   return renderTable([["STEP", "HOSTS", "PATHS", "ACTION", "RESULT", "REASON"], ...rows]);
 }
 
@@ -125,11 +122,11 @@ export function describeReasons({
   ]);
 }
 
-/** Describes the reasons for a change, followed by its error or freeze. */
-export const explainChange = (group: ChangeGroup): string =>
-  [describeReasons(group), group.error, group.freeze && describeFreeze(group.freeze)]
-    .filter((text) => text)
-    .join(". ");
+/** Returns a line with the reasons for a change and its error or freeze, followed by the lines of its details. */
+export function listExplanations(group: ChangeGroup): readonly string[] {
+  const sentences = [describeReasons(group), group.error, group.freeze && describeFreeze(group.freeze)];
+  return [sentences.filter(Boolean).join(". "), ...(group.details ?? [])].filter(Boolean);
+}
 
 const quoteArgument = (argument: string): string =>
   /^(?:[\w@%+=:,./-]|\(hidden\))+$/.test(argument) ? argument : `'${argument.replaceAll("'", "'\\''")}'`;

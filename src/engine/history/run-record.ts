@@ -107,6 +107,8 @@ const changeGroupSchema = v.object({
   type: v.optional(v.string()),
   /** The paths that the step manages. One that ends in a slash includes its contents. Older records have no list. */
   paths: v.optional(strings),
+  /** The lines that the step's kind adds, such as `upgrade curl 7.88.1-10 -> 7.88.1-11`. */
+  details: v.optional(strings),
   /** A verb, such as `create`, `update`, `delete` or `run`. */
   action: v.string(),
   reasons: v.optional(listOf(reasonSchema)),

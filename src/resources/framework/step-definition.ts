@@ -615,6 +615,14 @@ export interface DisplayHooks<S> {
     readonly before: Displayed<S>;
     readonly after: Displayed<S>;
   }) => readonly PlanDetail[];
+  /**
+   * Returns the lines that the history records for a change, such as the versions of upgraded packages. The history has no
+   * values of settings, so the lines must not quote any. Sensitive settings are unknown, and `before` is empty for a new object.
+   */
+  readonly history?: (request: {
+    readonly before: Partial<Planned<S>>;
+    readonly after: Planned<S>;
+  }) => readonly string[];
   /** Returns the condition under which the step runs, such as `unless test -e /srv/done`, or an empty string. */
   readonly condition?: (request: { readonly settings: Displayed<S> }) => string;
   /**

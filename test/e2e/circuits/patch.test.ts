@@ -39,6 +39,8 @@ describeLab("the patch procedure", { timeout: 600_000 }, () => {
     expect([await readVersion(host), rebooted === original]).toEqual(["2.0", false]);
     await project.run(0, "procedure", "patch", "-auto-approve");
     expect(await host.bootId()).toBe(rebooted);
+    const { runs } = JSON.parse(await project.run(0, "history", "changes", "-json", "-step=upgrade"));
+    expect(runs).toMatchObject([{ changes: [{ details: ["upgrade conn3x-lib 1.0 -> 2.0"] }] }]);
   });
 
   test("drains one host at a time without dropping a request, and recovers from a failure", async () => {

@@ -2,7 +2,7 @@
 
 import { formatNameList } from "../../../diagnostics/name-list.ts";
 import type { ChangeGroup, RunRecord } from "../../../engine/history/index.ts";
-import { explainChange, listRunDetails } from "../../history/record-text.ts";
+import { listExplanations, listRunDetails } from "../../history/record-text.ts";
 import historyStyle from "./page/history.css?raw" with { type: "text" };
 import pageStyle from "./page/page.css?raw" with { type: "text" };
 import { escapeHtml, toCspHash } from "./report-html.ts";
@@ -72,7 +72,7 @@ function changesHtml(changes: readonly ChangeGroup[]): string {
       escapeHtml(group.paths?.join(", ") ?? ""),
       escapeHtml(group.action),
       `<span class="result ${resultClasses.get(group.result) ?? "plain"}">${escapeHtml(group.result)}</span>`,
-      escapeHtml(explainChange(group)),
+      listExplanations(group).map(escapeHtml).join("<br>"),
     ];
     return `<tr><td>${cells.join("</td><td>")}</td></tr>`;
   });

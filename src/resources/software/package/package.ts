@@ -67,7 +67,12 @@ import {
 } from "./side-effects.ts";
 import { listPackagesToInstall, observePackages } from "./status-to-attributes.ts";
 import { packageBatch } from "./step-batch.ts";
-import { describePendingChanges, describeUpgradeDrift, listPlanDetails } from "./upgrade/upgrade-display.ts";
+import {
+  describePendingChanges,
+  describeUpgradeDrift,
+  listHistoryDetails,
+  listPlanDetails,
+} from "./upgrade/upgrade-display.ts";
 import { listAvailableChanges, listPendingChanges } from "./upgrade/upgrade-query.ts";
 import { versionSources } from "./upgrade/version-sources.ts";
 
@@ -179,6 +184,7 @@ export const packageKind = defineStep({
   import: nameImport,
   display: {
     details: listPlanDetails,
+    history: listHistoryDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },
   execution: {

@@ -32,6 +32,7 @@ import { withPackageManager } from "../package/shared/transaction.ts";
 import {
   describePendingChanges,
   describeUpgradeDrift,
+  listHistoryDetails,
   listPlanDetails,
 } from "../package/upgrade/upgrade-display.ts";
 import { parseEntries, repairEntry } from "../package/upgrade/upgrade-entry.ts";
@@ -122,6 +123,7 @@ step "reboot" {
   },
   display: {
     details: listPlanDetails,
+    history: listHistoryDetails,
     drift: ({ settings }) => describeUpgradeDrift(settings),
   },
 });

@@ -1,5 +1,12 @@
-/** @module Describes an upgrade in plans and drift reports. */
-import type { Difference, Displayed, PlanDetail } from "../../../framework/index.ts";
+/** @module Describes an upgrade in plans, drift reports and the history. */
+import {
+  type Difference,
+  type Displayed,
+  knownStrings,
+  type PlanDetail,
+  type Planned,
+  Unknown,
+} from "../../../framework/index.ts";
 import type { UpgradeSettings } from "../shared/shared-settings.ts";
 import { recheckEntry } from "./upgrade-entry.ts";
 import { isUpgradePlanned } from "./upgrade-plan.ts";
@@ -29,6 +36,22 @@ export function listPlanDetails({
       ],
     )
     .sort(([a], [b]) => Number(b === "-") - Number(a === "-"));
+}
+
+/** Returns one line of the history for each package that changes. */
+export function listHistoryDetails({
+  before,
+  after,
+}: {
+  readonly before: Partial<Planned<UpgradeSettings>>;
+  readonly after: Planned<UpgradeSettings>;
+}): readonly string[] {
+  if (after.package_changes instanceof Unknown) return ["the packages and versions were unknown in the plan"];
+  const [prior, planned] = [before, after].map(({ package_changes, pending_changes }) => ({
+    package_changes: knownStrings(package_changes),
+    pending_changes: knownStrings(pending_changes),
+  }));
+  return isUpgradePlanned(planned!, prior) ? planned!.package_changes : [];
 }
 
 /** Returns the reason for an update that only installs upgrades, or undefined if there are none. */
