@@ -52,7 +52,7 @@ const configurationCommands: readonly CommandDefinition[] = [
         value: "NAME=VALUE|FILE",
         description: "Set a backend setting, or load backend settings from a file. Can be repeated",
       },
-      flag("migrate-state", "Copy the existing state to the newly configured backend"),
+      flag("migrate-state", "Copy the existing state and its history to the newly configured backend"),
       flag("reconfigure", "Switch to the newly configured backend without copying the existing state"),
       flag(
         "upgrade",

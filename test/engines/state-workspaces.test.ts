@@ -191,6 +191,31 @@ describe.skipIf(engine === undefined).each(backends)("the $type backend", ({ typ
       expect(await tofu("output -raw name", { TF_WORKSPACE: name })).toBe(name);
   });
 
+  test.skipIf(type === "local").each(["embedded", engine?.program])(
+    "copies the history with -engine=%s",
+    async (name) => {
+      const run = (command: string, env = {}) =>
+        conn3x(`${command} -engine=${name}`, { CONN3X_HISTORY_PASSPHRASE: "correct horse battery", ...env });
+      const list = () =>
+        Promise.all(["default", "blue"].map((one) => run("history -json", { TF_WORKSPACE: one })));
+      await conn3x("apply -auto-approve");
+      await conn3x("apply -auto-approve", {
+        TF_WORKSPACE: "blue",
+        CONN3X_HISTORY_PASSPHRASE: "correct horse battery",
+      });
+      const before = await list();
+      for (const location of ["first", "second"]) {
+        useLocation(`${location}_${name === "embedded"}`);
+        expect((await run("init -migrate-state")).match(/^Copied the history \(1 run\)/gm)).toHaveLength(2);
+        expect(await list()).toEqual(before);
+      }
+      // The record that was in clear text has been encrypted on its way.
+      expect((await conn3x(`history -engine=${name}`)).replace(/\s+/g, " ")).toContain(
+        "The records are encrypted",
+      );
+    },
+  );
+
   test.skipIf(type === "local")("accepts the empty files that OpenTofu's migration leaves", async () => {
     for (const name of ["default", "blue"]) await conn3x("apply -auto-approve", { TF_WORKSPACE: name });
     useLocation("by_tofu");

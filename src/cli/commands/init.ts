@@ -4,8 +4,10 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
+import { findPreviousBackend, migrateHistory } from "../../engine/history/index.ts";
 import { ignoreStateInGit } from "../../engine/index.ts";
 import { mkdirSync, writeFileSync } from "../../platform/files/write.ts";
+import { readHistorySettings } from "../../plugins/settings-file.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
 import type {
   BooleanOptionSpec,
@@ -18,6 +20,7 @@ import { createExampleModule } from "../configuration/example-module.ts";
 import { createConnector, createEncryptionVariables, getLockTimeout } from "../engine-requests.ts";
 import { getNoExecFlag } from "../local-process-policy.ts";
 import { compilePackages, installModules } from "../modules/install-modules.ts";
+import { formatCount } from "../render/format-count.ts";
 
 type InitOption =
   | LockOption
@@ -54,6 +57,9 @@ export async function runInit(context: CommandContext<InitOption>): Promise<Exit
   if (configuration === undefined || hasErrors(installed.diagnostics)) return 1;
   if (packages > 0) terminal.report(await compilePackages(configuration));
   const encryption = createEncryptionVariables(options);
+  const project = { configuration, variables: encryption.loadVariables, statePath: undefined };
+  const previous =
+    options.flag("migrate-state") && !options.flag("reconfigure") && (await findPreviousBackend(engine));
   const {
     diagnostics,
     backend = {},
@@ -76,18 +82,19 @@ export async function runInit(context: CommandContext<InitOption>): Promise<Exit
     terminal.out(
       `Copied the state (${instances} ${instances === 1 ? "instance" : "instances"}) to ${destination}.\n`,
     );
+  const onCopied = (runs: number, destination: string) =>
+    terminal.out(`Copied the history (${formatCount(runs, "run")}) to ${destination}.\n`);
+  const history = { project, engine, settings: readHistorySettings(".") };
+  if (previous) terminal.report(await migrateHistory(history, previous, onCopied));
   const leftovers = migrated.flatMap((state) => state.leftovers);
   if (leftovers.length > 0)
     terminal.out(
-      "\nThe history was not copied. The following data remains in the previous backend and may not be encrypted.\n" +
+      "\nThe following data remains in the previous backend and may not be encrypted.\n" +
         `Delete it when you no longer need it:\n${leftovers.map((one) => `  ${one}\n`).join("")}\n`,
     );
   if (type !== undefined && type !== "local")
     terminal.out(`The state is stored at ${name} (backend ${type}).\n`);
-  const ignoreFile = await ignoreStateInGit(
-    { configuration, variables: encryption.loadVariables, statePath: undefined },
-    true,
-  );
+  const ignoreFile = await ignoreStateInGit(project, true);
   if (ignoreFile !== undefined)
     terminal.out(`Added the state to ${ignoreFile}, because it is not encrypted.\n`);
   const { bold, green } = terminal.colors;

@@ -34,6 +34,7 @@ export {
   problemStates,
 } from "./host-status-builder.ts";
 export { createMaintenanceStore } from "./maintenance-store.ts";
+export { findPreviousBackend, migrateHistory } from "./migrate-history.ts";
 export { type HistoryLocation, openHistory } from "./open-history.ts";
 export { readHostsStatus } from "./read-hosts-status.ts";
 export { readRunById } from "./read-run-by-id.ts";
