@@ -121,3 +121,13 @@ export function compareSteps(a: CapturedStep, b: CapturedStep): number {
     Number("enabled" in a.settings) - Number("enabled" in b.settings)
   );
 }
+
+/** Steps are merged if they manage the same object in the same way, which includes the places of their secrets. */
+export function getMergeKey({ kind, id, settings }: CapturedStep): string {
+  const forms = Object.entries(settings).flatMap(([name, value]) =>
+    value === undefined || isLiteral(value)
+      ? []
+      : [name, "secrets" in value ? Object.keys(value.secrets) : []],
+  );
+  return JSON.stringify([kind, id, forms]);
+}

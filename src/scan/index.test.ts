@@ -216,6 +216,43 @@ test("writes common steps once, and turns differences into host variables and co
   expect([texts["files/system/b-motd"], secrets.get("b_key")]).toEqual(["b\n", btoa("b key")]);
 });
 
+test("writes a shared circuit, and one for each purpose", () => {
+  const account = { type: "user", status: "new", name: "ann", uid: 1500, group: "ann", comment: "" } as const;
+  const host = (service: string, ...more: HostObject[]) =>
+    survey(
+      [
+        { ...account, home: "/home/ann", shell: "/bin/sh", isSystem: false, hasHome: true },
+        ...["adm", service].map((group) => ({ type: "membership", user: "ann", group }) as const),
+        ...["tree", service].map((name) => ({ type: "package", name }) as const),
+        ...["ntp", service].map(
+          (name) => ({ type: "unit", name: `${name}.service`, status: "enabled", isRunning: true }) as const,
+        ),
+        { type: "firewall", backend: "ufw", rule: "deny all", isSupported: true },
+        file(`/etc/${service}/a.conf`, "a\n"),
+        ...more,
+      ],
+      { runningUnits: new Map([[`${service}.service`, undefined]]) },
+    );
+  const rule = { type: "firewall", backend: "ufw", rule: "allow 80/tcp", isSupported: true } as const;
+  const { texts, circuit } = generate({
+    a: host("web", rule),
+    b: host("db"),
+    c: host("web", rule, file("/etc/extra", "")),
+  });
+  const listNames = (text = "") => text.match(/(?<=(?:circuit|step|handler) ")\w+/g)!.join(" ");
+  expect([texts.main, texts["web.circuit.hcl"], texts["db.circuit.hcl"]].map(listNames)).toEqual([
+    "shared packages user_ann ntp_service_enabled",
+    "web packages user_ann extra web_a_conf web_service_enabled firewall_allow_80_tcp firewall_deny_all restart_web",
+    "db packages user_ann db_a_conf db_service_enabled firewall_deny_all restart_db",
+  ]);
+  expect(circuit).toMatch(/names = \["tree"\].*uid = 1500.*groups = \["adm"\]/);
+  const web = texts["web.circuit.hcl"]!.replace(/\s+/g, " ");
+  expect(web).toMatch(
+    /name in \["a", "c"\].*names = \["web"\].*user \{ name = "ann" append = true groups = \["web"\] \}/,
+  );
+  expect(web.match(/when = .*?"\w"/g)).toEqual(['when = host.name == "c"']);
+});
+
 test("limits a handler to the hosts on which its service runs", () => {
   const objects = [file("/etc/shop/a.conf", "")];
   const runningUnits = new Map([["shop.service", undefined]]);

@@ -1,4 +1,4 @@
-/** @module Converts the surveys of hosts to a circuit, the files that it copies and a report. It performs no I/O. */
+/** @module Converts the surveys of hosts to circuits, the files that they copy and a report. It performs no I/O. */
 import { encryptSops, type SopsKey } from "../secrets/index.ts";
 import type { Survey } from "../survey/index.ts";
 import { decodeText } from "./capture-file.ts";
@@ -6,7 +6,8 @@ import { captureHost } from "./capture-host.ts";
 import { formatReport } from "./format-report.ts";
 import { SecretLocator } from "./locate-secrets.ts";
 import { type Layout, MergedHosts } from "./merge-hosts.ts";
-import { getHostVariablesLocal, getSecretsLocal, type Logins, printCircuit } from "./print-circuit.ts";
+import { getHostVariablesLocal, getSecretsLocal, type Logins, printCircuits } from "./print-circuit.ts";
+import { splitByPurpose } from "./split-by-purpose.ts";
 
 export { UniqueNames } from "./names.ts";
 export { type Logins, printLogins } from "./print-circuit.ts";
@@ -27,6 +28,8 @@ export interface ScanOutput {
   readonly secrets: ReadonlyMap<string, string>;
   /** The paths of the hosts' files whose text was copied, starting with those that are most likely to hold a secret. */
   readonly pathsToReview: readonly string[];
+  /** The circuits that were written, with their files. */
+  readonly circuits: readonly { readonly name: string; readonly file: string }[];
   readonly stepCount: number;
   readonly omissionCount: number;
 }
@@ -59,7 +62,9 @@ export function generateConfiguration(
   }
   const captures = [...surveys].map(([host, survey]) => captureHost(host, survey, locator));
   const hostVariables = "source" in logins ? `local.${getHostVariablesLocal(circuit)}` : "host.vars";
-  const merged = new MergedHosts(captures, {
+  // The hosts of an existing circuit already have one purpose.
+  const split = "source" in logins ? undefined : splitByPurpose(captures);
+  const merged = new MergedHosts(split ?? [{ name: circuit, captures }], {
     ...target,
     hostVariables,
     secrets: key ? `local.${getSecretsLocal(circuit)}` : "var",
@@ -83,16 +88,22 @@ export function generateConfiguration(
       return [host, all.map(({ subject, reason }) => ({ subject: locator.redact(subject), reason }))];
     }),
   );
+  const circuits = merged.circuits.map(({ name }, index) => ({
+    name,
+    file: index === 0 ? target.circuitFile : `${name}.circuit.hcl`,
+  }));
+  const texts = printCircuits(circuit, logins, merged, secretsFile);
   return {
+    circuits,
     files: new Map([
       ...merged.files,
       [target.reportFile, Buffer.from(formatReport(omissions, copies, variables, secretsFile))],
       ...(secretsFile ? [[secretsFile, Buffer.from(encryptSops(secrets, key!))] as const] : []),
-      [target.circuitFile, Buffer.from(printCircuit(circuit, logins, merged, secretsFile))],
+      ...circuits.map(({ file }, index) => [file, Buffer.from(texts[index]!)] as const),
     ]),
     secrets,
     pathsToReview: [...new Set(copies.map(({ path }) => path))],
-    stepCount: merged.steps.length,
+    stepCount: merged.circuits.flatMap(({ steps }) => steps).length,
     omissionCount: [...omissions.values()].flat().length,
   };
 }

@@ -7,9 +7,9 @@ import { reservedVariableNames } from "../compiler/index.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
 import { groupBy } from "../values/group-by.ts";
 import {
-  type Capture,
   type CapturedStep,
   compareSteps,
+  getMergeKey,
   type Handler,
   isLiteral,
   type Literal,
@@ -18,6 +18,7 @@ import {
   type Setting,
 } from "./capture.ts";
 import { toFileName, toIdentifier, UniqueNames } from "./names.ts";
+import type { CapturedCircuit } from "./split-by-purpose.ts";
 
 /** The places and names that the output may use. */
 export interface Layout {
@@ -98,24 +99,31 @@ function interpolate(before: string, reference: string, after: string): string {
   return `${start}\${${reference}}${quote(after).slice(1)}`;
 }
 
-/** Steps are merged if they manage the same object in the same way, which includes the places of their secrets. */
-function getMergeKey({ kind, id, settings }: CapturedStep): string {
-  const forms = Object.entries(settings).flatMap(([name, value]) =>
-    value === undefined || isLiteral(value)
-      ? []
-      : [name, "secrets" in value ? Object.keys(value.secrets) : []],
-  );
-  return JSON.stringify([kind, id, forms]);
-}
-
 /** Commands generate files that services read, and a reload can fail on a change that needs the restart. */
 const getHandlerRank = ({ settings }: Handler): number =>
   ["restart", "reload"].indexOf(settings.action ?? "");
 
-export class MergedHosts {
+export interface MergedCircuit {
+  readonly name: string;
+  readonly hosts: readonly string[];
   readonly steps: readonly MergedStep[];
   /** The handlers by their suggested names. Each is limited to the hosts that have its service. */
   readonly handlers: ReadonlyMap<string, MergedHandler>;
+}
+
+/** Returns the condition that selects the hosts with a value, or undefined if it would select all. */
+function getCondition(values: ByHost<unknown>, hostCount: number): string | undefined {
+  const hosts = [...new Map(values).keys()];
+  if (hosts.length === hostCount) return undefined;
+  return hosts.length === 1
+    ? `host.name == ${quote(hosts[0]!)}`
+    : `contains(${printLiteral(hosts)}, host.name)`;
+}
+
+/** The circuits of a scan, and the variables and files that they share. */
+export class MergedHosts {
+  /** The first circuit has all hosts. */
+  readonly circuits: readonly MergedCircuit[];
   /** The HCL expressions of each host's variables. */
   readonly hostVariables: ReadonlyMap<string, Map<string, string>>;
   /** The variables by their values, so that equal values share one. */
@@ -124,16 +132,20 @@ export class MergedHosts {
   /** The contents that are not part of the circuit file, by local path. */
   readonly files = new Map<string, Buffer>();
   readonly #layout: Layout;
-  readonly #stepNames = new UniqueNames();
   readonly #fileNames = new UniqueNames();
   readonly #hostVariableNames = new UniqueNames();
   readonly #secretNames: UniqueNames;
 
-  constructor(captures: readonly Capture[], layout: Layout) {
+  constructor(circuits: readonly CapturedCircuit[], layout: Layout) {
     this.#layout = layout;
     // A sops file keeps its metadata under the name "sops".
     this.#secretNames = new UniqueNames(["sops", ...reservedVariableNames, ...layout.takenVariables]);
-    this.hostVariables = new Map(captures.map(({ host }) => [host, new Map()]));
+    this.hostVariables = new Map(circuits[0]!.captures.map(({ host }) => [host, new Map()]));
+    this.circuits = circuits.map((circuit) => this.#mergeCircuit(circuit));
+  }
+
+  #mergeCircuit({ name: circuit, captures }: CapturedCircuit): MergedCircuit {
+    const stepNames = new UniqueNames();
     const all = captures.flatMap(({ host, steps }) => steps.map((step) => [host, step] as const));
     // An account must be in its later section, where it works on every host. Other steps must precede their users.
     const place = (steps: ByHost<CapturedStep>) =>
@@ -141,38 +153,32 @@ export class MergedHosts {
         .map(([, step]) => step)
         .sort(compareSteps)
         .at(steps[0]![1].kind === "user" ? -1 : 0)!;
-    this.steps = [...groupBy(all, ([, step]) => getMergeKey(step)).values()]
+    const merged = [...groupBy(all, ([, step]) => getMergeKey(step)).values()]
       .map((steps) => ({ steps, first: place(steps) }))
       .sort((a, b) => compareSteps(a.first, b.first))
-      .map(({ steps, first }) => this.#mergeStep(first, [...new Map(steps)]));
+      .map(({ steps, first }) => ({
+        ...this.#mergeStep(stepNames.take(toIdentifier(first.name)), first, [...new Map(steps)]),
+        when: getCondition(steps, captures.length),
+      }));
     const notified = all
       .toSorted(([, a], [, b]) => compareSteps(a, b))
       .flatMap(([host, { notify = [] }]) => notify.map((handler) => [host, handler] as const))
       .sort(([, a], [, b]) => getHandlerRank(a) - getHandlerRank(b));
     const handlerNames = new UniqueNames();
-    this.handlers = new Map(
+    const handlers = new Map(
       [...groupBy(notified, ([, { name }]) => name)].map(([key, some]) => [
         key,
         {
           ...some[0]![1],
           name: handlerNames.take(toIdentifier(key)),
-          when: this.#getCondition(some),
+          when: getCondition(some, captures.length),
         },
       ]),
     );
+    return { name: circuit, hosts: captures.map(({ host }) => host), steps: merged, handlers };
   }
 
-  /** Returns the condition that selects the hosts, or undefined if it would select all. */
-  #getCondition(values: ByHost<unknown>): string | undefined {
-    const hosts = [...new Map(values).keys()];
-    if (hosts.length === this.hostVariables.size) return undefined;
-    return hosts.length === 1
-      ? `host.name == ${quote(hosts[0]!)}`
-      : `contains(${printLiteral(hosts)}, host.name)`;
-  }
-
-  #mergeStep(first: CapturedStep, steps: ByHost<CapturedStep>): MergedStep {
-    const name = this.#stepNames.take(toIdentifier(first.name));
+  #mergeStep(name: string, first: CapturedStep, steps: ByHost<CapturedStep>): Omit<MergedStep, "when"> {
     const settings = [...new Set(steps.flatMap(([, step]) => Object.keys(step.settings)))].flatMap((key) => {
       const values = mapValues(steps, (step) => step.settings[key]);
       return values.every(([, value]) => value === undefined)
@@ -182,8 +188,7 @@ export class MergedHosts {
     if (first.kind === "line" && first.settings.state === undefined)
       this.copies.push({ path: String(first.settings.path), location: name, isInline: true });
     const notify = steps.flatMap(([, step]) => step.notify ?? []);
-    const when = this.#getCondition(steps);
-    return { name, kind: first.kind, section: first.section, when, settings, notify };
+    return { name, kind: first.kind, section: first.section, settings, notify };
   }
 
   #mergeSetting(

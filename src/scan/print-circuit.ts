@@ -1,9 +1,15 @@
-/** @module Prints the circuit file of a scan. */
+/** @module Prints the circuit files of a scan. */
 import { formatText } from "../lang/hcl/format/format.ts";
 import { quote } from "../lang/hcl/print/quote.ts";
 import { groupBy } from "../values/group-by.ts";
 import { type Literal, phases, type Section } from "./capture.ts";
-import { type MergedHandler, type MergedHosts, type MergedStep, printLiteral } from "./merge-hosts.ts";
+import {
+  type MergedCircuit,
+  type MergedHandler,
+  type MergedHosts,
+  type MergedStep,
+  printLiteral,
+} from "./merge-hosts.ts";
 import { toFileName } from "./names.ts";
 
 /** Settings by name. Those that are undefined are not printed. */
@@ -45,28 +51,32 @@ export function printLogins(
     const entries = printEntries(hosts.map(([host, vars]) => [printKey(host), `{\n${printEntries(vars)}}`]));
     return `${logins.source}\n\nlocals {\n${getHostVariablesLocal(circuit)} = try({\n${entries}}[host.name], {})\n}\n`;
   }
-  const hosts = [...logins.hosts].map(([host, settings]) => {
+  return `hosts = ${printHosts(logins.hosts, variables)}\n${printSsh(logins.ssh)}`;
+}
+
+function printHosts(
+  all: ReadonlyMap<string, LiteralSettings>,
+  variables?: MergedHosts["hostVariables"],
+): string {
+  const hosts = [...all].map(([host, settings]) => {
     const vars = variables?.get(host);
     return [
       printKey(host),
       `{\n${printSettings(settings)}${vars?.size ? `vars = {\n${printEntries(vars)}}\n` : ""}}`,
     ] as const;
   });
-  const ssh = printSettings(logins.ssh);
-  return `hosts = {\n${printEntries(hosts)}}\n${ssh && `\nssh {\n${ssh}}\n`}`;
+  return `{\n${printEntries(hosts)}}`;
+}
+
+function printSsh(settings: LiteralSettings): string {
+  const ssh = printSettings(settings);
+  return ssh && `\nssh {\n${ssh}}\n`;
 }
 
 const getHeading = ({ phase, service }: Section): string =>
   service === undefined ? phases[phase] : `${phases[phase]}: ${toFileName(service)}`;
 
-/** Prints the circuit in the canonical format. Its secrets come from `secretsFile`, or else from input variables. */
-export function printCircuit(
-  circuit: string,
-  logins: Logins,
-  merged: MergedHosts,
-  secretsFile: string | undefined,
-): string {
-  const { handlers } = merged;
+function printCircuit({ name: circuit, steps: all, handlers }: MergedCircuit, logins: string): string {
   const printCondition = (when: string | undefined) => (when === undefined ? "" : `when = ${when}\n`);
   const printStep = ({ name, kind, when, settings, notify }: MergedStep): string => {
     const references = [...new Set(notify.map((one) => `handler.${handlers.get(one.name)!.name}`))];
@@ -76,13 +86,27 @@ export function printCircuit(
   const printHandler = ({ name, kind, when, settings }: MergedHandler): string =>
     `handler "${name}" {\n${printCondition(when)}${kind} {\n${printSettings(settings)}}\n}\n`;
   const parts = [
-    printLogins(logins, circuit, merged.hostVariables),
-    ...[...groupBy(merged.steps, ({ section }) => getHeading(section))].flatMap(([heading, steps]) => [
+    logins,
+    ...[...groupBy(all, ({ section }) => getHeading(section))].flatMap(([heading, steps]) => [
       `# ${heading}\n`,
       ...steps.map(printStep),
     ]),
     ...(handlers.size > 0 ? ["# Handlers\n", ...[...handlers.values()].map(printHandler)] : []),
   ];
+  return `circuit "${circuit}" {\n${parts.join("\n")}}\n`;
+}
+
+/**
+ * Prints one file for each circuit, in the canonical format. The first also declares the hosts and the secrets, which come
+ * from `secretsFile` or else from input variables.
+ * @param circuit the name from which the names of the local values are derived
+ */
+export function printCircuits(
+  circuit: string,
+  logins: Logins,
+  merged: MergedHosts,
+  secretsFile: string | undefined,
+): readonly string[] {
   const variables = [...merged.secrets.values()].map(({ name, uses }) => {
     const { path, place } = uses[0]!;
     const description =
@@ -93,5 +117,19 @@ export function printCircuit(
     secretsFile === undefined
       ? variables
       : [`locals {\n${getSecretsLocal(circuit)} = provider::conn3x::sops(${quote(secretsFile)})\n}\n`];
-  return formatText([`circuit "${circuit}" {\n${parts.join("\n")}}\n`, ...secrets].join("\n"));
+  const [first, ...purposes] = merged.circuits as [MergedCircuit, ...MergedCircuit[]];
+  if (purposes.length === 0 || "source" in logins)
+    return [
+      formatText(
+        [printCircuit(first, printLogins(logins, circuit, merged.hostVariables)), ...secrets].join("\n"),
+      ),
+    ];
+  const ssh = printSsh(logins.ssh);
+  const inventory = `locals {\nhosts = ${printHosts(logins.hosts, merged.hostVariables)}\n}\n`;
+  const printPurpose = (purpose: MergedCircuit): string => {
+    const hosts = `{ for name in ${printLiteral(purpose.hosts)} : name => local.hosts[name] }`;
+    return printCircuit(purpose, `depends_on = [circuit.${first.name}]\n\nhosts = ${hosts}\n${ssh}`);
+  };
+  const main = [inventory, printCircuit(first, `hosts = local.hosts\n${ssh}`), ...secrets].join("\n");
+  return [main, ...purposes.map(printPurpose)].map((text) => formatText(text));
 }

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { loadConfiguration } from "../../compiler/index.ts";
 import { createProvider } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import { sanitizeLine } from "../../diagnostics/terminal-text.ts";
 import { buildStaticPlan, type PlannedChange } from "../../engine/index.ts";
@@ -73,7 +74,7 @@ async function scan(
   const surveys = await collectSurveys(context, destination, runner);
   if (surveys === undefined) return 1;
   const output = generateConfiguration(surveys, target, key);
-  const { stepCount, secrets, omissionCount, pathsToReview } = output;
+  const { stepCount, secrets, omissionCount, pathsToReview, circuits } = output;
   const isEncrypted = output.files.has(target.secretsFile);
   const show = (file: string) => sanitizeLine(join(directory, file));
   if (stepCount === 0 && destination.isExisting) {
@@ -84,7 +85,7 @@ async function scan(
   }
   await destination.write(output.files);
   out(
-    `Wrote ${formatCount(stepCount, "step")} for ${formatCount(surveys.size, "host")} to ${show(target.circuitFile)}.\n`,
+    `Wrote ${formatCount(stepCount, "step")} for ${formatCount(surveys.size, "host")} to ${formatNameList(circuits.map(({ file }) => show(file)))}.\n`,
   );
   out(
     `${show(target.reportFile)} lists ${formatCount(secrets.size, "secret")} ${isEncrypted ? `in ${show(target.secretsFile)}` : "to supply"} and ${formatCount(omissionCount, "object")} that the steps leave out.\n`,
@@ -97,12 +98,19 @@ async function scan(
     );
   }
   const inputs = isEncrypted ? new Map() : secrets;
-  const changes = await verify(inputs, destination, runner);
+  const changes = await verify(
+    inputs,
+    circuits.map(({ name }) => name),
+    destination,
+    runner,
+  );
   if (runner.signal.aborted) return 1;
   if (changes === undefined)
     out("\nNot verified: the plan has failed. Correct or remove the steps that the errors name.\n");
   else if (changes.length > 0) {
-    const lines = changes.map(({ role, member, host }) => `  ${role} ${member} on ${host}\n`);
+    const lines = changes.map(
+      ({ role, circuit, member, host }) => `  ${role} ${circuit}/${member} on ${host}\n`,
+    );
     out(
       `\nNot verified: these steps and handlers would change a host. Review them with "conn3x plan -adopt".\n${lines.join("")}`,
     );
@@ -153,10 +161,11 @@ async function listManagedInstances(
     .changes;
 }
 
-/** Plans the written circuit, and returns the instances that would act on a host. The result is undefined after an error. */
+/** Plans the written circuits, and returns the instances that would act on a host. The result is undefined after an error. */
 async function verify(
   secrets: ScanOutput["secrets"],
-  { directory, target, read }: ScanDestination,
+  circuits: readonly string[],
+  { directory, read }: ScanDestination,
   runner: HostRunner,
 ): Promise<readonly PlannedChange[] | undefined> {
   const previous = process.cwd();
@@ -171,11 +180,11 @@ async function verify(
     concealVariables(runner.sessions, configuration, variables);
     const { plan, diagnostics } = hasErrors(configuration.diagnostics)
       ? { plan: undefined, diagnostics: configuration.diagnostics }
-      : await planInMemory({ configuration, variables }, { circuit: [target.circuit] }, runner);
+      : await planInMemory({ configuration, variables }, { circuit: circuits }, runner);
     if (!runner.signal.aborted) runner.report(diagnostics.filter(({ severity }) => severity === "error"));
     if (hasErrors(diagnostics)) return undefined;
     return plan?.changes.filter(
-      (change) => change.circuit === target.circuit && (change.unread || changesHost(change)),
+      (change) => circuits.includes(change.circuit!) && (change.unread || changesHost(change)),
     );
   } finally {
     process.chdir(previous);
