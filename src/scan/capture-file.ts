@@ -200,6 +200,23 @@ function hideFile(file: SurveyedFile, content: Buffer): FileStep {
   return { kind: "file", settings: { path, ...settings, ...getOwnership(file) } };
 }
 
+/** Replaces the Base64 of a private file with its text, which an encrypted file can hold exactly and a user can review. */
+export function withTextSecret(step: CapturedStep): CapturedStep {
+  const { secret_content: content, secret_encoding: encoding, ...others } = step.settings;
+  if (encoding === undefined) return step;
+  const { secret } = content as { readonly secret: Secret };
+  const value = decodeText(Buffer.from(secret.value, "base64"));
+  // Editors drop a byte order mark.
+  if (value === undefined || value.startsWith("\ufeff")) return step;
+  return {
+    ...step,
+    settings: {
+      ...others,
+      secret_content: { secret: { ...secret, value, place: "the whole file as text" } },
+    },
+  };
+}
+
 function toTemplate(file: SurveyedFile, text: string, ranges: readonly SecretRange[]): FileStep {
   const { path } = file;
   const names = new UniqueNames(["for", "if", "in", "else", "endif", "endfor", "true", "false", "null"]);

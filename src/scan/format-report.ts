@@ -53,7 +53,7 @@ export function formatReport(
       ? ["## Secrets to supply", secretsAdvice]
       : [
           "## Encrypted secrets",
-          `The circuit reads these values from ${code(secretsFile)}. A whole file is in Base64. To change a value, run \`sops edit\`.`,
+          `The circuit reads these values from ${code(secretsFile)}. A whole file is in Base64 unless it is listed as text. To review the values, run \`sops decrypt --output-type yaml\`. To change a value, run \`sops edit\`.`,
         ];
   const hosts = [...omissions].flatMap(([host, all]) => [
     `## Not captured on ${code(host)}`,

@@ -1,7 +1,7 @@
 /** @module Converts the surveys of hosts to circuits, the files that they copy and a report. It performs no I/O. */
 import { encryptSops, type SopsKey } from "../secrets/index.ts";
 import type { Survey } from "../survey/index.ts";
-import { decodeText } from "./capture-file.ts";
+import { decodeText, withTextSecret } from "./capture-file.ts";
 import { captureHost } from "./capture-host.ts";
 import { formatReport } from "./format-report.ts";
 import { SecretLocator } from "./locate-secrets.ts";
@@ -60,7 +60,9 @@ export function generateConfiguration(
     if (object.type === "cron") locator.learn(object.command);
     if (object.type === "cron variable") locator.learn(`${object.name}=${object.value}`);
   }
-  const captures = [...surveys].map(([host, survey]) => captureHost(host, survey, locator));
+  const captures = [...surveys]
+    .map(([host, survey]) => captureHost(host, survey, locator))
+    .map((capture) => (key ? { ...capture, steps: capture.steps.map(withTextSecret) } : capture));
   const hostVariables = "source" in logins ? `local.${getHostVariablesLocal(circuit)}` : "host.vars";
   // The hosts of an existing circuit already have one purpose.
   const split = "source" in logins ? undefined : splitByPurpose(captures);

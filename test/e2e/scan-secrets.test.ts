@@ -34,7 +34,8 @@ describeLab("conn3x scan -age-recipient", () => {
       await host.must(`set -e; ${enableServerPackages}
 DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends php-cli >/dev/null
 sed -i 's/^memory_limit =.*/memory_limit = 1G/; s/^mysqli.default_pw =/& tulip-4711/' /etc/php/*/cli/php.ini
-umask 077; echo tulip-4711 >/etc/db; printf '\\377\\0' >/etc/key_unencrypted`);
+umask 077; echo tulip-4711 >/etc/db; printf '\\377\\0' >/etc/key_unencrypted
+printf 'local\\tall é \${x}\\r\\n\\n' >/etc/hba; printf 'e\\314\\201 \\n' >/etc/decomposed`);
       const keys = [tools.createKey(), tools.createKey()];
       const login = ["-private-key", lab.lab.keyFile, "-known-hosts", lab.lab.knownHostsFile];
       const recipients = keys.flatMap(({ recipient }) => ["-age-recipient", recipient]);
@@ -60,7 +61,12 @@ umask 077; echo tulip-4711 >/etc/db; printf '\\377\\0' >/etc/key_unencrypted`);
       const decrypted = tools.run("sops", ["decrypt", "scanned/secrets.sops.json"], {
         SOPS_AGE_KEY: keys[0]!.identity,
       });
-      expect(JSON.parse(String(decrypted))).toMatchObject({ db: "tulip-4711", key_unencrypted: "/wA=" });
+      expect(JSON.parse(String(decrypted))).toMatchObject({
+        db: "tulip-4711",
+        key_unencrypted: "/wA=",
+        hba: "local\tall é ${x}\r\n\n",
+        decomposed: "ZcyBIAo=",
+      });
 
       const environment = { SOPS_AGE_KEY: keys[1]!.identity };
       const applied = await conn3xWithEnvironment(out, ["apply", "-adopt", "-auto-approve"], environment);
