@@ -13,6 +13,9 @@ locals {
   is_migrated = anytrue([
     for files in conn3x_release_directory.release__files : files.applied == false ? false : try(contains(files.migrated, var.release), false)
   ])
+
+  # An adopted release has been running, so it needs no migration. This is unknown while a host has not been read.
+  is_adopted = anytrue([for files in conn3x_release_directory.release__files : try(files.adopted == true, false)])
 }
 
 circuit "release" {
@@ -59,7 +62,7 @@ circuit "release" {
   step "migrate" {
     run_once = true
     for_each = toset(nonsensitive(var.migrate == null) ? [] : [var.release])
-    when     = !local.is_migrated
+    when     = !local.is_migrated && step.files.adopted != true
     command {
       run                = <<-EOT
         # migration of ${var.release}
@@ -75,7 +78,7 @@ circuit "release" {
       triggers           = { release = var.release }
 
       # A false live condition keeps the plan empty after the migration. A true one would repeat it until a refresh.
-      live_when = local.is_migrated
+      live_when = local.is_migrated || step.files.adopted == true
     }
   }
 
@@ -83,6 +86,9 @@ circuit "release" {
   # The command runs as the owner, because a user may control the directory.
   step "record" {
     description = "records that the release is migrated"
+
+    # An adopted release is already recorded and running, so this step must not restart it.
+    when = step.files.adopted != true
 
     command {
       run  = "grep -sqxF ${var.release} migrated || echo ${var.release} >>migrated"
@@ -104,7 +110,7 @@ circuit "release" {
     notify = [handler.restart]
     lifecycle {
       precondition {
-        condition     = anytrue([var.migrate == null, local.is_migrated, try(step.migrate[var.release].ran == true, false)])
+        condition     = anytrue([var.migrate == null, local.is_migrated, local.is_adopted, try(step.migrate[var.release].ran == true, false)])
         error_message = "The migration of release ${var.release} has not run, so ${host.name} cannot switch to it. The migration runs on the host of the circuit's run_once steps, usually the first one, so enable the module there and do not exclude that host with -limit."
       }
     }

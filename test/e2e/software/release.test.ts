@@ -76,6 +76,28 @@ sha256sum *.tar >SHA256SUMS`),
     expect(await sh("cat /srv/deleted/current/version")).toBe("1");
   });
 
+  test("adopts the current release for a rollback, but neither an empty nor another directory", async () => {
+    const path = "/srv/inherited";
+    await sh(
+      `mkdir -p ${path}/releases; cd ${path}/releases; mkdir empty partial old; touch partial/a; echo mine >old/version; ln -s releases/empty ../current`,
+    );
+    expect(await planned("release_directory", archive(path, "empty"))).toContain(
+      "not a release that Conn3x created",
+    );
+    await sh(`ln -sfn releases/old ${path}/current`);
+    for (const version of ["1", "2", "3"]) {
+      await create(path, version);
+      await sh(`ln -sfn releases/${version} ${path}/current`);
+      await markHealthy(path, version);
+    }
+    expect(await planned("release_directory", archive(path, "partial"))).toContain(
+      "not a release that Conn3x created",
+    );
+    await create(path, "old");
+    expect(await list(path)).toBe("2 3 empty old partial");
+    expect(await sh(`cd ${path}/releases; cat old/version .conn3x/migrated`)).toBe("mine\nold");
+  });
+
   test("does not delete shared data through a link in the archive", async () => {
     await sh("cd /srv; mkdir -p linked/shared/data/up linked/shared/public/up; chown -R plain linked/shared");
     const settings = { ...archive("/srv/linked", "1", "link"), shared: ["public/up"] };

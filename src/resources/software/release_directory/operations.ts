@@ -99,6 +99,23 @@ export const restoreLinks = (desired: DesiredRelease, names: readonly string[]):
   );
 
 /**
+ * Returns a script that enters the records directory and gives the list of migrations to the owner. A current release
+ * without a record is adopted, so that it can be rolled back to. It has been running, so it needs no migration.
+ */
+function updateRecords({ path, owner }: DesiredRelease, { migrated, adoptable }: ReleaseFacts): Script {
+  const adopted = adoptable === undefined ? [] : [adoptable];
+  return lines([
+    enterRecords(path, owner),
+    writeRecord("migrated", [...new Set([...migrated, ...adopted])], owner),
+    ...adopted.map((version) => writeRecord(`${version}.adopted`)),
+  ]);
+}
+
+/** Returns the operation that adopts the current release without changing its files. */
+export const adoptRelease = (desired: DesiredRelease, facts: ReleaseFacts): Operation =>
+  toOperation(desired, `adopt ${getReleasePath(desired)}`, updateRecords(desired, facts));
+
+/**
  * Returns the operations that discard any remains of the release, and then fetch, link and build it.
  *
  * @param origin the origin of the files, which is stored in the release's record
@@ -129,8 +146,7 @@ rm -f ./current) || exit`,
   ]);
   const complete = lines([
     ...(repository === null ? [] : [script`(${runInRelease(desired, raw("rm -rf .git"))}) || exit`]),
-    enterRecords(path, owner),
-    writeRecord("migrated", facts.migrated, owner),
+    updateRecords(desired, facts),
     // The files must be on the disk before the record, in case the host loses power.
     syncFileSystem,
     writeRecord(`${version}.release`, [`${randomBytes(8).toString("hex")} ${origin}`]),

@@ -36,7 +36,7 @@ import {
   type ReleaseFacts,
   releaseFacts,
 } from "../shared/release-records.ts";
-import { createRelease, restoreLinks } from "./operations.ts";
+import { adoptRelease, createRelease, restoreLinks } from "./operations.ts";
 import { originSettings, type ReleaseDirectorySettings, releaseDirectorySettings } from "./schema.ts";
 
 type PlannedRelease = Planned<ReleaseDirectorySettings>;
@@ -44,7 +44,7 @@ type PlannedRelease = Planned<ReleaseDirectorySettings>;
 export const releaseDirectoryKind = defineStep({
   name: "release_directory",
   description:
-    "Creates one release of an application in `PATH/releases/VERSION`, from an archive or a Git repository. The step fetches the files, links the shared paths and runs the build commands. If any of these fails or is interrupted, the next apply deletes the directory and starts again. A complete release is reused without network access and is never built again, so changes to `build` or `owner` take effect with the next version. Changes to its files are not reported as drift. The step fails if the release on the host came from a different archive or `ref`. It does not switch to the release or delete old ones. For a whole deployment, use the [`conn3x//release`](../../../circuits/release/README.md) module. Removing the step does not change the host.",
+    "Creates one release of an application in `PATH/releases/VERSION`, from an archive or a Git repository. The step fetches the files, links the shared paths and runs the build commands. If any of these fails or is interrupted, the next apply deletes the directory and starts again. A complete release is reused without network access and is never built again, so changes to `build` or `owner` take effect with the next version. Changes to its files are not reported as drift. The step fails if the release on the host came from a different archive or `ref`. If `PATH/current` leads to a release that Conn3x did not create, the step adopts that release without comparing its files. It does not switch to the release or delete old ones. For a whole deployment, use the [`conn3x//release`](../../../circuits/release/README.md) module. Removing the step does not change the host.",
   example: `step "release" {
   release_directory {
     path       = "/srv/shop"
@@ -91,6 +91,7 @@ export const releaseDirectoryKind = defineStep({
   preconditions: checkExistingDirectory,
   plan: {
     modify: planRelease,
+    predict: ({ planned, facts }) => ({ adopted: facts !== undefined && isForeign(planned, facts) }),
   },
   apply: applyRelease,
   display: {
@@ -98,10 +99,17 @@ export const releaseDirectoryKind = defineStep({
   },
 });
 
+/** Checks whether Conn3x did not create a release, and has adopted it or is about to. */
+const isForeign = ({ version }: Pick<PlannedRelease, "version">, facts: ReleaseFacts): boolean =>
+  facts.isAdopted === true || facts.adoptable === version;
+
 const findRelease = (
-  { version }: Pick<PlannedRelease, "version">,
-  { releases }: ReleaseFacts,
-): CompleteRelease | undefined => releases.get(definiteValue(version) ?? "") ?? undefined;
+  settings: Pick<PlannedRelease, "version">,
+  facts: ReleaseFacts,
+): CompleteRelease | undefined =>
+  isForeign(settings, facts)
+    ? { buildId: "adopted", origin: "" }
+    : (facts.releases.get(definiteValue(settings.version) ?? "") ?? undefined);
 
 function validateOrigin({ isSet }: ValidateRequest<ReleaseDirectorySettings>): Problems {
   if (!originSettings.some(isSet)) {
@@ -131,8 +139,12 @@ function checkExistingDirectory({
   const version = definiteValue(planned.version);
   if (version === undefined) return [];
   const directory = getReleasePath({ path: planned.path, version });
-  if (facts.isOccupied && !facts.releases.has(version))
-    return [pathConflictWarning(`${directory} exists, but is not a release that Conn3x created`)];
+  if (facts.isOccupied && !facts.releases.has(version) && !isForeign(planned, facts))
+    return [
+      pathConflictWarning(
+        `${directory} exists, but is not a release that Conn3x created or found as the current one`,
+      ),
+    ];
   const release = findRelease(planned, facts);
   if (release === undefined) {
     if (definiteValue(planned.source) === undefined || planned.source_sha256 !== null) return [];
@@ -162,6 +174,7 @@ function planRelease({ diff, localFiles }: ModifyRequest<ReleaseDirectorySetting
   // The first host of a rollout reads this attribute of the later hosts, so it must be known before they are applied.
   if (diff.creating) diff.setNew("migrated", []);
   if (isOtherRelease) diff.setNewComputed("build_id");
+  if (isOtherRelease && !diff.creating) diff.setNew("adopted", false);
   if (isOtherRelease || !diff.isIgnored("shared")) diff.setNew("unlinked", []);
 }
 
@@ -170,7 +183,10 @@ function applyRelease({
   facts,
 }: ApplyRequest<ReleaseDirectorySettings, ReleaseFacts>): readonly Operation[] {
   if (findRelease(desired, facts) === undefined) return createRelease(desired, facts, getOrigin(desired));
-  return facts.unlinked.length === 0 || desired.unlinked === null
-    ? []
-    : [restoreLinks(desired, facts.unlinked)];
+  return [
+    ...(facts.adoptable === desired.version ? [adoptRelease(desired, facts)] : []),
+    ...(facts.unlinked.length === 0 || desired.unlinked === null
+      ? []
+      : [restoreLinks(desired, facts.unlinked)]),
+  ];
 }

@@ -1,6 +1,7 @@
 /** @module Declares the settings of `conn3x_release_directory`. */
 
 import {
+  bool,
   credentialFlag,
   driftList,
   each,
@@ -158,6 +159,12 @@ export const releaseDirectorySettings = {
     recorded: true,
     description:
       "A random identifier that the release receives when it is completed on the host. It does not change when the release is reused.",
+  }),
+  adopted: bool({
+    computed: true,
+    internal: true,
+    description:
+      "Whether the step's first apply found this version as the current release, which Conn3x had not created.",
   }),
   unlinked: driftList([], "The paths in `shared` whose link is missing from the release."),
   migrated: stringList({

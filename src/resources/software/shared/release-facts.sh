@@ -22,17 +22,9 @@ c3x_print_open_record() {
   c3x_is_fd_safe_to read $(c3x_stat_fd) && tail -c 65536 <&5
 }
 
-# c3x_releases PATH VERSION [SHARED_PATH...]
-# Prints the records of all releases in PATH, and the status of each SHARED_PATH in the release VERSION.
-c3x_releases() (
-  base=$1 version=$2
-  shift 2
-  if [ -e "$base/releases/$version" ] || [ -L "$base/releases/$version" ]; then c3x_section occupied; fi
-  c3x_cd "$base/releases/.conn3x"
-  case $? in
-    1) c3x_refuse "$c3x_reason" ;;
-    2) exit 0 ;;
-  esac
+# c3x_show_records
+# Prints the records in the working directory.
+c3x_show_records() {
   c3x_show_record healthy healthy
   c3x_show_record migrated migrated
   for file in *.release; do
@@ -44,9 +36,30 @@ c3x_releases() (
     c3x_section postponed "$name"
     [ ! -d "../$name" ] || c3x_section undeleted "$name"
   done
-  cd -P .. || exit
+}
+
+# c3x_is_foreign VERSION
+# Checks whether VERSION in the working directory is a directory that has files, but no record of its creation.
+c3x_is_foreign() {
+  [ -n "$1" ] && [ -d "./$1" ] && [ ! -L "./$1" ] && [ ! -e "./.conn3x/$1.release" ] && [ -n "$(ls -A "./$1" 2>/dev/null)" ]
+}
+
+# c3x_releases PATH VERSION [SHARED_PATH...]
+# Prints the records of all releases in PATH, and the status of each SHARED_PATH in the release VERSION.
+c3x_releases() (
+  base=$1 version=$2
+  shift 2
+  if [ -e "$base/releases/$version" ] || [ -L "$base/releases/$version" ]; then c3x_section occupied; fi
+  c3x_cd "$base/releases/.conn3x"
+  case $? in
+    1) c3x_refuse "$c3x_reason" ;;
+    2) c3x_cd "$base/releases" || exit 0 ;;
+    *) c3x_show_records; cd -P .. || exit ;;
+  esac
   c3x_read_current "$base"
   c3x_section current "$c3x_current"
+  if c3x_is_foreign "$c3x_current" && [ ! -e "./.conn3x/$c3x_current.adopted" ]; then c3x_section adoptable "$c3x_current"; fi
+  if c3x_is_foreign "$version" && [ -e "./.conn3x/$version.adopted" ]; then c3x_section adopted; fi
   for name do
     # shellcheck disable=SC3013 # The -ef test works in dash, bash and BusyBox, and is part of POSIX.1-2024.
     if [ "./$version/$name" -ef "$base/shared/$name" ]; then :

@@ -5,6 +5,7 @@
  *
  * - `VERSION.release` exists for each directory that Conn3x created. It is empty until the build has finished, and then
  *   contains the build ID and the origin of the files.
+ * - `VERSION.adopted` exists for a directory that Conn3x did not create, but found as the current release. It is never deleted.
  * - `VERSION.undeleted` exists if the deletion of a release has failed since a version last became healthy.
  * - `healthy` lists the versions that passed their health check, with the most recent one last.
  * - `migrated` lists the versions whose migration has run. It belongs to the owner of the newest release, who appends to it.
@@ -65,6 +66,10 @@ export interface ReleaseFacts {
   readonly migrated: readonly string[];
   /** Whether anything exists at the path of the queried version. */
   readonly isOccupied: boolean;
+  /** The current version, if its directory has no record yet. */
+  readonly adoptable?: string | undefined;
+  /** Whether the queried version is recorded as adopted. */
+  readonly isAdopted?: boolean;
   /** The shared paths whose link is missing from the queried version, or leads elsewhere. */
   readonly unlinked: readonly string[];
   /** The shared paths at which the queried version has a file or directory of its own. */
@@ -197,6 +202,8 @@ function parseReleaseFacts(record: Sections): ReadResult<ReleaseFacts> {
     healthy: record.lines("healthy").filter(isVersion),
     migrated: record.lines("migrated").filter(isVersion).slice(-maxMigratedVersions),
     isOccupied: record.has("occupied"),
+    adoptable: record.all("adoptable").find(isVersion),
+    isAdopted: record.has("adopted"),
     unlinked: record.all("unlinked"),
     unshared: record.all("unshared"),
   };
