@@ -13,7 +13,7 @@ import type { PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import { formatHint } from "../objects/retained-object-warnings.ts";
 import { collectRemovedBlocks, matchesRemovedBlock } from "../stored/removed-blocks.ts";
-import { createMoveSuggester, splitName } from "./suggest-moved-block.ts";
+import { createMoveSuggester, identifyMove, splitName } from "./suggest-moved-block.ts";
 
 export type RemovedInstance = Pick<
   PlannedChange,
@@ -60,8 +60,9 @@ export function checkRenamedRuns(
         old && suggest(old.address, isAnywhere ? instanceAddress(now.resource, old.key) : now.address);
       return move ? { old, now, move } : [];
     });
-  return [...groupBy(pairs, ({ move }) => JSON.stringify(move)).values()].map((group) => {
-    const { old, now, move } = group[0]!;
+  return [...groupBy(pairs, ({ move }) => identifyMove(move)).values()].map((group) => {
+    const { old, now } = group[0]!;
+    const moves = group.map(({ move }) => move);
     const names = new Set(group.map(({ now }) => displayName({ ...now, host: undefined })));
     const sources = new Set(group.map(({ old }) => (resources.has(old.resource) ? old.address : old.block)));
     const removals = [...sources].map(
@@ -70,7 +71,7 @@ export function checkRenamedRuns(
     return errorDiagnostic(
       "renamed-step-would-run-again",
       "Renamed step would run again",
-      `${displayName(old)} has already run, and the new ${displayName(now)} does the same.${formatHint(move, [...names])}\n\nTo run it again, add this outside the circuits instead:\n\n${removals.join("\n")}`,
+      `${displayName(old)} has already run, and the new ${displayName(now)} does the same.${formatHint(moves, [...names])}\n\nTo run it again, add this outside the circuits instead:\n\n${removals.join("\n")}`,
     );
   });
 }

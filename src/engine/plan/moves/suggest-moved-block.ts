@@ -1,7 +1,12 @@
 /** @module Derives the `moved` block that would turn the removal of one instance and the creation of another into a move. */
 
 import { splitResourceName } from "../../../compiler/index.ts";
-import { formatAddress, type InstanceAddress, parseAddress, splitHostKey } from "../../../values/address.ts";
+import {
+  formatAddress,
+  type InstanceAddress,
+  parseAddress,
+  withoutModuleKeys,
+} from "../../../values/address.ts";
 import { isIdentifier } from "../../../values/lexical-rules.ts";
 import { formatMemberPath } from "../../../values/step-name.ts";
 import { subjectFromAddress } from "../../step-address.ts";
@@ -13,6 +18,8 @@ export interface SuggestedMove {
   readonly to: string;
   /** Set if the step stays where it is. Other moves change the `triggers` of its handlers, so external engines run them. */
   readonly isRename?: true;
+  /** Set if the block renames a host. Each circuit of that host needs the same block. */
+  readonly isHostRename?: true;
 }
 
 /** Binds {@link suggestMovedBlock} to the instances that stay in the configuration. */
@@ -22,7 +29,20 @@ export function createMoveSuggester(
   const names = new Set(
     staying.flatMap(({ address }) => splitName(address).map((_, i, all) => all.slice(0, i + 1).join(" / "))),
   );
-  return (from, to) => suggestMovedBlock(from, to, (name) => !names.has(name));
+  const hosts = new Set(
+    staying
+      .map(({ address }) => subjectFromAddress(address))
+      .map(({ circuit, host }) => `${circuit} ${host}`),
+  );
+  return (from, to) => {
+    const [{ circuit, host: old }, { host: now }] = [subjectFromAddress(from), subjectFromAddress(to)];
+    // The block of a host covers all steps and modules of its circuit, whichever step takes over an object.
+    if (circuit && old && now && !hosts.has(`${circuit} ${old}`) && hosts.has(`${circuit} ${now}`)) {
+      const ends = { from: formatReference("host", old), to: formatReference("host", now) };
+      return { circuit: withoutModuleKeys(circuit), ...ends, isRename: true, isHostRename: true };
+    }
+    return suggestMovedBlock(from, to, (name) => !names.has(name));
+  };
 }
 
 /**
@@ -65,14 +85,14 @@ export function splitName(address: string): readonly string[] {
   return circuit === undefined ? [] : [circuit, ...formatMemberPath(member!).split(" / ")];
 }
 
-/** Checks whether two addresses differ only in the name of one host, step, handler or module. */
+/** Checks whether two addresses differ only in the name of one step, handler or module. */
 function detectRename(
   old: InstanceAddress,
   now: InstanceAddress,
   path: readonly string[],
   isGone: (name: string) => boolean,
 ): SuggestedMove | undefined {
-  if (old.modules.length !== now.modules.length) return undefined;
+  if (old.modules.length !== now.modules.length || old.key !== now.key) return undefined;
   const [before, after] = [splitNamedParts(old), splitNamedParts(now)];
   const [at, ...more] = [...before.keys()].filter((i) => before[i]!.name !== after[i]!.name);
   if (at === undefined || more.length > 0) return undefined;
@@ -94,16 +114,16 @@ const formatReference = (noun: string, name: string): string =>
 
 /** A name within a resource address, which a `moved` block can rename. */
 interface RenamableAddressPart {
-  readonly noun: "host" | "step" | "handler" | "module";
+  readonly noun: "step" | "handler" | "module";
   readonly circuit: string;
-  /** The name of the host, step or module, or undefined if it is declared outside a `circuit` block. */
+  /** The name of the step or module, or undefined if it is declared outside a `circuit` block. */
   readonly name: string | undefined;
   /** The rest of this address segment. It must be identical in both addresses for the change to count as a rename. */
   readonly rest: string;
 }
 
-/** Splits an address into its renameable parts: the modules (outermost first), the step and the host. */
-function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonly RenamableAddressPart[] {
+/** Splits an address into its renameable parts: the modules (outermost first) and the step. */
+function splitNamedParts({ modules, type, name }: InstanceAddress): readonly RenamableAddressPart[] {
   const member = (
     noun: RenamableAddressPart["noun"],
     compiled: string,
@@ -113,10 +133,9 @@ function splitNamedParts({ modules, type, name, key }: InstanceAddress): readonl
     return { noun, circuit, name: own, rest: JSON.stringify([circuit, rest]) };
   };
   const step = member(type.endsWith("_action") ? "handler" : "step", name, type);
-  const hostKey = typeof key === "string" && step.name !== undefined ? splitHostKey(key) : undefined;
-  return [
-    ...modules.map((module) => member("module", module.name, module.key)),
-    step,
-    { noun: "host", circuit: step.circuit, name: hostKey?.host, rest: hostKey?.own ?? "" },
-  ];
+  return [...modules.map((module) => member("module", module.name, module.key)), step];
 }
+
+/** Returns a string that is equal for the moves that one message can describe. */
+export const identifyMove = (move: SuggestedMove): string =>
+  JSON.stringify(move.isHostRename ? [move.from, move.to] : move);

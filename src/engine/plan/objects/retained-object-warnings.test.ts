@@ -38,6 +38,19 @@ test("reports all objects of a renamed host in one warning", () => {
   expect(found[0]).toContain("The same applies to 1 more.");
 });
 
+test("prints one block for a renamed host of two circuits with modules", () => {
+  const [base, web] = [
+    "module.base__a.conn3x_package.tools__cron",
+    "module.web__b.conn3x_package.tools__cron",
+  ];
+  const pairs = [base, web, "conn3x_package.web__cron"].map(
+    (one) => [`${one}["h"]`, `${base}["web1"]`] as const,
+  );
+  expect(warn(pairs, change(`${web}["web1"]`, "create"))).toEqual([
+    expect.stringContaining(block("to each of the circuits base, web", "host.h", "host.web1")),
+  ]);
+});
+
 test.each([
   ["a renamed step", old, 'conn3x_file.web__new["h"]', block("to circuit web", "step.old", "step.new")],
   ["a renamed module", inSite("web__a"), inSite("web__b"), block("to circuit web", "module.a", "module.b")],

@@ -24,7 +24,7 @@ import { displayName } from "../../../values/step-name.ts";
 import { subjectFromAddress } from "../../step-address.ts";
 import { getRevision } from "../idle-revisions.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
-import { createMoveSuggester, type SuggestedMove } from "../moves/suggest-moved-block.ts";
+import { createMoveSuggester, identifyMove, type SuggestedMove } from "../moves/suggest-moved-block.ts";
 
 /**
  * An object, such as a file, that is not deleted because a second instance also manages it. It includes the addresses
@@ -134,11 +134,14 @@ function renameWarnings(
     changes.filter((one) => !isDeleted(one)).map(({ subject }) => subject),
   );
   const findRuns = createRunFinder(changes);
-  const suggest = (pair: RetainedObject) => suggestMove(pair.address, pair.retainedBy);
-  return [...groupBy(pairs, (pair) => JSON.stringify(suggest(pair) ?? pair)).values()].map((group) => {
-    const move = suggest(group[0]!);
+  const suggestions = pairs.map((pair) => ({ ...pair, move: suggestMove(pair.address, pair.retainedBy) }));
+  const groups = groupBy(suggestions, (one) => (one.move ? identifyMove(one.move) : JSON.stringify(one)));
+  return [...groups.values()].map((group) => {
+    const moves = group.flatMap(({ move }) => move ?? []);
     const hint =
-      move === undefined ? "" : formatHint(move, [...new Set(group.flatMap((pair) => findRuns(pair, move)))]);
+      moves.length === 0
+        ? ""
+        : formatHint(moves, [...new Set(group.flatMap((pair) => findRuns(pair, moves[0]!)))]);
     const objects = group.filter(({ keeps }) => keeps !== undefined);
     const { address, retainedBy } = objects[0] ?? group[0]!;
     const [old, successor] = [address, retainedBy].map(displayNameFromAddress);
@@ -189,9 +192,15 @@ function createRunFinder(
   };
 }
 
-/** Returns the advice to add a `moved` block, which avoids running the steps and handlers in `runs`. */
-export function formatHint({ circuit, from, to }: SuggestedMove, runs: readonly string[]): string {
-  const place = circuit === undefined ? "outside the circuits" : `to circuit ${circuit}`;
+/**
+ * Returns the advice to add a `moved` block, which avoids running the steps and handlers in `runs`.
+ * @param moves the suggestions for the block, which differ at most in their circuit
+ */
+export function formatHint(moves: readonly SuggestedMove[], runs: readonly string[]): string {
+  const { from, to } = moves[0]!;
+  const circuits = [...new Set(moves.flatMap(({ circuit }) => circuit ?? []))].sort();
+  const noun = circuits.length === 1 ? "circuit" : "each of the circuits";
+  const place = circuits.length === 0 ? "outside the circuits" : `to ${noun} ${circuits.join(", ")}`;
   const effect = runs.length === 0 ? "keep its state" : `avoid running ${formatNameList(runs)}`;
   return `\n\nIf this is a rename or a move, add this block ${place} to ${effect}:\n\n  moved {\n    from = ${from}\n    to   = ${to}\n  }`;
 }
