@@ -167,7 +167,12 @@ export const hostCommands: readonly CommandDefinition[] = [
       "The arguments after -- are joined with spaces and run by the shell on each host, as the same user that runs the steps. " +
       "The exit code is 1 if the command fails on any host.",
     args: [{ name: "COMMAND", description: "Command to run, placed after --", required: true, many: true }],
-    options: [...adHocOptions, ...batchOptions, reason],
+    options: [
+      ...adHocOptions,
+      ...batchOptions,
+      flag("stdin", "Send the standard input, up to 1 GiB, to the command on each host"),
+      reason,
+    ],
     load: async () => (await import("./commands/run.ts")).runRun,
   }),
   command({

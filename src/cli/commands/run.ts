@@ -9,17 +9,22 @@ import { groupBy } from "../../values/group-by.ts";
 import { assignBatches, parseHostCount } from "../../values/host-batches.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
+import { readCommandInput } from "../ad-hoc/read-command-input.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import type { ParsedOptions } from "../command-line/option.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "../command-line/option.ts";
 import { adHocStep, recordAdHocCommand } from "../history/record-ad-hoc-command.ts";
 import { type HostOutput, hostOutputJson, hostOutputText } from "../render/host-output.ts";
 
-type RunContext = CommandContext<AdHocOption | BatchOption>;
+type RunContext = CommandContext<AdHocOption | BatchOption | BooleanOptionSpec<"stdin">>;
 
 /** Runs a command on the selected hosts in parallel. The exit code is 1 if the command fails on any host. */
 export async function runRun(context: RunContext): Promise<ExitCode> {
   const { terminal, options } = context;
-  const result = await withHostRunner(context, (runner) => runInBatches(context, runner));
+  const { input, problem } = await readCommandInput(options.flag("stdin"));
+  const result = await withHostRunner(context, async (runner) => {
+    if (problem !== undefined) runner.report([problem]);
+    return problem?.severity === "error" ? [] : runInBatches(context, runner, input);
+  });
   const { value: outputs = [], diagnostics, failed } = result;
   if (options.flag("json")) terminal.json(`${hostOutputJson(outputs, diagnostics)}\n`);
   return failed || outputs.some(hasFailed) ? 1 : 0;
@@ -28,7 +33,11 @@ export async function runRun(context: RunContext): Promise<ExitCode> {
 const hasFailed = ({ status, skipped }: HostOutput): boolean => status !== 0 && !skipped;
 
 /** Returns the output of each host, in the order in which the configuration lists the hosts. */
-async function runInBatches(context: RunContext, runner: HostRunner): Promise<readonly HostOutput[]> {
+async function runInBatches(
+  context: RunContext,
+  runner: HostRunner,
+  stdin: Buffer | undefined,
+): Promise<readonly HostOutput[]> {
   const { terminal, options, args } = context;
   const { attribution, hosts, signal, forEach, report } = runner;
   const outputs = new Map(hosts.map((target) => [target, createEmptyOutput(target)]));
@@ -45,7 +54,10 @@ async function runInBatches(context: RunContext, runner: HostRunner): Promise<re
     async run(target, session) {
       session.logWithNextChange?.(formatLogLine(attribution, { action: "apply", step: adHocStep }));
       const reading = session.query(printFreeze, { purpose: "check for a freeze" }).catch(() => undefined);
-      const { status, stdout, stderr } = await session.run({ script: args.join(" ") });
+      const { status, stdout, stderr } = await session.run({
+        script: args.join(" "),
+        ...(stdin && { stdin }),
+      });
       const freeze = parseFreeze((await reading)?.stdout.toString("utf8") ?? "");
       if (freeze !== undefined) report([{ ...frozenHostWarning(target.host, freeze), host: target.host }]);
       outputs.set(target, { ...createEmptyOutput(target), status, stdout, stderr });

@@ -33,6 +33,23 @@ describe("run", () => {
     expect(await conn3x("run", "echo", "x", "y")).toMatchObject({ stdout: "web1: done\n  x y\n" });
   });
 
+  test("sends its input with -stdin, and otherwise warns about a redirected file", async () => {
+    const shell = (script: string) =>
+      program.spawn("sh", ["-c", `conn3x() { "${process.execPath}" "${program.file}" "$@"; }; ${script}`], {
+        cwd: site.directory,
+      });
+    const sum = (await shell("head -c 3000000 /dev/urandom | tee dump | cksum")).stdout;
+    for (const script of ["conn3x run -stdin -- cksum <dump", "cat dump | conn3x run -stdin -- cksum"])
+      expect(await shell(script)).toEqual({ status: 0, stdout: `web1: done\n  ${sum}`, stderr: "" });
+    expect((await shell("conn3x run -- wc -c <dump")).stdout).toMatch(/input is ignored.*done\n +0\n/s);
+    expect((await shell("echo a | conn3x run -- true")).stdout).toBe("web1: done\n");
+    expect(await shell("truncate -s 2G dump; conn3x run -stdin -- true <dump")).toEqual({
+      status: 1,
+      stdout: "",
+      stderr: expect.stringContaining("too large"),
+    });
+  });
+
   test("fails if the command fails or the host is unreachable", async () => {
     expect(await conn3x("run", "--", "exit 3")).toMatchObject({ status: 1, stdout: "web1: exit status 3\n" });
     site.write(site.circuit.replace(`port = ${site.host.port}`, "port = 1"));
