@@ -125,3 +125,12 @@ test("warns about a renamed handler, but not about another one", () => {
   expect(replace("make")).toEqual([expect.stringContaining("to avoid running web / b:")]);
   expect(replace("make install")).toEqual([]);
 });
+
+test.each([
+  ['conn3x_file.web__a["h/1"]', 0],
+  ['conn3x_file.web__b["h/1"]', 1],
+])("warns if an update leaves its object to %s only if that is another step", (retainedBy, count) => {
+  const moved = change('conn3x_file.web__a["h/0"]', "update");
+  const verdicts = new Map([[moved, { retainedBy }]]);
+  expect(describeRetentions({ verdicts } as unknown as PlanReview, [moved])).toHaveLength(count);
+});

@@ -17,6 +17,7 @@ import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
+import { formatAddress, parseAddress } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
@@ -71,9 +72,12 @@ export function describeRetentions(
   ];
 }
 
-/** Returns a warning if an update moves a step to another object and leaves the previous one to another step. */
+/**
+ * Returns a warning if an update moves a step to another object and leaves the previous one to another step.
+ * Items that change places within one loop need none.
+ */
 const previousObjectWarning = (address: string, retainedBy: string | undefined): readonly Diagnostic[] =>
-  retainedBy === undefined
+  retainedBy === undefined || withoutKey(retainedBy) === withoutKey(address)
     ? []
     : [
         warningDiagnostic(
@@ -83,6 +87,11 @@ const previousObjectWarning = (address: string, retainedBy: string | undefined):
           locationFromAddress(address),
         ),
       ];
+
+function withoutKey(address: string): string {
+  const parsed = parseAddress(address);
+  return parsed ? formatAddress({ ...parsed, key: undefined }) : address;
+}
 
 const displayNameFromAddress = (address: string): string => displayName(subjectFromAddress(address));
 
