@@ -307,13 +307,16 @@ gpg -u vendor --yes --detach-sign --armor repodata/repomd.xml`);
         expect(await installed("t-*")).toBe("t-moved 1.0-1");
       });
 
-      test.runIf(program === "dnf" && hasPlugins)("detects that a new core library needs a reboot", async () => {
-        const needsReboot = () => sh(`${rebootLibrary}\nc3x_needs_reboot && echo yes || echo no`);
-        await sh("rm -f /usr/bin/needs-restarting /run/reboot-required");
-        expect(await needsReboot()).toBe("no");
-        await preinstall("linux", "firmware-1.0");
-        expect(await needsReboot()).toBe("yes");
-      });
+      test.runIf(program === "dnf" && hasPlugins)(
+        "detects that a new core library needs a reboot",
+        async () => {
+          const needsReboot = () => sh(`${rebootLibrary}\nc3x_needs_reboot && echo yes || echo no`);
+          await sh("rm -f /usr/bin/needs-restarting /run/reboot-required");
+          expect(await needsReboot()).toBe("no");
+          await preinstall("linux", "firmware-1.0");
+          expect(await needsReboot()).toBe("yes");
+        },
+      );
 
       test("reports a kept configuration file, and a service that runs old code", async () => {
         await preinstall("u", "daemon-1.0");
