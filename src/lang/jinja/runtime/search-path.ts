@@ -1,5 +1,5 @@
 import { basename, dirname, isAbsolute, join } from "node:path";
-import { decodeText } from "../../../diagnostics/decode-text.ts";
+import { decodeText, isEncodingError } from "../../../diagnostics/decode-text.ts";
 import { systemErrorSentence } from "../../../diagnostics/system-error.ts";
 import { checkConfiguredPath } from "../../../platform/files/file-access-boundary.ts";
 import { readRegularSync } from "../../../platform/files/read-regular.ts";
@@ -98,8 +98,10 @@ export class SearchPath {
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       if (code === undefined) throw error;
+      // The path may be a secret value unless the file exists.
+      const name = isEncodingError(error) ? basename(path) : "a file";
       if (!["ENOENT", "ENOTDIR", "EISDIR"].includes(code))
-        throw new Marker("file", `Failed to read ${basename(path)}: ${systemErrorSentence(error)}`);
+        throw new Marker("file", `Failed to read ${name}: ${systemErrorSentence(error)}`);
     }
     this.files.set(path, file);
     return file;
