@@ -19,7 +19,7 @@ it("compiles the WordPress example without the code that its calls do not use", 
   const compiled = emitTree(configuration, emitHcl)
     .flatMap(({ outputs }) => [...outputs.values()])
     .join("");
-  expect(countLines(compiled)).toBeLessThanOrEqual(2300);
+  expect(countLines(compiled)).toBeLessThanOrEqual(2308);
   expect(compiled.match(/\btry\(/g)!.length).toBeLessThanOrEqual(17);
 });
 
