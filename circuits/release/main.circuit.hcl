@@ -116,7 +116,9 @@ circuit "release" {
     }
   }
 
+  # An adopted release keeps the link that it has, which may be absolute.
   step "current" {
+    when = step.files.adopted != true
     link {
       path   = "${var.path}/current"
       target = "releases/${var.release}"

@@ -13,7 +13,7 @@ const common = "set -e; rm /etc/doas.conf; useradd -m -s /bin/bash -u 1500 -G ad
 const serve = "#!/bin/sh\ncd -P . && exec busybox httpd -f -p 8080\n";
 const shop = String.raw`${common}; usermod -aG www-data alice
 apt-get install -y -qq --no-install-recommends nginx-light curl
-mkdir -p /srv/shop/releases/v1; cd /srv/shop; ln -s releases/v1 current; echo v1 >current/index.html
+mkdir -p /srv/shop/releases/v1; cd /srv/shop; ln -s $PWD/releases/v1 current; echo v1 >current/index.html
 printf '${serve}' >current/serve; printf '#!/bin/sh\necho v1 >>/tmp/migrations' >current/migrate; chmod +x current/serve current/migrate
 printf '[Service]\nUser=www-data\nWorkingDirectory=/srv/shop/current\nExecStart=/srv/shop/current/serve\n[Install]\nWantedBy=multi-user.target\n' >/etc/systemd/system/shop.service
 echo 'server { server_name shop.example.org; location / { proxy_pass http://127.0.0.1:8080; } }' >/etc/nginx/sites-enabled/shop
@@ -53,6 +53,10 @@ describeLab("from a scan to modules", { timeout: 400_000 }, () => {
     const served = () => web.must("curl -s --retry 5 -H 'Host: shop.example.org' localhost");
     expect([await listStarts(), await served()]).toEqual([before, "v1\n"]);
     await project.expectSettled();
+
+    await web.must("cd /srv/shop; mv current before; ln -s releases/v0 current");
+    expect(await project.run(0, "plan")).toMatch(/app \/ current +link/);
+    await web.must("cd /srv/shop; mv -T before current");
 
     project.write("v2/index.html", "v2\n");
     project.write("v2/serve", serve);

@@ -68,6 +68,7 @@ export const releaseDirectoryKind = defineStep({
       build_id: findRelease(settings, facts)?.buildId ?? null,
       unlinked: [...facts.unlinked],
       migrated: [...facts.migrated],
+      ...(facts.isAdopted === true && facts.current !== settings.version && { adopted: false }),
     }),
     warnings: ({ settings, facts }) =>
       facts.unshared.map((name) =>
@@ -75,7 +76,7 @@ export const releaseDirectoryKind = defineStep({
           "shared",
           "release-path-not-shared",
           "Path is not shared",
-          `${getReleasePath(settings)}/${name} is not a link to the shared path, so its contents will be lost when the release is pruned. Move any data to ${settings.path}/shared/${name}. Then delete the path from the release and apply again, or deploy a new version.`,
+          `${getReleasePath(settings)}/${name} is not a link to the shared path, so the next release will lack its contents${isForeign(settings, facts) ? "" : ", which are lost when this one is pruned"}. Move any data to ${settings.path}/shared/${name}. Then delete the path from the release and apply again, or deploy a new version.`,
         ),
       ),
     differences: {
@@ -91,7 +92,9 @@ export const releaseDirectoryKind = defineStep({
   preconditions: checkExistingDirectory,
   plan: {
     modify: planRelease,
-    predict: ({ planned, facts }) => ({ adopted: facts !== undefined && isForeign(planned, facts) }),
+    predict: ({ planned, facts }) => ({
+      adopted: facts !== undefined && facts.current === planned.version && isForeign(planned, facts),
+    }),
   },
   apply: applyRelease,
   display: {

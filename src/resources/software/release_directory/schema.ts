@@ -164,7 +164,7 @@ export const releaseDirectorySettings = {
     computed: true,
     internal: true,
     description:
-      "Whether the step's first apply found this version as the current release, which Conn3x had not created.",
+      "Whether this version, which Conn3x did not create, has been the current release since the step's first apply.",
   }),
   unlinked: driftList([], "The paths in `shared` whose link is missing from the release."),
   migrated: stringList({
