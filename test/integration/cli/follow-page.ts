@@ -9,6 +9,8 @@ import { expect } from "vitest";
 export interface PageEnvironment {
   /** The second-level heading of the only section to execute. By default, the whole page is executed. */
   readonly section?: string | undefined;
+  /** The second-level heading at which the execution ends. */
+  readonly until?: string | undefined;
   readonly directory: string;
   /**
    * Replaces the hosts and paths on the page with the test's hosts and paths. It is applied to files, commands and
@@ -24,9 +26,10 @@ export interface PageEnvironment {
 /** Executes the page at the given path, relative to `docs`, and returns the number of commands that were run. */
 export async function followPage(
   page: string,
-  { section, directory, ours, run, programs }: PageEnvironment,
+  { section, until, directory, ours, run, programs }: PageEnvironment,
 ): Promise<number> {
-  const whole = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
+  const all = readFileSync(join(import.meta.dirname, "../../../docs", page), "utf8");
+  const whole = all.split(`\n## ${until}\n`)[0]!;
   const text =
     section === undefined ? whole : whole.split(/^## /m).find((part) => part.startsWith(`${section}\n`));
   if (text === undefined) throw new Error(`${page} has no section "${section}".`);

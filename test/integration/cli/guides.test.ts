@@ -53,6 +53,8 @@ interface Guide {
   readonly name: string;
   /** The page and the heading, if the guide is only one section of a page. */
   readonly part?: { readonly page: string; readonly section: string };
+  /** The heading of the first section that needs a lab host, and that another test follows. */
+  readonly until?: string;
   /** The expected exit status of each command. */
   readonly statuses: readonly number[];
   /** Creates the files that the guide assumes, in the configuration directory and under the host's root. */
@@ -93,6 +95,7 @@ const guides: readonly Guide[] = [
   },
   {
     name: "existing-hosts",
+    until: "Move from a scan to modules",
     statuses: [0, 0, 0, 0],
     prepare(_, hostRoot) {
       write(join(hostRoot, "etc/shop/app.conf"), "workers = 2\n");
@@ -148,6 +151,7 @@ test.each(guides)("the commands in the guide $name print the documented output",
   const statuses: number[] = [];
   await followPage(`guides/${guide.part?.page ?? guide.name}.md`, {
     section: guide.part?.section,
+    until: guide.until,
     directory,
     ours: (text) =>
       text
