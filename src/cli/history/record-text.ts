@@ -43,7 +43,9 @@ export const renderChangeList = (records: readonly RunRecord[], isExpanded: bool
   records
     .map(({ summary: run, changes = [] }) => {
       const heading = [run.id, formatLocalTime(run.started), run.user, run.operation, run.status];
-      const origin = [abbreviateCommit(run), run.git?.subject, run.reason && `(${run.reason})`];
+      // The commit does not determine what an ad hoc command does.
+      const cause = run.operation === "run" ? run.command : [abbreviateCommit(run), run.git?.subject];
+      const origin = [...cause, run.reason && `(${run.reason})`];
       return `${renderTable([[...heading, origin.filter(Boolean).join(" ")]])}${renderChanges(changes, isExpanded).replace(/^(?=.)/gm, "  ")}`;
     })
     .join("\n");

@@ -142,9 +142,15 @@ const describeChange = memoize((change: PlannedChange) => ({
   type: change.type,
   // Every step of a procedure is new to its empty state, which is no reason for a change.
   reasons: change.condition === undefined ? change.decision.reasons.map(toRecordedReason) : [],
-  movedFrom: change.movedFrom && stepPath(subjectFromAddress(change.movedFrom)),
+  movedFrom: change.movedFrom && describeOrigin(subjectFromAddress(change.movedFrom), change.host),
   ...describeForHistory(change),
 }));
+
+/** Names the previous host too, because the earlier runs are recorded under that name. */
+const describeOrigin = (origin: ReturnType<typeof subjectFromAddress>, host: string | undefined): string =>
+  origin.host === undefined || origin.host === host
+    ? stepPath(origin)
+    : `${stepPath(origin)} on ${origin.host}`;
 
 /** Keeps only the first name of each path, because the keys of a map can be sensitive. */
 const toRecordedReason = ({ paths = [], dependencies = [], ...reason }: Reason): RecordedReason => ({
