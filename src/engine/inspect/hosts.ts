@@ -321,7 +321,7 @@ function filterHosts(
   if (unique.size > 0) return { hosts: [...unique.values()] };
   const detail =
     hosts.length === 0
-      ? "The configuration does not contain a circuit that has both hosts and steps."
+      ? 'The configuration does not contain a circuit that has both hosts and steps. Add a step to the circuit. A query step with run = "true" changes nothing.'
       : `No host matches the selection. Available hosts: ${all.join(", ")}.`;
   return {
     hosts: [],
