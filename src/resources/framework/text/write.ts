@@ -13,7 +13,7 @@ import { type ReadResult, unreadable } from "../fact-query.ts";
 import type { Operation, PutOperation, Refusal } from "../operation.ts";
 import { removeFileAt } from "../paths/remove-file.ts";
 import { adjustMetadata, parseMode, toOctalMode } from "../paths/settings.ts";
-import { asDiagnostic, markPersistent, notKnownYet } from "../setting-diagnostics.ts";
+import { asDiagnostic, markPersistent, notKnownYet, readFailureRefusal } from "../setting-diagnostics.ts";
 import type { ReadFailureRequest } from "../step-definition.ts";
 import { definiteValue, type Ignored } from "../typed-settings.ts";
 import type { TextFile } from "./text-file.ts";
@@ -117,8 +117,8 @@ export function writeText(
   const bytes = typeof content === "string" ? Buffer.from(content) : content;
   if (!options.replacesAll && isGarbled(old.content, bytes))
     return [
-      editFailureRefusal(
-        options.path,
+      readFailureRefusal(
+        `On the host, ${options.path}`,
         unreadable(
           "is not valid UTF-8 on the line to edit, so the edit would corrupt that line. Convert the file to UTF-8 first",
         ),
