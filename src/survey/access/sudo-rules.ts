@@ -27,13 +27,15 @@ export function createSudoLookup(
   model: NamedModel,
 ): (user: string) => readonly SudoRule[] | undefined {
   const declared = groupBy(listDeclaredRules(sections, model), ({ signature }) => signature);
+  // sudo-rs 0.2.5 reports an account without rules as if root could not list them.
+  const withoutRules = sections.get("sudo root")?.includes(" may run the following ")
+    ? / (?:is not allowed to|may not) (?:run sudo|execute 'list')/
+    : / (?:is not allowed to|may not) run sudo/;
   return (user) => {
     const output = sections.get(`sudo ${user}`) ?? "";
     const [, listing] = output.split(/ may run the following commands on .*\n/, 2);
     if (listing === undefined)
-      return !sections.hasProgram("sudo") || / (?:is not allowed to|may not) run sudo/.test(output)
-        ? []
-        : undefined;
+      return !sections.hasProgram("sudo") || withoutRules.test(output) ? [] : undefined;
     const groups = listUserGroups(accounts, user);
     const ids = groups.map((name) => `%#${accounts.groups.get(name)!.gid}`);
     const names = [
