@@ -20,6 +20,14 @@ export const asString = (value: Expr): Expr =>
     return one.type === "number" ? hcl("string")`tostring(${one})` : { ...one, type: "string" };
   });
 
+/** Converts the literal elements of a list with `elements: int`. HCL converts the others when they are assigned. */
+export const withNumbers = (value: Expr): Expr =>
+  mapValue(value, (one) =>
+    one.shape?.kind === "list"
+      ? list(one.shape.items.map((item) => Number(literalValue(item)) || item))
+      : one,
+  );
+
 /** Converts a parameter of type `list`, which also accepts a string with commas. */
 export const asList = (value: Expr): Expr =>
   mapValue(value, (one) => {

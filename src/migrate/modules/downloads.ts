@@ -1,6 +1,7 @@
 /** @module Translates the modules that fetch files, archives and repositories, or send HTTP requests. */
 import { call, type Expr, hcl, index, literal, literalValue, template } from "../expression/expr.ts";
 import { conditional, equals, mapValue, not, orElse } from "../expression/logic.ts";
+import { withNumbers } from "../expression/parameter-types.ts";
 import type { ModuleTask, ModuleTranslator, StepDraft } from "./module-translator.ts";
 import {
   dropParameters,
@@ -158,7 +159,8 @@ const uri: ModuleTranslator = {
       "check-once",
       "Redirects are not followed, and the request is repeated until it succeeds or times out.",
     );
-    const codes = task.takeList("status_code");
+    const listed = task.takeList("status_code");
+    const codes = listed && withNumbers(listed);
     const only =
       codes === undefined
         ? literal(200)

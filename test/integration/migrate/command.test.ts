@@ -281,6 +281,18 @@ test("passes an input variable to the roles that only test it", async () => {
   expect(read("MIGRATION.md")).toContain("var.domain does not override the default of the role defaults.");
 });
 
+test.each([
+  ["204", "[204]"],
+  ['"200,201"', "[200, 201]"],
+  ['["204"]', "[204]"],
+])("translates status_code: %s", async (written, expected) => {
+  const { run, read } = createProject({
+    "site.yml": `- hosts: all\n  tasks: [{ uri: { url: "http://localhost", status_code: ${written} } }]\n`,
+  });
+  await run("migrate", "ansible", "site.yml");
+  expect(read("main.circuit.hcl")).toContain(`http_status = ${expected}`);
+});
+
 test("makes a task manual instead of dropping one of its keywords", async () => {
   const retried = "command: /bin/check, retries: 3";
   const { run, read, listResults } = createProject({
