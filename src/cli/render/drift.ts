@@ -4,12 +4,18 @@
  */
 
 import type { Colors } from "picocolors/types";
+import { formatNameList } from "../../diagnostics/name-list.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { explainReasons, getDriftCause } from "../../engine/json/index.ts";
+import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
+import { kinds } from "../../resources/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
+import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
+import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
+import { stepPath } from "../../values/step-name.ts";
 import { restoredReason } from "./change-description.ts";
 import { renderDriftBody } from "./circuits/drift-lines.ts";
 import { type PlanSectionRenderOptions, renderSections } from "./circuits/plan-sections.ts";
@@ -114,7 +120,8 @@ function describeLoss(change: PlannedChange): string {
 /** Returns the summary line of a drift report, such as `Drift: 2 instances on 1 of 3 hosts.` */
 export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], colors: Colors): string {
   const { changes } = plan;
-  const read = selectComparedChanges(changes);
+  const compared = selectComparedChanges(changes);
+  const read = compared.filter((change) => findDisabledInspection(change) === undefined);
   const all = collectHosts(changes).size;
   const summarize = (label: string, found: readonly PlannedChange[]) =>
     found.length === 0
@@ -127,5 +134,30 @@ export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], co
     [...summarize("Drift:", changed), ...summarize("Pending:", findPendingInstances(changes))].join(" ") ||
     `${colors.bold(colors.green("No drift"))} found in ${formatCount(read.length, "instance")}${formatOnHosts(collectHosts(read).size)}.`;
   const unmanaged = plan.surveys === undefined ? "" : `\n${summarizeUnmanaged(plan.surveys, colors)}`;
-  return text + describeUnreadHosts(findUnreadHosts(changes), all) + describeCoverage(plan) + unmanaged;
+  return (
+    text +
+    describeUninspected(compared) +
+    describeUnreadHosts(findUnreadHosts(changes), all) +
+    describeCoverage(plan) +
+    unmanaged
+  );
 }
+
+/** Returns the setting without which the refresh has not looked at an instance. */
+function findDisabledInspection(change: PlannedChange): string | undefined {
+  const kind = kinds.get(change.type);
+  const [name] = kind ? listFlaggedSettings(kind, "enablesInspection") : [];
+  const fields = name === undefined ? undefined : getFields(change.before);
+  return fields === undefined || isSkippedByCondition(fields) || fields.get(name!)?.data === true
+    ? undefined
+    : name;
+}
+
+const describeUninspected = (changes: readonly PlannedChange[]): string =>
+  [...groupBy(changes, findDisabledInspection)]
+    .map(([setting, group]) => {
+      if (setting === undefined) return "";
+      const steps = [...new Set(group.map(stepPath))];
+      return ` Not inspected: ${formatNameList(steps)}. To inspect ${steps.length === 1 ? "it" : "them"}, set ${setting} = true.`;
+    })
+    .join("");

@@ -14,6 +14,8 @@ import os
 import sys
 
 from ansible import constants
+from ansible.errors import AnsibleActionFail
+from ansible.plugins.action import ActionBase
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.vars import BaseVarsPlugin
 from ansible.release import __version__
@@ -70,6 +72,19 @@ def abort(message):
     """Ends the run, because Ansible only warns about an exception in a callback."""
     sys.stderr.write("ERROR! %s\n" % message)
     sys.exit(1)
+
+
+def fail_prompts():
+    """Fails a `pause` that waits for an answer. Without a terminal, Ansible would continue as if it had one."""
+    run = ActionBase.run
+
+    def run_action(action, *args, **named):
+        task = action._task
+        if type(action).__module__.endswith(".pause") and all(task.args.get(unit) is None for unit in ("seconds", "minutes")):
+            raise AnsibleActionFail("The task waits for an answer, which Conn3x cannot give. Skip it with when or skip_tags.")
+        return run(action, *args, **named)
+
+    ActionBase.run = run_action
 
 
 def list_other_callbacks(own):
@@ -142,6 +157,7 @@ class CallbackModule(CallbackBase):
         if [one.name for one in inventory.get_hosts("all")] != [host]:
             emit(event="excluded", reason="missing")
             sys.exit(1)
+        fail_prompts()
         isolation.restrict_facts(self.manager)
         isolation.pin_local_interpreter(self.manager)
         if "loginEnv" in data:

@@ -55,6 +55,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly identity?: boolean;
   /** Whether the attribute is read from the host during a refresh, so that drift is detected. */
   readonly observed?: boolean;
+  /** Whether a refresh inspects the object only if this setting is true. */
+  readonly enablesInspection?: boolean;
   /**
    * Whether a computed attribute can change on its own at any time. It is shown as "known after apply" for a new
    * resource, and a change between plan and apply is not an error.

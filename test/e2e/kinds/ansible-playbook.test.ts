@@ -173,6 +173,40 @@ idle1
     expect(await run(1, ...apply)).toContain('No play of the playbook matches the host "web1"');
     write("site.yml", "- hosts: web\n  vars_prompt: [{ name: release }]\n");
     expect(await run(1, ...apply)).toContain('prompts for the variable "release"');
+    const tasks = `  - pause: { seconds: 1 }
+  - { pause: {}, when: false }
+  - { name: Confirm, pause: { prompt: Go on }, tags: ask }
+  - raw: touch /tmp/confirmed
+`;
+    write("site.yml", playing(tasks)["site.yml"]);
+    expect(await run(1, ...apply)).toMatch(/"Confirm" in site.yml:5 failed: .*waits for an answer/);
+    await lab.hosts[0].must("test ! -e /tmp/confirmed");
+    configure(`${inventory}\nskip_tags = ["ask"]`);
+    await run(0, ...apply);
+    await lab.hosts[0].must("test -e /tmp/confirmed");
+  });
+
+  test("claims only what check mode has inspected", async () => {
+    const copying = (content: string) =>
+      playing(`  - { name: Write, copy: { dest: /tmp/checked, content: ${content} } }\n`);
+    const { configure, run, write } = createProject(copying("one"));
+    configure(inventory);
+    await run(0, ...apply);
+    await lab.hosts[0].must("rm /tmp/checked");
+    expect(await run(0, "drift")).toContain("Not inspected: site/site. To inspect it, set check = true.");
+
+    configure(`${inventory}\ncheck = true`);
+    const output = await run(0, ...apply);
+    expect(output).toContain("leaves the task Write to the next apply");
+    await lab.hosts[0].must("test ! -e /tmp/checked");
+    await run(0, ...apply);
+    expect(await lab.hosts[0].must("cat /tmp/checked")).toBe("one");
+    expect(await run(0, "drift")).not.toContain("Not inspected");
+
+    write("site.yml", copying("two")["site.yml"]);
+    const plan = await run(0, "plan");
+    expect(plan).toContain("differs from Ansible's tasks");
+    expect(plan).not.toContain("outside Conn3x");
   });
 
   test("other hosts and the controller keep their own connections", async () => {

@@ -21,6 +21,7 @@ import {
   errorAt,
   excerpt,
   type FactQuery,
+  getRootName,
   hasUnknown,
   isPlainObject,
   isPlanRead,
@@ -90,15 +91,22 @@ export const ansibleKind = defineStep({
       pending_tasks: ({ found }) =>
         knownStrings(found.pending_tasks).map((task) => ({
           text: `The task ${excerpt(task)} would change the host.`,
+          // Check mode cannot tell an edit of the project from a change on the host.
+          cause: "differs from Ansible's tasks",
         })),
     },
   },
   plan: {
     modify: planRun,
     check: checkLogin,
-    sideEffects: ({ facts, prior }) => ({
-      text: previewTasks(facts, knownStrings(prior?.pending_tasks)),
-    }),
+    sideEffects({ facts, prior, planned, changes }) {
+      const listed = knownStrings(prior?.pending_tasks);
+      const isEdited = changes.some(({ path }) =>
+        condition.decisive.some((name) => name === getRootName(path)),
+      );
+      const runs = isEdited || planned.sha256 !== prior?.sha256 || listed.length > 0;
+      return { text: previewTasks(facts, listed, runs) };
+    },
   },
   apply: (request): readonly Operation[] =>
     hasToRun(request)
@@ -209,15 +217,22 @@ function warnOfFailedCheck({ checked }: AnsibleFacts): readonly Diagnostic[] {
 }
 
 /**
- * Lists the tasks of a step that has to run anyway. Most roles fail in check mode until they have run once.
+ * Lists the tasks that check mode has found. Most roles fail in check mode until they have run once.
  *
  * @param listed the tasks that the plan already shows as drift
+ * @param runs false if the plan only turns `check` on
  */
-function previewTasks({ checked }: AnsibleFacts, listed: readonly string[]): readonly string[] {
+function previewTasks(
+  { checked }: AnsibleFacts,
+  listed: readonly string[],
+  runs: boolean,
+): readonly string[] {
   const { changed = [], failure } = checked ?? {};
   const tasks = changed
     .filter((task) => !listed.includes(task))
-    .map((task) => `runs the task ${excerpt(task)}`);
+    .map((task) =>
+      runs ? `runs the task ${excerpt(task)}` : `leaves the task ${excerpt(task)} to the next apply`,
+    );
   if (failure === undefined) return tasks;
   return [
     ...tasks,

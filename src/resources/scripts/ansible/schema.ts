@@ -124,6 +124,7 @@ export const ansibleSettings = {
   triggers: stepTriggers,
   check: bool({
     optional: true,
+    enablesInspection: true,
     hostEffect: false,
     description:
       "Whether plans and drift checks run Ansible in check mode, and report the tasks that would change as drift. It is slow, and a task with `check_mode: false` still changes the host. Defaults to `false`.",
