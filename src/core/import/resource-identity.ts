@@ -38,6 +38,7 @@ export const findIdentitySchema = memoize((kind: Kind): IdentitySchema | undefin
   const settings = Object.entries(kind.schema.attributes)
     .filter(([name, { identity }]) => identity || kind.occupies.id.from.includes(name))
     .filter(([, { type, sensitive, writeOnly }]) => isIdentityType(type) && !sensitive && !writeOnly)
+    .filter(([, { outsideResourceIdentity }]) => !outsideResourceIdentity)
     .map(([name, { type, required }]) => ({ name, type, isRequired: required === true, path: at(name) }));
   const attributes = [...hostAttributes, ...settings];
   return {

@@ -53,6 +53,8 @@ export interface AttributeOptions<P extends Plain = Plain> {
   readonly sensitive?: boolean;
   /** Whether the setting identifies the object on the host. Changing it forces replacement. */
   readonly identity?: boolean;
+  /** Keeps a setting out of the resource identity. OpenTofu cannot read a stored identity that lacks an attribute. */
+  readonly outsideResourceIdentity?: boolean;
   /** Whether the attribute is read from the host during a refresh, so that drift is detected. */
   readonly observed?: boolean;
   /** Whether a refresh inspects the object only if this setting is true. */

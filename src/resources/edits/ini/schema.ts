@@ -47,6 +47,7 @@ export const iniSettings = {
   section_with: string({
     optional: true,
     identity: true,
+    outsideResourceIdentity: true,
     description:
       "Selects the section that has this entry, such as `Destination=10.1.0.0/16`, among sections with the same name. If there is none, a section with this entry is added. Removing the entry's own key removes the whole section. You need this setting if a file of systemd-networkd or WireGuard repeats a section such as `[Route]` or `[Peer]`, because each is a separate record. In other files, sections with the same name count as one.",
     check: (text) =>
