@@ -149,31 +149,28 @@ function defineDriftRecordTest(fixture: ContractTestFixture): void {
 }
 
 function defineExternalChangeTests(fixture: ContractTestFixture): void {
-  const { row, stage, root, settings, isProven, provable, driver, created } = fixture;
+  const { row, stage, root, settings, isProven, provable, isRevoked, driver, created } = fixture;
 
   const { vanish } = row;
   test.skipIf(vanish === undefined)("recreates an object that was deleted from the host", async () => {
     const initial = await created();
     expect(await stage().shell(vanish!(root()))).toBe(0);
     expect(isNull((await driver().read(initial)).state)).toBe(true);
-    const recreated = await created();
+    await created();
     expect(await isProven()).toBe(provable);
-    // Otherwise, this instance would keep the access that the next test revokes.
-    if (fixture.isRevoked(recreated)) await driver().apply(recreated, undefined);
   });
 
   test.skipIf(row.staysWhenRemoved)(
-    "keeps an adopted object when its step is removed, unless on_remove is delete",
+    "keeps an adopted object when its step is removed, unless it grants access or on_remove is delete",
     async () => {
       const initial = await created();
       const adopted = await created();
       expect((await driver().apply(adopted, undefined)).diagnostics).toEqual([]);
-      expect(await isProven()).toBe(provable);
+      expect(await isProven()).toBe(provable && !isRevoked(adopted));
+      if (isRevoked(adopted)) await created();
       const deletable = await driver().apply(adopted, { ...settings(), on_remove: "delete" });
       expect(getAttribute(deletable.state, "revision")).toBe(getAttribute(adopted.state, "revision"));
       await driver().apply(deletable, undefined);
-      // Access stays for as long as another instance declares it.
-      if (fixture.isRevoked(initial)) await driver().apply(initial, undefined);
       expect(isNull((await driver().read(initial)).state)).toBe(true);
     },
   );
