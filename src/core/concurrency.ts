@@ -1,5 +1,5 @@
 /**
- * @module Helpers for asynchronous work: settled promises, an interruptible delay, and a mutex for each key.
+ * @module Helpers for asynchronous work: settled promises, an interruptible delay, a mutex for each key, and a rendezvous.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -60,4 +60,41 @@ export function createKeyedMutex(): KeyedMutex {
       return result;
     },
   };
+}
+
+/** Lets concurrent participants wait until each of the others has also arrived or has ended. It can be used repeatedly. */
+export class Rendezvous<T> {
+  /** The number of running calls of {@link expect} for each participant. */
+  readonly #expected = new Map<unknown, number>();
+  readonly #arrived = new Set<unknown>();
+  readonly #waiting: { readonly item: T; readonly resolve: (items: readonly T[]) => void }[] = [];
+
+  /** Runs the work of a participant, which may call {@link arrive}. */
+  async expect<R>(participant: unknown, work: () => Promise<R>): Promise<R> {
+    this.#expected.set(participant, (this.#expected.get(participant) ?? 0) + 1);
+    try {
+      return await work();
+    } finally {
+      const left = this.#expected.get(participant)! - 1;
+      if (left === 0) this.#expected.delete(participant);
+      else this.#expected.set(participant, left);
+      this.#release();
+    }
+  }
+
+  /** Resolves with the items of all participants that have arrived. They all receive the same array. */
+  arrive(participant: unknown, item: T): Promise<readonly T[]> {
+    return new Promise((resolve) => {
+      this.#arrived.add(participant);
+      this.#waiting.push({ item, resolve });
+      this.#release();
+    });
+  }
+
+  #release(): void {
+    if (this.#arrived.size < this.#expected.size) return;
+    this.#arrived.clear();
+    const items = this.#waiting.map(({ item }) => item);
+    for (const { resolve } of this.#waiting.splice(0)) resolve(items);
+  }
 }

@@ -184,8 +184,13 @@ export function createProvider({
       context.localTrees.clear();
       secrets.register(schema, response.state, [], true);
       const advised = withBecomeAdvice(context.configured.now, request, response);
+      const maskText = response.report && secrets.createTextMask(requestSecrets);
+      const report = response.report?.map(({ title, output }) => ({
+        title: maskText!(title),
+        ...(output && { output: maskText!(output) }),
+      }));
       return maskSecrets(
-        { ...advised, diagnostics: advised.diagnostics.map(withoutFailureCause) },
+        { ...advised, ...(report && { report }), diagnostics: advised.diagnostics.map(withoutFailureCause) },
         requestSecrets,
       );
     };

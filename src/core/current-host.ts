@@ -20,12 +20,15 @@ import { planDisabling, recordSuccessor } from "./plan/plan-disabling.ts";
 import { planResource } from "./plan/plan-resource.ts";
 import type { ApplyRequest, ApplyResponse, PlanRequest, PlanResponse } from "./provider.ts";
 import { findSession, type ProviderContext } from "./provider-context.ts";
+import { expectCheck } from "./read/query-ansible.ts";
 import { decodePlanned, extractRemovedPrivateData, updatePrivate } from "./stored/planned-private-data.ts";
 import type { PrivateData } from "./stored/private-data.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export function planOnCurrentHost(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const checking = planOnConfiguredMachine(context, request);
+  const checking = expectCheck(context, request.type, request.config, () =>
+    planOnConfiguredMachine(context, request),
+  );
   const planning =
     getFields(request.config)?.get("when")?.data === false
       ? checking.then((response) => planDisabling(context, request, response))

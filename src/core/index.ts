@@ -151,3 +151,5 @@ export {
   secretContentFlag,
 } from "../resources/framework/text/file-content.ts";
 export { isLoginFailure } from "./host-lifecycle/forget-gone-host.ts";
+export { Rendezvous } from "./concurrency.ts";
+export { separateRunsError, sharesRun } from "./operations/shared-run.ts";

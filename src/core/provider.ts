@@ -6,6 +6,7 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
+import type { ReportEntry } from "../diagnostics/report-entry.ts";
 import type { Freeze } from "../host/shell/freeze-file.ts";
 import type { ReadOnlySession, UploadProgress } from "../host/ssh/index.ts";
 import type { Claim } from "../model/claim.ts";
@@ -181,6 +182,8 @@ export interface PlanRequest {
   readonly recordableAs?: "handler" | "step" | undefined;
   /** Whether the step's `ignore_errors` may be true. Only compiled files report it. */
   readonly ignoresErrors?: boolean;
+  /** Whether the instance gets an update even if it is up to date, because it shares the run of another host. See `sharesRun`. */
+  readonly joinsRun?: boolean;
   /** The name of a `sequential` step. Only compiled files report it. */
   readonly sequence?: string;
 }
@@ -287,6 +290,8 @@ export interface ApplyRequest {
    * calls that function before it changes the host, and fails if it yields an error.
    */
   readonly onBegin?: (data: Uint8Array, object: "prior" | "planned") => SaveConfirmation | undefined;
+  /** Waits for the other instances of a shared run, and returns whether each needs it. Only the embedded engine sends it. */
+  readonly joinRun?: ((isNeeded: boolean) => Promise<readonly boolean[]>) | undefined;
   readonly retries?: RetryPolicy | undefined;
   /** Checks whether the engine can still record another attempt. */
   readonly mayRetry?: () => boolean;
@@ -353,6 +358,8 @@ export interface ApplyResponse {
   readonly idle?: IdleReason | undefined;
   /** Why a handler was not needed, unless it is the obstacle that the plan has found. The clause can follow "because". */
   readonly skipReason?: string;
+  /** The step's own account of its work, if it gives one. */
+  readonly report?: readonly ReportEntry[] | undefined;
   /** Whether a failed step may have finished or must be resumed. It returns no new object, and its journal entry must stay. */
   readonly mayBeComplete?: true;
   /** Whether a step has failed before it could change anything, for example in `validate`. */

@@ -2,7 +2,7 @@
  * @module Defines the progress events that are emitted during plan and apply. All progress output is rendered from
  * them.
  */
-import type { StepProgress } from "../core/index.ts";
+import type { ApplyResponse, StepProgress } from "../core/index.ts";
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
 import type { InstancePlanAction } from "../revision/plan-decision.ts";
 
@@ -73,6 +73,7 @@ export type Event =
        * true for one that ran although the plan showed it as skipped.
        */
       readonly runs?: boolean;
+      readonly report?: ApplyResponse["report"];
       readonly at: number;
       readonly elapsed: number;
     }
@@ -82,6 +83,7 @@ export type Event =
       readonly action: Exclude<InstancePlanAction, "none" | "replace">;
       /** The deposed key, if the event applies to a deposed object instead of the current one. */
       readonly deposed?: string;
+      readonly report?: ApplyResponse["report"];
       readonly at: number;
       readonly elapsed: number;
     }
@@ -123,6 +125,10 @@ export const createProgressReporter =
   (events: EventSink, subject: EventSubject) =>
   (progress: StepProgress): void =>
     events({ kind: "apply_progress", subject, progress, at: now() });
+
+/** Checks whether a step has run, but lists no change in its report. */
+export const reportsNoChange = ({ report, idle }: Pick<ApplyResponse, "report" | "idle">): boolean =>
+  report !== undefined && idle === "no_change_reported";
 
 /** An event that reports the end of an operation. */
 export type ResultEvent = Extract<Event, { readonly kind: "apply_complete" | "apply_errored" }>;

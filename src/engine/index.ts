@@ -31,7 +31,7 @@ export {
   type InstanceIdentity,
   getInstanceSubject,
 } from "./evaluate/resources/instance-identity.ts";
-export type { Event, EventSink, EventSubject } from "./event.ts";
+export type { Event, EventSink, EventSubject, ResultEvent } from "./event.ts";
 export {
   type OutputChange,
   type Plan,

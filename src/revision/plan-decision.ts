@@ -60,6 +60,8 @@ export type ChangeReasonKind =
   | "no_longer_delivered"
   /** The step is up to date, but an earlier step of the run will change that. */
   | "invalidated"
+  /** The step is up to date, but takes part in a run that another host needs. */
+  | "shared_run"
   /** The `when` of a command uses a read, and is true or not known yet. */
   | "condition"
   | "last_apply_failed"

@@ -603,6 +603,7 @@ export const diagnosticCodes: readonly string[] = [
   "plan-workspace-mismatch",
   "plan-write-failed",
   "planned-run",
+  "playbook-needs-one-run",
   "plugin-diagnostic",
   "plugin-error",
   "plugin-failed",

@@ -61,13 +61,14 @@ export function createEventLines(
             ...getIdFields(event),
             elapsed_seconds,
             ...(kept ? { kept } : {}),
+            report: event.report,
           });
         }
         case "apply_errored": {
           const { action } = event;
           const elapsed_seconds = getElapsedSeconds(event);
           const suffix = `${formatDeposedSuffix(event)}: ${actionNouns[action]} errored after ${elapsed_seconds}s`;
-          return hook(event, suffix, { action, elapsed_seconds }, "error");
+          return hook(event, suffix, { action, elapsed_seconds, report: event.report }, "error");
         }
         case "apply_skipped":
           return hook(event, `: Not done: ${event.because}`, { reason: event.because }, "warn");

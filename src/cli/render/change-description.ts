@@ -271,6 +271,8 @@ export function describeReason(
       return "its condition uses a read and is not false";
     case "invalidated":
       return `an earlier step changes its ${aspect}`;
+    case "shared_run":
+      return "another host needs the playbook";
     case "requested":
       return "-replace was used";
     case "deposed":

@@ -6,13 +6,11 @@
 import type { Colors } from "picocolors/types";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
+import { findDisabledInspection } from "../../engine/history/index.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { explainReasons, getDriftCause } from "../../engine/json/index.ts";
-import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
-import { kinds } from "../../resources/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";
 import { getDriftType, getPendingWork, type PropertyChange } from "../../revision/plan-decision.ts";
-import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { stepPath } from "../../values/step-name.ts";
@@ -121,7 +119,8 @@ function describeLoss(change: PlannedChange): string {
 export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], colors: Colors): string {
   const { changes } = plan;
   const compared = selectComparedChanges(changes);
-  const read = compared.filter((change) => findDisabledInspection(change) === undefined);
+  const bySetting = groupBy(compared, findDisabledInspection);
+  const read = bySetting.get(undefined) ?? [];
   const all = collectHosts(changes).size;
   const summarize = (label: string, found: readonly PlannedChange[]) =>
     found.length === 0
@@ -136,25 +135,15 @@ export function driftSummary(plan: Plan, drifted: readonly DriftedInstance[], co
   const unmanaged = plan.surveys === undefined ? "" : `\n${summarizeUnmanaged(plan.surveys, colors)}`;
   return (
     text +
-    describeUninspected(compared) +
+    describeUninspected(bySetting) +
     describeUnreadHosts(findUnreadHosts(changes), all) +
     describeCoverage(plan) +
     unmanaged
   );
 }
 
-/** Returns the setting without which the refresh has not looked at an instance. */
-function findDisabledInspection(change: PlannedChange): string | undefined {
-  const kind = kinds.get(change.type);
-  const [name] = kind ? listFlaggedSettings(kind, "enablesInspection") : [];
-  const fields = name === undefined ? undefined : getFields(change.before);
-  return fields === undefined || isSkippedByCondition(fields) || fields.get(name!)?.data === true
-    ? undefined
-    : name;
-}
-
-const describeUninspected = (changes: readonly PlannedChange[]): string =>
-  [...groupBy(changes, findDisabledInspection)]
+const describeUninspected = (bySetting: ReadonlyMap<string | undefined, readonly PlannedChange[]>): string =>
+  [...bySetting]
     .map(([setting, group]) => {
       if (setting === undefined) return "";
       const steps = [...new Set(group.map(stepPath))];

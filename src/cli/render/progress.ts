@@ -2,8 +2,8 @@
 
 import type { Colors } from "picocolors/types";
 import type { StepProgress } from "../../core/index.ts";
-import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { Event, EventSubject } from "../../engine/index.ts";
+import { sanitizeLine, sanitizeText } from "../../diagnostics/terminal-text.ts";
+import type { Event, EventSubject, ResultEvent } from "../../engine/index.ts";
 import type { ChangeEffect } from "../../engine/json/index.ts";
 import { parseAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
@@ -93,14 +93,26 @@ export function progressLine(event: Event, options: ProgressOptions): string | u
       return `${subjectText(event, options)} ${describeStart(event, effects)}\n`;
     case "apply_complete": {
       const result = describeResult(event, options);
-      return result && `${subjectText(event, options)} ${result} after ${formatElapsed(event.elapsed)}\n`;
+      return (
+        result &&
+        `${subjectText(event, options)} ${result} after ${formatElapsed(event.elapsed)}\n${formatReport(event)}`
+      );
     }
     case "apply_errored":
-      return `${subjectText(event, options)} ${colors.red("Failed")} after ${formatElapsed(event.elapsed)}\n`;
+      return `${subjectText(event, options)} ${colors.red("Failed")} after ${formatElapsed(event.elapsed)}\n${formatReport(event)}`;
     case "apply_skipped":
       return `${subjectText(event, options)} ${colors.yellow("Not applied:")} ${sanitizeText(skipReason(event.because, options))}\n`;
   }
 }
+
+/** Returns the indented lines of a step's report, or an empty string. */
+export const formatReport = ({ report = [] }: ResultEvent): string =>
+  report
+    .flatMap(({ title, output }) => [
+      `  ${sanitizeLine(title)}\n`,
+      ...(output?.split("\n") ?? []).map((line) => `    ${sanitizeLine(line)}\n`),
+    ])
+    .join("");
 
 const nameInPlan = (subject: EventSubject, { format }: ProgressOptions): string =>
   format === "resources" ? subject.address : displayName(subject);

@@ -9,6 +9,7 @@ import {
   countHosts,
   type Finding,
   findingStates,
+  type HostState,
   type HostStatus,
   hostStates,
 } from "../../engine/history/index.ts";
@@ -54,11 +55,13 @@ export function renderStatus(status: WorkspaceStatus, now: Date, style: StatusSt
   ].join("\n");
 }
 
+const formatState = (state: HostState): string => (state === "uninspected" ? "not inspected" : state);
+
 /** Returns a sentence such as `3 hosts: 1 failed, 2 ok.` */
 export function describeHosts(hosts: readonly HostStatus[]): string {
   const groups = groupBy(hosts, ({ state }) => state);
   const counts = hostStates.flatMap((state) =>
-    groups.has(state) ? `${groups.get(state)!.length} ${state}` : [],
+    groups.has(state) ? `${groups.get(state)!.length} ${formatState(state)}` : [],
   );
   // A drift check cannot tell whether a failed change is still wanted (voxpupuli/puppetboard#709).
   const behind = groups.get("ok")?.filter(({ problems }) => problems.length > 0).length ?? 0;
@@ -77,7 +80,7 @@ function renderHosts(
   const shown = isExpanded ? hosts : hosts.slice(0, maxHosts);
   const rows = shown.map(({ name, state, lastApply, lastCheck }) => [
     name,
-    state,
+    formatState(state),
     lastApply ? `${formatAge(lastApply.started, now)}, ${lastApply.result}` : "-",
     lastApply?.id ?? "-",
     lastCheck ? formatAge(lastCheck.started, now) : "-",
@@ -144,7 +147,7 @@ export function describeResult({ schedule, progress, result, isOlderThanApply }:
   if (result.errors.length > 0) return `The check failed${when}.`;
   return result.findings.length > 0
     ? `Findings in resources outside circuits${when}.`
-    : `No drift on ${hosts}${when}.`;
+    : `No drift on ${hosts}${when}${result.uninspected ? `, but steps on ${formatHostCount(result.uninspected.length)} were not inspected` : ""}.`;
 }
 
 /** Describes when the hosts were checked, and when they will be. */

@@ -15,6 +15,7 @@ import { displayName } from "../../values/step-name.ts";
 import {
   createRepeatedSkipDetector,
   describeResult,
+  formatReport,
   hasRun,
   type ProgressOptions,
   progressLine,
@@ -171,7 +172,10 @@ export class ProgressLog {
   #printResults(group: StepGroup): void {
     clearTimeout(this.#held.get(group));
     this.#held.delete(group);
-    const byResult = groupBy(group.results.splice(0), (event) => describeResult(event, this.#options));
+    const byResult = groupBy(
+      group.results.splice(0),
+      (event) => describeResult(event, this.#options) + formatReport(event),
+    );
     for (const events of byResult.values()) {
       const slowest = events.reduce((a, b) => (b.elapsed > a.elapsed ? b : a));
       const subject = this.#withHosts(slowest.subject, new Set(events.map(({ subject }) => subject.host)));

@@ -10,10 +10,10 @@ import { protectChange } from "../guards/protect-change.ts";
 import { loadWithRollback } from "../network/load-with-rollback.ts";
 import { findNetworkLoad } from "../network/network-load.ts";
 import type { HostWriter } from "../operations/host-writer.ts";
+import { performAnsible } from "../operations/perform-ansible.ts";
 import { performOperations } from "../operations/perform-operations.ts";
 import { prepareChannel, withSpareChannel } from "../operations/spare-channels.ts";
 import { mustSaveFiles, prepareNextHandler, saveOldVersions } from "../restore/index.ts";
-import { assertInputsUnchanged } from "./assert-inputs-unchanged.ts";
 
 /**
  * Changes a step's object by performing its operations. The old files are saved first if a handler may restore them, and
@@ -28,7 +28,7 @@ export async function changeObject(
   onLastQueued?: Parameters<typeof performOperations>[3],
 ): Promise<readonly CommandResponse[]> {
   if (operations.length === 0) return [];
-  await assertInputsUnchanged(step, operations[0]!);
+  if (operations[0]!.do === "ansible") return [await performAnsible(step, operations[0]!)];
   const { context, session, progress } = step;
   let spare: SpareChannel | undefined;
   const modify = async (plain: HostWriter) => {

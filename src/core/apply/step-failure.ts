@@ -41,7 +41,11 @@ export async function buildStepFailure(work: DecodedStep, error: unknown): Promi
   // A failed script or command may have had an effect that its step cannot see, unlike a request that the host rejected.
   const isHostUntouched =
     error instanceof HostError && !hasTouchedHost(kind, error, progress) && !progress.beganCommand;
-  const response = { ...recordOutcome(work, decideFailureOutcome(step), failure), isHostUntouched };
+  const response = {
+    ...recordOutcome(work, decideFailureOutcome(step), failure),
+    isHostUntouched,
+    report: progress.report,
+  };
   if (changeRecord.name === undefined || isNull(response.state)) return response;
   const changeRecords = changeRecord.acknowledge("failed");
   return { ...response, private: updatePrivate(kind.schema, response.private, { changeRecords }) };

@@ -83,7 +83,7 @@ export async function buildStepResponse(step: StartedStep, after: ConvergeResult
     ...step.progress.warnings,
     ...warnAboutLostAccess(desired, getFacts(step.found), after.facts),
   ];
-  return { state, private: privateData, diagnostics, ...(idle && { idle }) };
+  return { state, private: privateData, diagnostics, report: step.progress.report, ...(idle && { idle }) };
 }
 
 function recordServiceStart(step: StartedStep, { facts: after }: ConvergeResult): void {

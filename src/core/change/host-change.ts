@@ -1,5 +1,6 @@
 /** @module Describes the change that one instance makes to its host, whether it is a step, a removal or a handler. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { ReportEntry } from "../../diagnostics/report-entry.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { OperationRunState } from "../operations/perform-operations.ts";
 import type { RunningCommandCheckOptions } from "../operations/still-running-commands.ts";
@@ -11,6 +12,8 @@ import type { ChangeRecord } from "./change-records.ts";
 export type ChangeProgress = OperationRunState &
   RunningCommandCheckOptions & {
     readonly warnings: readonly Diagnostic[];
+    /** See `ApplyResponse.report`. */
+    report?: readonly ReportEntry[];
     /** Whether the change record and the line for the system log have been sent. */
     hasEvidence?: boolean;
   };

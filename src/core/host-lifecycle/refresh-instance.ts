@@ -9,6 +9,7 @@ import { updateCredentialHashes } from "../credentials/credential-hashes.ts";
 import { isHostLevelDiagnostic } from "../hosts/host-diagnostics.ts";
 import type { ReadRequest, ReadResponse } from "../provider.ts";
 import type { ProviderContext } from "../provider-context.ts";
+import { expectCheck } from "../read/query-ansible.ts";
 import { readResource } from "../read/read-resource.ts";
 import { readLocalTree } from "../read/scan-local-directory.ts";
 import { updatePrivate } from "../stored/planned-private-data.ts";
@@ -24,7 +25,7 @@ export function refreshInstance(context: ProviderContext, request: ReadRequest):
   if (request.precedesPlan) void readLocalTree(kind, request.current, context.localTrees);
   return credentialSettings(kind.schema).length === 0
     ? refreshObject(context, request)
-    : refreshWithCredentials(context, kind, request);
+    : expectCheck(context, kind.type, request.current, () => refreshWithCredentials(context, kind, request));
 }
 
 async function refreshWithCredentials(

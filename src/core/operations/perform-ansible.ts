@@ -2,46 +2,81 @@
 
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
-import type { AnsibleRequest } from "../../host/shell/ansible-request.ts";
+import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
 import { raw } from "../../host/shell/script.ts";
 import { describeAnsibleFailure } from "../../resources/framework/ansible-result.ts";
-import type { CommandResponse } from "../../resources/framework/operation.ts";
+import type { AnsibleOperation, CommandResponse } from "../../resources/framework/operation.ts";
+import { memoize } from "../../values/memoize.ts";
+import { changeHost } from "../change/change-host.ts";
+import type { HostChange } from "../change/host-change.ts";
+import { Rendezvous } from "../concurrency.ts";
+import type { StepScope } from "../ownership/step-scope.ts";
 import { InstanceFailure } from "../provider-context.ts";
-import { loadRunner, toResponse } from "../read/query-ansible.ts";
-import type { HostWriter } from "./host-writer.ts";
-import type { OperationProgress } from "./partial-failure.ts";
+import { inspectAnsibleInputs } from "../read/ansible-inputs.ts";
+import { type RunMember, runTogether, toResponse } from "./shared-run.ts";
 
-interface AnsibleProgress extends OperationProgress {
-  readonly stopping?: AbortSignal;
-  readonly hidesOutput?: boolean;
-  readonly onOutput?: ((line: string) => void) | undefined;
-}
+/** The hosts that have agreed on a run meet again once each of them has recorded its start. */
+const getRendezvous = memoize((_: readonly boolean[]) => new Rendezvous<RunMember>());
 
 /**
- * Runs a playbook or role. The response is its `AnsibleResult` as JSON.
+ * Runs a playbook or role, unless no host of its run needs it. The response is an `AnsibleOutcome` as JSON.
  *
- * @throws InstanceFailure if Ansible fails
+ * @throws InstanceFailure if Ansible fails, or if its files are not the planned ones, which a saved plan does not contain
  */
 export async function performAnsible(
-  session: HostWriter,
-  request: AnsibleRequest,
-  progress: AnsibleProgress,
+  step: StepScope & HostChange,
+  { request, sha256, isNeeded }: AnsibleOperation,
 ): Promise<CommandResponse> {
-  const { stopping, hidesOutput, onOutput } = progress;
-  // Ansible has its own connection, so an empty request has to carry the change record and the line for the system log.
-  await session.mutate(raw(":"), { purpose: "record the start of Ansible" });
-  progress.beganCompoundScript = true;
-  const onTask = hidesOutput ? undefined : onOutput && ((name: string) => onOutput(`${name}\n`));
-  const result = await (await loadRunner()).runAnsible(session.reader, request, { stopping, onTask });
-  const { failure, changed } = result;
-  if (failure === undefined) return toResponse(result);
+  const { context, session, kind, progress } = step;
+  const { planned, prior, joinRun } = step.request;
+  const found = await inspectAnsibleInputs(kind, planned, prior, context.ansibleScans)!;
+  if (found.state === "unreadable")
+    throw new InstanceFailure(
+      errorDiagnostic("ansible-load-failed", "Failed to load the Ansible project", found.why),
+    );
+  if (found.sha256 !== sha256) {
+    const detail = `The files of ${request.playbook ?? request.role} were modified after the plan was created. Create a new plan, then apply it. If you keep saved plans or logs in an Ansible project, add them to .gitignore.`;
+    throw new InstanceFailure(
+      errorDiagnostic("local-file-changed-since-plan", "Local file has changed since the plan", detail),
+    );
+  }
+  const ownNeed = isNeeded || found.project.changedInputs.length > 0;
+  const needs = (await joinRun?.(ownNeed)) ?? [ownNeed];
+  progress.report = [];
+  if (!needs.includes(true)) return toResponse({ changed: [] });
+  const rendezvous = getRendezvous(needs);
+  const result = await rendezvous.expect(request.host, () =>
+    changeHost([step], async (writer) => {
+      // Ansible has its own connection, so an empty request has to carry the change record and the line for the system log.
+      await writer.mutate(raw(":"), { purpose: "record the start of Ansible" });
+      progress.beganCompoundScript = true;
+      const { stopping, locks } = context;
+      const { hidesOutput, onOutput } = progress;
+      const onTask = onOutput && ((name: string) => onOutput(`${name}\n`));
+      return runTogether({ session, request, stopping, locks, hidesOutput, onTask }, rendezvous);
+    }),
+  );
+  const { failure, changed, report, hidesOutput, isStopped } = result;
+  progress.report = hidesOutput ? report.map(({ title }) => ({ title })) : report;
+  progress.beganCompoundScript = !isStopped || changed.length > 0;
+  if (failure !== undefined) throw toFailure(result, hidesOutput, request.forcesHandlers);
+  progress.done++;
+  return toResponse({ changed, ...(await found.recordInputs(result.inputs)) });
+}
+
+function toFailure(
+  { changed, ...result }: AnsibleResult,
+  hidesOutput: boolean,
+  forcesHandlers: boolean,
+): InstanceFailure {
+  const failure = result.failure!;
   const message = hidesOutput && failure.task ? hiddenMessage : failure.message;
   const detail = [
     sanitizeText(describeAnsibleFailure({ ...failure, message })),
     ...(failure.task === "Gathering Facts" ? [pythonAdvice] : []),
-    ...(changed.length === 0 || request.forcesHandlers ? [] : [handlerAdvice]),
+    ...(changed.length === 0 || forcesHandlers ? [] : [handlerAdvice]),
   ];
-  throw new InstanceFailure(
+  return new InstanceFailure(
     changed.length === 0
       ? errorDiagnostic("ansible-failed", "Ansible failed", detail.join("\n"))
       : errorDiagnostic("failed-after-change", "Step failed after changing the host", detail.join("\n")),

@@ -30,7 +30,6 @@ import { InstanceFailure } from "../provider-context.ts";
 import type { HostWriter } from "./host-writer.ts";
 import { concurrentGroups, groupIntoRequests, isConcurrent, isPipelined } from "./operation-groups.ts";
 import { mayStillBeRunning, type OperationProgress } from "./partial-failure.ts";
-import { performAnsible } from "./perform-ansible.ts";
 import { inlineSmallFiles, openPipeline } from "./pipeline-operations.ts";
 import { type OperationPipelineOptions, putFile, putNewFiles } from "./put-file.ts";
 import { withOutputSampling } from "./sample-output.ts";
@@ -183,7 +182,7 @@ async function performOne(
         runCommand(session, operation, hidesOutput, instance, onOutput),
       ).then((response) => reportScriptWarnings(session, operation, progress, response));
     case "ansible":
-      return performAnsible(session, operation.request, progress);
+      throw new RangeError("Ansible must be the only operation of a step");
     case "wait":
       progress.beganWait = true;
       return waitFor(session.reader, operation, { hidesOutput, ...(stopping && { stopping }) });

@@ -339,6 +339,7 @@ function describeChange(step: InspectedStep): Partial<PlanCheckResult> {
   return {
     ...getSideEffects(kind, found, effective, removals, {
       changes: step.changes,
+      localFiles: step.local,
       ...(!isNew && step.stored && { prior: step.stored }),
     }),
     contents: listContentHashes(kind.schema).some((name) => ignored.has(name))

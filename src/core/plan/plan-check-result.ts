@@ -11,6 +11,7 @@ import type { ReadResult, RealNames } from "../../resources/framework/fact-query
 import { toPlanRequest, withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { HostCheck } from "../../resources/framework/host-check.ts";
 import type { StepKind } from "../../resources/framework/kind.ts";
+import type { LocalFiles } from "../../resources/framework/local-file.ts";
 import type { PlanContext, PlannedRemovals, SideEffects } from "../../resources/framework/plan-context.ts";
 import type { Decision } from "../../revision/plan-decision.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
@@ -65,7 +66,11 @@ export function getSideEffects(
   found: ReadResult<unknown>,
   object: PlainObject,
   removals: PlannedRemovals,
-  { changes = [], prior }: Pick<PlanContext, "changes" | "prior"> = {},
+  {
+    changes = [],
+    prior,
+    localFiles,
+  }: Pick<PlanContext, "changes" | "prior"> & { localFiles?: LocalFiles } = {},
 ): Pick<PlanCheckResult, "besides"> {
   const besides =
     found.state === "present"
@@ -74,6 +79,7 @@ export function getSideEffects(
           facts: found.facts,
           removals,
           changes,
+          localFiles,
           prior: prior && withDefaults(kind, prior),
         })
       : undefined;

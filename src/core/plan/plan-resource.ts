@@ -11,7 +11,7 @@ import type { Reason } from "../../revision/plan-decision.ts";
 import { hasLiveCondition, isSkippedByCondition, wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields, isWhollyKnown } from "../../values/nested-values.ts";
 import { listRunConditions } from "../../values/schema/attribute-flags.ts";
-import { isNull, type Value } from "../../values/value.ts";
+import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import { haveSameField } from "../caching/cached-decision.ts";
 import { cachesResults } from "../caching/same-settings.ts";
 import { findPendingCover, withoutHiddenObject } from "../covers/pending-cover.ts";
@@ -58,7 +58,7 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     endDecision = host === undefined ? undefined : context.plannedChanges.on(host).changes.beginDecision();
     const local: LocalFiles = isNull(request.config)
       ? noLocalFiles
-      : await inspectLocalFiles(kind, request.config, context.ansibleScans, () =>
+      : await inspectLocalFiles(kind, request.config, context.ansibleScans, request.prior, () =>
           startLogin(context, request),
         );
     const data = decodePrivate(kind.schema, request.priorPrivate);
@@ -72,11 +72,14 @@ export async function planResource(context: ProviderContext, given: PlanRequest)
     const cover =
       request.cover === undefined ? findPendingCover(context, kind, request, own.planned) : request.cover;
     const aspect = findInvalidatedAspect(context, kind, own, request.config, cover);
-    const decided = aspect
-      ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), {
-          kind: "invalidated",
-          aspect,
-        })
+    const joinsRun = request.joinsRun && !isUnknown(getFields(own.planned)!.get("revision")!);
+    const reason: Reason | undefined = aspect
+      ? { kind: "invalidated", aspect }
+      : joinsRun
+        ? { kind: "shared_run" }
+        : undefined;
+    const decided = reason
+      ? withReason(await decideChange(context, kind, { ...request, unsettled: true }, data, local), reason)
       : isRepeated && own.decision.action === "update"
         ? withReason(own, { kind: "condition" })
         : defersFacts

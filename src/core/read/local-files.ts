@@ -16,12 +16,14 @@ export const noLocalFiles: LocalFiles = new Map();
 
 /**
  * Returns the size and hash of each local file that an object's settings refer to. Unknown paths are skipped.
+ * @param prior the stored object, with whose files those of an Ansible project are compared
  * @param onLargeFile called before a large file is hashed, so that the caller can start other work in the meantime
  */
 export async function inspectLocalFiles(
   kind: Kind,
   object: Value,
   scans: AnsibleScans,
+  prior: Value = object,
   onLargeFile?: () => void,
 ): Promise<LocalFiles> {
   const fields = getFields(object)!;
@@ -30,7 +32,7 @@ export async function inspectLocalFiles(
     if (typeof value !== "string") return [];
     return inspectLocalFile(value, onLargeFile).then((found) => [value, found] as const);
   });
-  const inputs = inspectAnsibleInputs(kind, fields, scans);
+  const inputs = inspectAnsibleInputs(kind, object, prior, scans);
   if (inputs !== undefined) files.push(inputs.then((found) => [combinedInputs, found]));
   return files.length === 0 ? noLocalFiles : new Map(await Promise.all(files));
 }

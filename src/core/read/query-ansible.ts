@@ -1,31 +1,45 @@
-/** @module Runs the check mode of an Ansible playbook or role as a query. Ansible's code is loaded only if a step needs it. */
+/** @module Runs the check mode of an Ansible playbook or role as a query. */
 
 import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { AnsibleProbe, CommandResponse } from "../../resources/framework/operation.ts";
-
-export const toResponse = (result: AnsibleResult): CommandResponse => ({
-  status: 0,
-  stdout: Buffer.from(JSON.stringify(result)),
-  stderr: Buffer.alloc(0),
-});
-
-export const loadRunner = () => import("../../host/ansible/run-ansible.ts");
+import { memoize } from "../../values/memoize.ts";
+import { getFields } from "../../values/nested-values.ts";
+import type { Value } from "../../values/value.ts";
+import { Rendezvous } from "../concurrency.ts";
+import { type RunMember, runTogether, sharesRun, toResponse } from "../operations/shared-run.ts";
+import type { ProviderContext } from "../provider-context.ts";
 
 /** The checks of each session's last refresh, by request. The plan that follows would otherwise repeat them. */
-const refreshedChecks = new WeakMap<ReadOnlySession, Map<string, AnsibleResult>>();
+const getRefreshedChecks = memoize((_: ReadOnlySession) => new Map<string, AnsibleResult>());
+
+/** The rendezvous of each playbook, for the provider that has the given signal. */
+const getRendezvous = memoize((_: AbortSignal) => new Map<unknown, Rendezvous<RunMember>>());
+
+/** Runs the refresh or plan of an instance, and lets the checks of the playbook's other hosts wait for its check. */
+export function expectCheck<T>(
+  { stopping }: ProviderContext,
+  type: string,
+  object: Value,
+  work: () => Promise<T>,
+): Promise<T> {
+  if (!sharesRun(type, object)) return work();
+  const [all, fields] = [getRendezvous(stopping), getFields(object)!];
+  const playbook = fields.get("playbook")!.data;
+  if (!all.has(playbook)) all.set(playbook, new Rendezvous());
+  return all.get(playbook)!.expect(fields.get("host_name")!.data, work);
+}
 
 /** Runs Ansible in check mode. The response is its `AnsibleResult` as JSON, even if a task fails. */
 export async function queryAnsible(
   session: ReadOnlySession,
-  { request, isPreview }: AnsibleProbe,
+  { request, isPreview, isIndependent }: AnsibleProbe,
   stopping: AbortSignal | undefined,
 ): Promise<CommandResponse> {
-  const checks = refreshedChecks.get(session) ?? new Map<string, AnsibleResult>();
-  refreshedChecks.set(session, checks);
-  const key = JSON.stringify(request);
+  const [checks, key] = [getRefreshedChecks(session), JSON.stringify(request)];
+  const rendezvous = isIndependent ? undefined : stopping && getRendezvous(stopping).get(request.playbook);
   const known = isPreview ? checks.get(key) : undefined;
-  const result = known ?? (await (await loadRunner()).runAnsible(session, request, { stopping }));
+  const result = known ?? (await runTogether({ session, request, stopping }, rendezvous));
   checks.set(key, result);
-  return toResponse(result);
+  return toResponse({ ...result, report: [], inputs: [] });
 }

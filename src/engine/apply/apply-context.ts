@@ -2,7 +2,13 @@
  * @module The shared context of an apply, with helpers that skip instances, emit events and write results to the state.
  */
 
-import { type ApplyResponse, failureReason, isConnectionFailure, type Provider } from "../../core/index.ts";
+import {
+  type ApplyRequest,
+  type ApplyResponse,
+  failureReason,
+  isConnectionFailure,
+  type Provider,
+} from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { isOnboardedRevision } from "../../revision/handlers/markers.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
@@ -58,6 +64,8 @@ export interface ApplyOptions {
 
 /** The options and mutable state that all tasks of one apply share. */
 export interface ApplyContext extends ApplyOptions {
+  /** The `ApplyRequest.joinRun` of each instance, by address. Only the task of a shared run has it. */
+  readonly joinRun?: ReadonlyMap<string, ApplyRequest["joinRun"]>;
   readonly values: ResourceValueStore;
   readonly scopes: ScopeFactory;
   readonly failureTracker: FailureTracker;
@@ -217,6 +225,7 @@ interface ApplyCompletionDetails {
   readonly isUnplannedRun?: boolean;
   /** See `ApplyResponse.skipReason`. */
   readonly skipReason?: string | undefined;
+  readonly report?: ApplyResponse["report"];
   /** The action that was actually performed, if it differs from the action that was started. */
   readonly as?: ApplyEventAction;
   /** The attributes of the resource instance after the action. */
@@ -263,7 +272,14 @@ export function emitApplyStart(
     } = details;
     shard?.track(instance, phase, "ended");
     const end = now();
-    const eventFields = { subject, action: as, at: end, elapsed: end - at, ...old };
+    const eventFields = {
+      subject,
+      action: as,
+      at: end,
+      elapsed: end - at,
+      ...old,
+      ...(details.report?.length && { report: details.report }),
+    };
     if (kind === "apply_complete")
       events({
         kind,

@@ -14,7 +14,7 @@ import type { InstanceBindings } from "../evaluate/names/instance-bindings.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { expandByHost } from "../evaluate/resources/expand-by-host.ts";
 import { getInstanceBindings } from "../evaluate/resources/instance-expansion.ts";
-import { createProgressReporter } from "../event.ts";
+import { createProgressReporter, reportsNoChange } from "../event.ts";
 import { failedPostconditions, failedPreconditions } from "../plan/checks/instance-conditions.ts";
 import { markedObject, objectName, type PlannedInstance } from "../plan/planned-instance.ts";
 import {
@@ -189,7 +189,7 @@ export function handleApplyResponse(
   storeResponse(context, instanceApply, response, hasFailed);
   if (hasFailed) {
     if (response.isHostUntouched) context.invalidation.withdraw(instance);
-    emitEnd("apply_errored");
+    emitEnd("apply_errored", { report: response.report });
     if (ignoreErrors) ignoreFailure(context, instance, plan, problems);
     else failInstance(context, instance, problems);
     return;
@@ -206,13 +206,15 @@ export function handleApplyResponse(
   emitEnd("apply_complete", {
     object: response.state,
     skipReason: response.skipReason,
-    // Without all settings, the plan could not determine that the object was already up to date.
+    report: response.report,
     unchanged:
-      decision.action === "create" &&
-      response.idle === "up_to_date" &&
-      !isUpToDate(decision) &&
-      !isWhollyKnown(instance.config) &&
-      isObservable(type.schema),
+      reportsNoChange(response) ||
+      // Without all settings, the plan could not determine that the object was already up to date.
+      (decision.action === "create" &&
+        response.idle === "up_to_date" &&
+        !isUpToDate(decision) &&
+        !isWhollyKnown(instance.config) &&
+        isObservable(type.schema)),
     idle:
       response.idle === "not_needed" ||
       (isSkippedHandler === true && (updates || decision.runEvidence?.cause !== undefined)),
@@ -301,6 +303,7 @@ export function buildApplyRequest(
     ...(store.mayLoseJournal && { mayLoseJournal: true }),
     onProgress: createProgressReporter(context.events, subject),
     checked: true,
+    joinRun: context.joinRun?.get(subject.address),
     ...(subject.role === "handler" && decision.requiresReplace.length > 0 && { lastRun: existing?.object }),
     kept:
       updates || decision.createFirst ? context.decided.verdicts.get(objectName(instance))?.kept : undefined,

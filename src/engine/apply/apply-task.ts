@@ -15,8 +15,8 @@ import type { TaskGroup } from "./task-scheduler.ts";
 
 /**
  * A unit of work in an apply. It deletes a resource instance (`destroy`), creates or updates one (`apply`), reads a
- * data source (`read`), deletes a deposed object (`destroy_deposed`), applies several steps together (`step_sequence`), or
- * starts the next batch of hosts in a rollout (`start_host_batch`).
+ * data source (`read`), deletes a deposed object (`destroy_deposed`), applies several steps together (`step_sequence`),
+ * applies a step on several hosts together (`shared_run`), or starts the next batch of hosts in a rollout (`start_host_batch`).
  */
 export type ApplyTask =
   | {
@@ -25,6 +25,7 @@ export type ApplyTask =
     }
   | StepSequenceTask
   | SharedHandlerTask
+  | SharedRunTask
   | { readonly taskType: "start_host_batch"; readonly fleet: HostRolloutSchedule; readonly batch: number };
 
 /** A task that applies several adjacent steps together on one host, such as a series of package installs. */
@@ -38,6 +39,11 @@ export interface StepSequenceTask {
    * among them.
    */
   readonly hosts: number;
+}
+
+/** A task that applies the instances of one step in a batch of hosts at the same time, so that they can share a run. */
+export interface SharedRunTask extends Pick<StepSequenceTask, "instance" | "instances"> {
+  readonly taskType: "shared_run";
 }
 
 /** A task that runs a shared handler for one batch of hosts. */

@@ -1,6 +1,6 @@
 /** @module Plans an instance again during the apply, once all values that it refers to are known (rules A1 to A3). */
 
-import { isLiveReadType, type PlanResponse, type Provider } from "../../core/index.ts";
+import { isLiveReadType, type PlanResponse, type Provider, sharesRun } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
@@ -16,6 +16,7 @@ import type { ScopeFactory } from "../evaluate/names/scope-factory.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import { isInSharedRun } from "../plan/shared-runs.ts";
 
 export interface ApplyTimePlan extends Pick<PlannedInstance, "marks" | "planned" | "plannedPrivate"> {
   /** The configuration of the resource instance, with all values known and sensitivity marks removed. */
@@ -128,10 +129,11 @@ function evaluateFinalConfig(
 }
 
 function planAgain(
-  { type, decision, existing, priorPrivate, unsettled }: PlannedInstance,
+  instance: PlannedInstance,
   { config, marks }: ResolvedInstanceConfig,
   provider: Provider,
 ): Promise<PlanResponse> {
+  const { type, decision, existing, priorPrivate, unsettled } = instance;
   const updates = decision.action === "update";
   return provider.planResource({
     type: type.name,
@@ -143,6 +145,7 @@ function planAgain(
     dependencies: decision.dependencies ?? [],
     cover: decision.cover ?? null,
     isFinal: true,
+    joinsRun: isInSharedRun(instance) && sharesRun(type.name, config),
     followsWait: decision.reasons.some(({ aspect }) => aspect === "facts"),
     sensitivePaths: marks.map(({ path }) => path),
   });

@@ -1,6 +1,7 @@
 /** @module Runs the tasks of an apply. */
 
 import { setTimeout as delay } from "node:timers/promises";
+import { Rendezvous } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
@@ -18,7 +19,7 @@ import {
   skipIfBlocked,
 } from "./apply-context.ts";
 import { applyInstance, resolveCurrentSelf } from "./apply-instance.ts";
-import type { ApplyTask, ApplyTaskGroup } from "./apply-task.ts";
+import type { ApplyTask, ApplyTaskGroup, SharedRunTask } from "./apply-task.ts";
 import { hostBatchKey } from "./create-apply-context.ts";
 import { destroyDeposed, destroyInstance } from "./destroy-instance.ts";
 import { completeEarlyUpdate } from "./disabled-instance.ts";
@@ -31,15 +32,27 @@ import { applySharedHandler } from "./shared-handlers.ts";
 import { applyStepSequence } from "./step-sequences/apply-step-sequence.ts";
 import { runGroups } from "./task-scheduler.ts";
 
+type SingleTask = Exclude<ApplyTask, SharedRunTask>;
+
 /** Runs task groups in dependency order, and resolves when all tasks have finished. */
 export async function runTasks(context: ApplyContext, groups: readonly ApplyTaskGroup[]): Promise<void> {
   const watches = createServiceWatches(context.decided);
   const runInSequence = createSequencer();
-  await runGroups(groups, context.parallelism, (task) =>
-    runInSequence(task, () =>
-      watches.runAfterWatches(task, (onWatching) => runTask(context, task, onWatching)),
-    ),
-  );
+  const run = (task: SingleTask, own = context): Promise<void> =>
+    runInSequence(task, () => watches.runAfterWatches(task, (onWatching) => runTask(own, task, onWatching)));
+  await runGroups(groups, context.parallelism, async (task) => {
+    if (task.taskType !== "shared_run") return run(task);
+    const rendezvous = new Rendezvous<boolean>();
+    await Promise.all(
+      task.instances.map((instance) => {
+        const { address } = instance.subject;
+        const joinRun = new Map([[address, (isNeeded: boolean) => rendezvous.arrive(address, isNeeded)]]);
+        return rendezvous.expect(address, () =>
+          run({ taskType: "apply", instance }, { ...context, joinRun }),
+        );
+      }),
+    );
+  });
   await watches.waitForAll();
 }
 
@@ -64,7 +77,7 @@ const instanceTaskRunners = {
 /**
  * Runs one task. An unexpected exception fails only that instance, so that the results of other tasks are still saved.
  */
-async function runTask(context: ApplyContext, work: ApplyTask, onWatching?: () => void): Promise<void> {
+async function runTask(context: ApplyContext, work: SingleTask, onWatching?: () => void): Promise<void> {
   if (work.taskType === "start_host_batch") {
     if (!(await startHostBatch(context, work.fleet, work.batch))) return;
     return blockChangedHosts(context, hostBatchKey(work.fleet.circuit, work.batch));

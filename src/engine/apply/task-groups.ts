@@ -10,6 +10,7 @@ import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun, toActionChange } from "../plan/planned-instance.ts";
+import { isInSharedRun } from "../plan/shared-runs.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import {
   type ApplyTask,
@@ -191,6 +192,18 @@ const interleaveHosts = (instances: readonly PlannedInstance[]): readonly Planne
     .sort((a, b) => a.position - b.position)
     .map(({ instance }) => instance);
 
+/** Returns one task for each batch of hosts and each key of the step's own `for_each`. */
+const listSharedRuns = (
+  all: readonly PlannedInstance[],
+  fleet: HostRolloutSchedule | undefined,
+): readonly InstanceTask[] =>
+  [
+    ...groupBy(
+      all.filter(isInSharedRun),
+      (one) => `${getPartition(one, fleet).batch} ${one.subject.ownKey}`,
+    ).values(),
+  ].map((instances) => ({ taskType: "shared_run", instance: instances[0]!, instances }));
+
 /** Returns the groups that precede the creates and updates of a host batch. */
 const listBatchStart = (fleet: HostRolloutSchedule | undefined, batch: number): readonly string[] => [
   allDeletedBarrier,
@@ -211,15 +224,16 @@ function buildApplyGroups(work: TaskGraphInput): readonly Group[] {
     const fleet = resource.origin?.sharesFacts ? undefined : getCircuitFleet(work, resource.origin?.circuit);
     const taskType = resource.mode === "data" ? "read" : "apply";
     const isShared = resource.origin?.isShared === true;
-    const instances = byResource.get(address) ?? [];
+    const instances = (byResource.get(address) ?? []).filter((one) => !isInSharedRun(one));
     const takesTurns = resource.origin?.isSequential || findAttribute(resource.body, "loop_lock");
     const own = sequences.has(address)
       ? createStepSequenceTasks(sequences.get(address)!)
       : (takesTurns ? interleaveHosts(instances) : instances).flatMap((instance): readonly InstanceTask[] =>
           isShared ? listSharedHandlerTasks(instance, work, fleet) : [{ taskType, instance }],
         );
-    const tasks = groupBy<InstanceTask, string>(own, (task) =>
-      applyGroupName(address, getTaskPartition(task, fleet)),
+    const tasks = groupBy<InstanceTask, string>(
+      [...own, ...listSharedRuns(byResource.get(address) ?? [], fleet)],
+      (task) => applyGroupName(address, getTaskPartition(task, fleet)),
     );
     const partitions = listPartitions(isShared && fleet ? { ...fleet, order: "step" } : fleet);
     groups.push(...buildAppliedBarriers(address, partitions, fleet?.batches ?? 1));

@@ -103,6 +103,8 @@ function findReason(change: PlannedChange, isRefreshed: boolean): string | undef
   if (movedFrom !== undefined || importing !== undefined) return reasons.edit;
   if (decision.action === "none" || isStateUpkeep(change)) return undefined;
   const has = (...wanted: ChangeReasonKind[]) => decision.reasons.some(({ kind }) => wanted.includes(kind));
+  // The host that needs the run is left out, and the next plan then has no run.
+  if (has("shared_run")) return undefined;
   if (decision.keeps === "host_replaced" || decision.reasons.some(({ rebuilt }) => rebuilt))
     return reasons.machine;
   if (isLiveReadType(type)) return has("create", "removed", "host_removed") ? reasons.edit : undefined;

@@ -128,6 +128,7 @@ export function* listAppliedChanges(
       : errors.get(change.address);
     yield {
       ...describeChange(change),
+      ...(events.reports.has(change.address) && { details: events.reports.get(change.address) }),
       action,
       result: isHalfReplaced && !hasRun ? "failed" : result,
       error,

@@ -11,6 +11,7 @@ import { stepPath } from "../../values/step-name.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
+import { findDisabledInspection } from "./find-disabled-inspection.ts";
 import type { ChangeGroup, CheckCoverage } from "./run-record.ts";
 
 /** The states in which a host needs attention. A `failed` host could not be checked for another reason than its login. */
@@ -43,6 +44,8 @@ export type CheckError = Pick<Diagnostic, "code" | "summary" | "detail">;
 export interface CheckSummary {
   readonly circuits: readonly CircuitHosts[];
   readonly findings: readonly Finding[];
+  /** The hosts with a step that the check has not inspected. It is absent if there are none. */
+  readonly uninspected?: readonly string[];
   /** The errors that have prevented a shard from being checked. */
   readonly errors: readonly CheckError[];
 }
@@ -78,7 +81,12 @@ export function summarizeDrift(
       return { state: "pending", circuit, step: `${circuit}/${block}`, reason, hosts: [host] };
     });
   return mergeSummaries([
-    { circuits, findings, errors: [] },
+    {
+      circuits,
+      findings,
+      errors: [],
+      uninspected: listHosts(changes.filter(findDisabledInspection).map(locate)),
+    },
     {
       circuits: maintenance.map(({ circuit, hosts }) => ({ circuit, hosts })),
       findings: maintenance,
@@ -190,8 +198,10 @@ export function mergeSummaries(summaries: readonly CheckSummary[]): CheckSummary
     summaries.flatMap((summary) => summary.errors),
     ({ summary, detail }) => summary + detail,
   );
+  const uninspected = [...new Set(summaries.flatMap((summary) => summary.uninspected ?? []))];
   return {
     circuits,
+    ...(uninspected.length > 0 && { uninspected }),
     findings: findings.toSorted((a, b) => b.hosts.length - a.hosts.length),
     errors: [...errors.values()].slice(0, maxErrors).map(([first]) => first!),
   };
@@ -236,7 +246,7 @@ export interface RecordedCheck {
 }
 
 export function toRecordedCheck(
-  { circuits, findings }: CheckSummary,
+  { circuits, findings, uninspected }: CheckSummary,
   selection: RunFilterOptions,
   isSurvey = false,
 ): RecordedCheck {
@@ -252,6 +262,11 @@ export function toRecordedCheck(
       error: reason,
       until,
     })),
-    coverage: { hosts: listHosts(circuits), scope: stepFilters.join(" "), ...(isSurvey && { isSurvey }) },
+    coverage: {
+      hosts: listHosts(circuits),
+      scope: stepFilters.join(" "),
+      ...(isSurvey && { isSurvey }),
+      ...(uninspected && { uninspected }),
+    },
   };
 }

@@ -6,8 +6,8 @@ import type { ChangeGroup, ChangeResult, RunSummary } from "./run-record.ts";
 /** The states that need attention, the most urgent first. */
 export const problemStates = ["failed", "unreachable", "pending", "drifted"] as const;
 
-/** All states in display order. A host is `unknown` if no record covers it. */
-export const hostStates = [...problemStates, "unknown", "destroyed", "ok"] as const;
+/** All states in display order. A host is `unknown` if no record covers it, and `uninspected` if its last check left out a step. */
+export const hostStates = [...problemStates, "unknown", "uninspected", "destroyed", "ok"] as const;
 
 export type HostState = (typeof hostStates)[number];
 
@@ -46,6 +46,8 @@ export interface HostsStatus {
 interface HostEntry {
   lastApply?: HostStatus["lastApply"];
   lastCheck?: RunStart;
+  /** Whether a check that no later apply or complete check has superseded has left a step uninspected. */
+  isUninspected?: boolean;
   /** The state that the last apply has left, unless a check of all steps has followed it. */
   stateAfterApply?: HostState;
   applyProblem?: HostProblem | undefined;
@@ -123,6 +125,7 @@ export class HostStatusBuilder {
   addCheck({ id, started }: RunStart, { changes, coverage }: RecordedCheck): void {
     const byHost = groupByHost(changes);
     const counts: Partial<Record<HostState, number>> = {};
+    const uninspected = new Set(coverage.uninspected);
     for (const host of coverage.hosts) {
       const findings = (byHost.get(host) ?? []).map(toProblem);
       const state = findMostUrgent(findings.map((one) => one.state));
@@ -136,6 +139,7 @@ export class HostStatusBuilder {
       entry.wasSurveyed ||= unmanaged.length > 0 || (coverage.isSurvey === true && wasRead);
       if (checkedScopes.has("") || checkedScopes.has(coverage.scope)) continue;
       checkedScopes.add(coverage.scope);
+      entry.isUninspected ||= uninspected.has(host) && entry.stateAfterApply === undefined;
       const isResolved = ({ state, step }: HostProblem) =>
         state === "unreachable"
           ? appliedSteps.size > 0
@@ -152,7 +156,11 @@ export class HostStatusBuilder {
     const hosts = [...names].map((name): HostStatus => {
       const { lastApply, lastCheck, stateAfterApply, applyProblem, ...entry } = this.#getEntry(name);
       const findings = entry.findings.filter(({ until }) => !until || Date.parse(until) > Date.now());
-      const states = [stateAfterApply ?? (lastCheck ? "ok" : "unknown"), ...findings.map((one) => one.state)];
+      const checked = entry.isUninspected ? "uninspected" : "ok";
+      const states = [
+        stateAfterApply ?? (lastCheck ? checked : "unknown"),
+        ...findings.map((one) => one.state),
+      ];
       const problems = [...(applyProblem ? [applyProblem] : []), ...findings].sort(compareUrgency);
       return { name, state: findMostUrgent(states), lastApply, lastCheck, problems };
     });

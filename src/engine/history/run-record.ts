@@ -136,6 +136,8 @@ const coverageSchema = v.object({
   scope: v.string(),
   /** Whether the hosts were also surveyed for unmanaged objects. The default is false. */
   isSurvey: v.exactOptional(v.boolean()),
+  /** The hosts with a step that was not inspected. */
+  uninspected: v.exactOptional(strings),
 });
 
 /** The distinct hosts and steps of the changes that were not skipped, which filters read instead of the changes. */

@@ -4,7 +4,7 @@ import { unmarkIdle } from "../../revision/forecast.ts";
 import { runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { isRecordedWithoutRunning } from "../../revision/onboarding-decision.ts";
 import type { ApplyOutcome } from "../apply-outcome.ts";
-import type { Event } from "../event.ts";
+import { type Event, isResultEvent } from "../event.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import { type ChangeEffect, classifyEffect } from "./change-effect.ts";
 
@@ -48,7 +48,15 @@ export class ApplyEventRecorder {
   readonly #distinct = new Map<string, Completion>();
   readonly #errored = new Set<string>();
 
+  /** The titles in the report of each instance that has one, keyed by address. */
+  readonly reports = new Map<string, readonly string[]>();
+
   event(event: Event): void {
+    if (isResultEvent(event) && event.report?.length)
+      this.reports.set(
+        event.subject.address,
+        event.report.map(({ title }) => title),
+      );
     if (event.kind === "apply_errored") this.#errored.add(event.subject.address);
     if (event.kind !== "apply_complete" || event.deposed !== undefined) return;
     const { action, kept, unchanged, runs, skipped, skipReason } = event;

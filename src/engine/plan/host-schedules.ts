@@ -11,6 +11,7 @@ import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-diagnostics.ts";
 import { type PlannedInstance, toActionChange } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { isInSharedRun } from "./shared-runs.ts";
 
 /**
  * Computes the host batches, ordering and failure policy for each `circuit` block, keyed by name. Blocks that leave
@@ -60,7 +61,9 @@ export function buildHostSchedules(
     const failedInPlan = failedHosts.filter(
       (host) => hosts.has(host) || found.inventory.has(name, host),
     ).length;
-    hostSchedules.set(name, { ...evaluateHostSchedule(circuit, found, scope, problems), failedInPlan });
+    const schedule = { ...evaluateHostSchedule(circuit, found, scope, problems), failedInPlan };
+    // The hosts of a shared run have to wait for each other.
+    hostSchedules.set(name, own.some(isInSharedRun) ? { ...schedule, order: "step" } : schedule);
     if (order === "host") problems.reportAll(checkCrossHostReferences(own));
   }
   return hostSchedules;

@@ -70,6 +70,8 @@ export interface InstanceToPlan {
   /** See `PlanRequest.checksRunConditions`. */
   readonly checksRunConditions?: boolean;
   readonly recordableAs?: PlanRequest["recordableAs"];
+  /** See `PlanRequest.joinsRun`. */
+  readonly joinsRun?: boolean;
   /** The reason to replace the object regardless of its configuration: `-replace` or `replace_triggered_by`. */
   readonly replacing: Reason | undefined;
   /** Whether the instance edits a file that an earlier step no longer delivers. See `orphaned-edits.ts`. */
@@ -361,6 +363,7 @@ async function requestPlans(
     ...(instance.removals?.length && { removals: instance.removals }),
     ...(instance.checksRunConditions && { checksRunConditions: true }),
     ...(instance.recordableAs && { recordableAs: instance.recordableAs }),
+    ...(instance.joinsRun && { joinsRun: true }),
     ...(forced === undefined && { mayInherit: true }),
   };
   if (existing === undefined || forced !== undefined) {

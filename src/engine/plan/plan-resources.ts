@@ -28,6 +28,7 @@ import { type InstanceToPlan, planInstance, planUnselectedInstance } from "./pla
 import { markedObject, type PlannedInstance } from "./planned-instance.ts";
 import { toPlanPart } from "./planning-result.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { listJoiningInstances } from "./shared-runs.ts";
 import { isHeldMissing } from "./stored/refresh.ts";
 import { evaluateReplaceTriggers } from "./triggered-replacement.ts";
 import { setUnappliedValue } from "./unapplied-instances.ts";
@@ -158,9 +159,17 @@ async function planResource(
   }
   const selected = selectInstances(planning, loaded, instances, problems);
   if (selected === undefined) return;
-  const planned = await startInGroups(selected, (instance) =>
-    planning.window.run(instance.subject.host, () => planInstance(instance, planning, problems)),
-  );
+  const plan = (instance: InstanceToPlan) =>
+    planning.window.run(instance.subject.host, () => planInstance(instance, planning, problems));
+  let planned = await startInGroups(selected, plan);
+  if (planned.includes(undefined)) return;
+  const joining = listJoiningInstances(planning, planned as PlannedInstance[], problems);
+  if (joining.size > 0)
+    planned = await Promise.all(
+      [...selected].map((one, i) =>
+        joining.has(planned[i]!) ? plan({ ...one, joinsRun: true }) : planned[i],
+      ),
+    );
   if (planned.includes(undefined)) return;
   const { unapplied } = planning;
   const missing = planning.selection.isPartial

@@ -3,6 +3,7 @@
 import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
+import { makeShortRunDirectory } from "../../platform/files/run-directory.ts";
 import { startProgram } from "../../platform/process/start.ts";
 import type { Plain, PlainObject } from "../../values/plain-data.ts";
 import { quote } from "../shell/script.ts";
@@ -27,14 +28,8 @@ export interface AnsibleConnection {
 
 const agents = createPrivateAgentPool();
 
-/**
- * @param directory a private directory for the control socket and the helper programs
- * @throws HostError if a setting of the login is invalid
- */
-export async function prepareConnection(
-  session: ReadOnlySession,
-  directory: string,
-): Promise<AnsibleConnection> {
+/** @throws HostError if a setting of the login is invalid */
+export async function prepareConnection(session: ReadOnlySession): Promise<AnsibleConnection> {
   // An earlier step may have moved sshd or replaced its key.
   const { login, passphrases } = session.access.describeLogin?.() ?? { login: session.login };
   const { becomePassword } = login;
@@ -46,7 +41,13 @@ export async function prepareConnection(
     return { loginVars, replacedVars: { ...becomeAliases }, release: async () => {} };
   }
   const { user, port } = await loadEffectiveLogin(login);
-  const command = await prepareOpensshCommand(login, directory, { agents, passphrases });
+  const { path: directory, remove } = await makeShortRunDirectory();
+  const command = await prepareOpensshCommand(login, directory, { agents, passphrases }).catch(
+    async (error) => {
+      await remove();
+      throw error;
+    },
+  );
   // A playbook may switch the user or the port, and each login needs its own connection.
   const controlPath = `ControlPath=${join(directory, "s-%C")}`;
   // The first value of an option wins, so Ansible's own options cannot override these.
@@ -89,6 +90,7 @@ export async function prepareConnection(
         const exit = ["-F", "none", "-o", `ControlPath=${join(directory, name)}`, "-O", "exit", "host"];
         await once(startProgram("ssh", exit, { stdio: "ignore" }), "exit").catch(() => {});
       }
+      await remove();
     },
   };
 }

@@ -71,28 +71,37 @@ def pin_local_interpreter(manager):
     ActionBase._configure_module = configure_module
 
 
-def supply_login_environment(argument, variables):
-    """Adds environment variables to the processes that have an argument, so that no other process inherits them."""
+def supply_login_environments(hosts):
+    """Adds a login's environment variables to the processes that have its argument, so that no other process inherits them."""
     start = subprocess.Popen.__init__
+    environments = {one["loginEnv"]["argument"]: one["loginEnv"]["variables"] for one in hosts.values() if "loginEnv" in one}
 
     def start_process(process, args, *rest, **named):
-        if isinstance(args, list) and (argument in args or os.fsencode(argument) in args):
-            named["env"] = dict(named.get("env") or os.environ, **variables)
+        for argument in map(os.fsdecode, args if isinstance(args, list) else []):
+            if argument in environments:
+                named["env"] = dict(named.get("env") or os.environ, **environments[argument])
         start(process, args, *rest, **named)
 
     subprocess.Popen.__init__ = start_process
 
 
-def set_login(manager, host, data):
-    """Replaces the inventory's login for one host. As in Ansible, the variables of a play or task take precedence."""
-    get_vars, defined = manager.get_vars, manager.get_vars(host=host)
-    login = {name: value for name, value in data["replacedVars"].items() if name in defined}
-    login.update(data["loginVars"])
+def set_logins(manager, hosts):
+    """Replaces the inventory's logins, and adds the extra variables that differ between the hosts.
+
+    As in Ansible, the variables of a play or task take precedence over a login.
+    """
+    get_vars, logins = manager.get_vars, {}
+    for host, data in hosts.items():
+        defined = get_vars(host=manager._inventory.get_host(host))
+        login = dict({name: value for name, value in data["replacedVars"].items() if name in defined}, **data["loginVars"])
+        logins[host] = [(name, defined.get(name), value) for name, value in login.items()]
 
     def get_vars_with_login(*args, **named):
         found, task = get_vars(*args, **named), named.get("task")
-        if found.get("inventory_hostname") == host.name:
-            found.update({name: value for name, value in login.items() if found.get(name) == defined.get(name)})
+        host = found.get("inventory_hostname")
+        if host in hosts:
+            found.update({name: value for name, defined, value in logins[host] if found.get(name) == defined})
+            found.update(hosts[host]["vars"])
             # rsync would otherwise start ssh without the key and the jump hosts of the login.
             if task and task.action.endswith("synchronize") and task.delegate_to in (None, "localhost"):
                 task.args.setdefault("use_ssh_args", True)

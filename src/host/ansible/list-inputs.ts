@@ -6,21 +6,20 @@ import { isInside, resolvePath } from "../../platform/files/resolve-path.ts";
 import { listIgnoredPaths } from "../../platform/process/git-repository.ts";
 import { mayStartPrograms } from "../../platform/process/start.ts";
 import type { AnsibleSources } from "../shell/ansible-request.ts";
-import {
-  exclusions,
-  forbiddenMessage,
-  getDirectory,
-  runPlaybook,
-  variableDirectories,
-} from "./run-playbook.ts";
+import { exclusions } from "./playbook-events.ts";
+import { forbiddenMessage, getDirectory, runPlaybook, variableDirectories } from "./run-playbook.ts";
 
 interface InputPath {
   readonly path: string;
   /** The patterns of the entries that do not count. */
   readonly exclude: readonly string[];
+  /** The entries that Git ignores. They count only after a run has read them. */
+  readonly ignored?: readonly string[];
 }
 
 export interface AnsibleInputs {
+  /** The absolute path of Ansible's working directory. */
+  readonly directory: string;
   /** The files and directories of the playbook or role, and then those of a role's inventory. */
   readonly groups: readonly (readonly InputPath[])[];
   /** Returns the reason why the playbook would do nothing on a host, if that is the case. */
@@ -28,7 +27,7 @@ export interface AnsibleInputs {
 }
 
 /** The files that differ between two installations of the same content. */
-const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible", "*.retry"];
+export const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible", "*.retry"];
 
 /** The files of Conn3x and of the engines. Below the top level, a role may deploy files with the last three patterns. */
 const ownNames = [
@@ -53,7 +52,7 @@ export async function listAnsibleInputs(sources: AnsibleSources): Promise<Ansibl
   if (missing !== undefined) return `${missing} does not exist.`;
   const directory = getDirectory(sources);
   if (!isDirectory(directory)) return `${sources.directory} is not a directory.`;
-  const { project, failure } = await runPlaybook(async () => sources);
+  const { project, failure } = (await runPlaybook(sources))[0]!;
   // The path of an import may contain a variable of the step, which is not available here.
   const needsVariables = playbook !== null && / is undefined/.test(failure?.message ?? "");
   if (project === undefined || (failure && !needsVariables)) return failure!.message;
@@ -62,7 +61,11 @@ export async function listAnsibleInputs(sources: AnsibleSources): Promise<Ansibl
   if (playbook === null) {
     const own = [...roles, ...listVariableDirectories(directory)];
     const groups = [own, ...(inventory === null ? [] : [listInventoryPaths(inventory)])];
-    return { groups: groups.map((paths) => paths.map(withVolatile)), explainExclusion: () => undefined };
+    return {
+      directory,
+      groups: groups.map((paths) => paths.map(withVolatile)),
+      explainExclusion: () => undefined,
+    };
   }
   const root = resolvePath(directory).target;
   const others = [dirname(playbook), ...roles, ...project.inventories.flatMap(listInventoryPaths)];
@@ -74,11 +77,12 @@ export async function listAnsibleInputs(sources: AnsibleSources): Promise<Ansibl
   ];
   const describe = async (path: string) => {
     const inside = skipped.filter((one) => isInside(one, path)).map((one) => relative(path, one));
-    const literal = [...inside, ...(isDirectory(path) ? await listIgnoredPaths(path) : [])];
-    return { path, exclude: [...volatileNames, ...ownNames, ...literal.map(toLiteralPattern)] };
+    const ignored = isDirectory(path) ? await listIgnoredPaths(path) : [];
+    return { path, exclude: [...volatileNames, ...ownNames, ...inside.map(toLiteralPattern)], ignored };
   };
   const [hosts, matched] = [new Set(project.hosts), new Set(project.matchedHosts)];
   return {
+    directory,
     groups: [await Promise.all([...new Set([root, ...outside])].map(describe))],
     explainExclusion: (host) =>
       matched.has(host) ? undefined : exclusions[hosts.has(host) ? "unmatched" : "missing"](host),
@@ -94,7 +98,7 @@ const listConfigurations = (directory: string): readonly string[] =>
 
 const isDirectory = (path: string): boolean => statSync(path).isDirectory();
 
-const toLiteralPattern = (path: string): string => `/${path.replace(/[\\*?[\]{}]/g, "\\$&")}`;
+export const toLiteralPattern = (path: string): string => `/${path.replace(/[\\*?[\]{}]/g, "\\$&")}`;
 
 const listVariableDirectories = (directory: string): readonly string[] =>
   variableDirectories.map((name) => join(directory, name)).filter(existsSync);

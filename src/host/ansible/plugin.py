@@ -15,6 +15,7 @@ import sys
 
 from ansible import constants
 from ansible.errors import AnsibleActionFail
+from ansible.executor.task_queue_manager import TaskQueueManager
 from ansible.plugins.action import ActionBase
 from ansible.plugins.callback import CallbackBase
 from ansible.plugins.vars import BaseVarsPlugin
@@ -28,10 +29,16 @@ description: Receives the variables of a step, and reports the progress of its p
 
 RUN_DIRECTORY = os.path.dirname(os.path.dirname(os.path.realpath(__file__)))
 
-# The directory is not added to the module path, because it also has links to the project's directories.
-spec = importlib.util.spec_from_file_location("conn3x_isolation", os.path.join(RUN_DIRECTORY, "isolation.py"))
-isolation = importlib.util.module_from_spec(spec)
-spec.loader.exec_module(isolation)
+
+def load_module(name):
+    """Loads a module of the run's directory. That is not added to the module path, because it has links into the project."""
+    spec = importlib.util.spec_from_file_location("conn3x_" + name, os.path.join(RUN_DIRECTORY, name + ".py"))
+    module = importlib.util.module_from_spec(spec)
+    spec.loader.exec_module(module)
+    return module
+
+
+isolation, inputs = load_module("isolation"), load_module("inputs")
 
 
 def get_input():
@@ -55,7 +62,7 @@ class VarsModule(BaseVarsPlugin):
             return {}
         # A group can have the name of a host.
         names = [one.name for one in entities if hasattr(one, "address")]
-        return dict(get_input()["hostVars"]) if get_input()["host"] in names else {}
+        return dict(get_input()["hostVars"]) if any(name in get_input()["hosts"] for name in names) else {}
 
 
 def emit(**event):
@@ -87,22 +94,27 @@ def fail_prompts():
     ActionBase.run = run_action
 
 
-def list_other_callbacks(own):
-    """Returns the enabled callbacks of the project. Ansible gives a callback no reference to them."""
-    return [one for one in gc.get_objects() if issubclass(type(one), CallbackBase) and one is not own and not one.disabled]
+def list_objects(kind):
+    """Finds the objects to which Ansible gives a callback no reference."""
+    return [one for one in gc.get_objects() if issubclass(type(one), kind)]
+
+
+def match_hosts(plays, inventory):
+    """Returns the names of the hosts that the plays match, or may match because their patterns are templates."""
+    patterns = ["all"] if plays is None else ["all" if "{" in str(play.hosts) else play.hosts for play in plays]
+    return {host.name for pattern in patterns for host in inventory.get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)}
 
 
 def describe_project(plays, inventory):
-    """Returns the `AnsibleProject` of run-playbook.ts. If the plays are None, they may match any host and use any role."""
+    """Returns the `AnsibleProject` of playbook-events.ts. If the plays are None, they may match any host and use any role."""
     roles = [one for play in plays or [] for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
-    patterns = ["all"] if plays is None else ["all" if "{" in str(play.hosts) else play.hosts for play in plays]
     outputs = ["DEFAULT_LOG_PATH", "CACHE_PLUGIN_CONNECTION", "DEFAULT_VAULT_PASSWORD_FILE"]
     return {
         "roles": [one.get_role_path() for one in roles] if plays else list(filter(os.path.isdir, constants.DEFAULT_ROLES_PATH)),
         "inventories": inventory._sources,
         "privateFiles": [path for path in [getattr(constants, name, None) for name in outputs] if path],
         "hosts": list(inventory.hosts),
-        "matchedHosts": list({host.name for pattern in patterns for host in inventory.get_hosts(pattern)}),
+        "matchedHosts": list(match_hosts(plays, inventory)),
     }
 
 
@@ -113,8 +125,8 @@ def name_task(task):
 
 
 def unpack(result):
-    """Returns the task and the values of a result. Ansible has already removed the values that no_log hides."""
-    return (result.task, result.result) if hasattr(result, "task") else (result._task, result._result)
+    """Returns the host, the task and the values of a result. Ansible has already removed the values that no_log hides."""
+    return (result.host, result.task, result.result) if hasattr(result, "task") else (result._host, result._task, result._result)
 
 
 def describe(values):
@@ -129,8 +141,8 @@ class CallbackModule(CallbackBase):
     CALLBACK_NAME = "conn3x"
 
     manager = None
-    # The number of plays that have matched the host. It is None until the second playbook starts.
-    matching_plays = None
+    # The plays that have not started, by their IDs. It is None until the second playbook starts.
+    plays = None
 
     def v2_playbook_on_start(self, playbook):
         try:
@@ -143,52 +155,76 @@ class CallbackModule(CallbackBase):
             abort("Conn3x failed to prepare the run with ansible-core %s: %r" % (__version__, error))
 
     def start_gathering(self, data):
-        inventory, host, pattern = self.manager._inventory, data["host"], data["extraVars"]["conn3x"]["fact_hosts"]
+        inventory, pattern = self.manager._inventory, data["extraVars"]["conn3x"]["fact_hosts"]
         # The project's notifications and reports are about its own playbook.
-        self.others = list_other_callbacks(self)
+        self.others = [one for one in list_objects(CallbackBase) if one is not self and not one.disabled]
         for other in self.others:
             other.disabled = True
         self.manager.extra_vars.update(data["extraVars"])
-        if host is None:
+        if not data["hosts"]:
             # The second playbook may fail to load without the step's variables.
             emit(event="project", project=describe_project(None, inventory))
             return
-        # A limit also matches a group, and it may be a pattern.
-        if [one.name for one in inventory.get_hosts("all")] != [host]:
-            emit(event="excluded", reason="missing")
-            sys.exit(1)
+        self.hosts = {name: one for name, one in data["hosts"].items() if name in inventory.hosts}
+        self.list_inputs = inputs.record_inputs(os.path.join(RUN_DIRECTORY, "inputs"), inventory._sources)
         fail_prompts()
         isolation.restrict_facts(self.manager)
         isolation.pin_local_interpreter(self.manager)
-        if "loginEnv" in data:
-            isolation.supply_login_environment(**data["loginEnv"])
-        others = [one.name for one in inventory.get_hosts(pattern, ignore_limits=True)]
+        isolation.supply_login_environments(self.hosts)
+        others = [one.name for one in inventory.get_hosts(pattern)]
         if not others and pattern != "!all":
             abort('The pattern "%s" of gather_facts_from matches no host of the inventory.' % pattern)
-        inventory._subset = [name for name in others if name != host] or ["!all"]
+        inventory._subset = [name for name in others if name not in self.hosts or len(self.hosts) > 1] or ["!all"]
+        if any(name in self.hosts for name in inventory._subset):
+            isolation.set_logins(self.manager, self.hosts)
 
     def start_playbook(self, plays, data):
-        inventory, host = self.manager._inventory, data["host"]
-        if host is None:
+        inventory = self.manager._inventory
+        if not data["hosts"]:
             emit(event="project", project=describe_project(plays, inventory))
             sys.exit(0)
         for other in self.others:
             other.disabled = False
-        inventory._subset = [host]
-        isolation.set_login(self.manager, inventory.get_host(host), data)
-        self.matching_plays = 0
+        # A limit also leaves out localhost and the hosts of add_host, so a run of all hosts has none.
+        inventory._subset = None
+        if any(name in inventory.hosts and name not in self.hosts for name in match_hosts(plays, inventory)):
+            inventory._subset = list(self.hosts) or ["!all"]
+            self.manager._options_vars["ansible_limit"] = ",".join(self.hosts)
+        # The variables next to the playbook are known only now.
+        isolation.set_logins(self.manager, self.hosts)
+        self.plays, self.matched, self.waiting = {play._uuid: play for play in plays}, set(), set()
 
     def v2_playbook_on_play_start(self, play):
-        if self.matching_plays is not None:
-            self.matching_plays += 1
-
-    def v2_playbook_on_no_hosts_matched(self):
-        if self.matching_plays is not None:
-            self.matching_plays -= 1
+        """Ansible calls this for each batch of `serial`."""
+        if self.plays is None:
+            return
+        inventory = self.manager._inventory
+        batch = {host.name for host in inventory.get_hosts(play.hosts)}
+        if self.plays.pop(play._uuid, None):
+            self.waiting = match_hosts([play], inventory)
+            self.matched |= self.waiting
+            if not batch and self.hosts and self.waiting - set(inventory.hosts):
+                message = "The play for localhost was skipped, because the run has only some of the playbook's hosts."
+                emit(event="warning", host=next(iter(self.hosts)), task=play.get_name(), message=message)
+        self.waiting -= batch
 
     def v2_playbook_on_stats(self, stats):
-        if self.matching_plays == 0:
-            emit(event="excluded", reason="unmatched")
+        inventory, (queue,) = self.manager._inventory, list_objects(TaskQueueManager)
+        # With any_errors_fatal or max_fail_percentage, these include hosts on which no task has failed.
+        stopped = set(queue._failed_hosts) | set(queue._unreachable_hosts)
+        failed = {name for name in stopped if name in stats.failures or name in stats.dark}
+        if self.plays is None:
+            if not failed:
+                return
+            outcomes = dict.fromkeys(self.hosts, "stopped")
+        else:
+            if stopped or self.plays:
+                stopped |= self.waiting | match_hosts(self.plays.values(), inventory)
+            outcomes = {name: "unmatched" for name in self.hosts if name not in self.matched}
+            outcomes.update({name: "stopped" for name in self.hosts if name in stopped})
+        outcomes.update({name: "missing" for name in get_input()["hosts"] if name not in self.hosts})
+        outcomes.update(dict.fromkeys(sorted(failed), "failed"))
+        emit(event="end", outcomes=list(outcomes.items()), inputs=self.list_inputs())
 
     def v2_playbook_on_vars_prompt(
         self, varname, private=True, prompt=None, encrypt=None, confirm=False, salt_size=None, salt=None, default=None, unsafe=None
@@ -203,22 +239,36 @@ class CallbackModule(CallbackBase):
         emit(event="task", task=name_task(task))
 
     def v2_runner_on_ok(self, result):
-        if result.is_changed():
-            emit(event="changed", task=name_task(unpack(result)[0]))
+        if not unpack(result)[1].loop:
+            self.v2_runner_item_on_ok(result)
+        self.report_effects(result)
+
+    def v2_runner_item_on_ok(self, result):
+        _, task, values = unpack(result)
+        if task.action.split(".")[-1] == "debug":
+            shown = {name: value for name, value in values.items() if not name.startswith("_ansible")}
+            self._clean_results(shown, task.action)
+            message = shown.get("msg", shown)
+            self.report("debug", result, message if isinstance(message, str) else self._dump_results(shown))
 
     def v2_runner_on_failed(self, result, ignore_errors=False):
-        self.v2_runner_on_ok(result)
-        if not ignore_errors:
-            self.report_failure(result)
+        self.report_effects(result)
+        self.report("ignored failure" if ignore_errors else "failed", result, describe(unpack(result)[2]))
 
     def v2_runner_on_unreachable(self, result):
-        if not unpack(result)[0].ignore_unreachable:
-            self.report_failure(result)
+        self.v2_runner_on_failed(result, unpack(result)[1].ignore_unreachable)
 
-    def report_failure(self, result):
-        task, values = unpack(result)
-        if self.matching_plays is None:
-            host = result.host if hasattr(result, "host") else result._host
-            emit(event="failed", task="Gather the facts of %s" % host, message=describe(values))
+    def report_effects(self, result):
+        if result.is_changed():
+            self.report("changed", result)
+        for warning in unpack(result)[2].get("warnings", []):
+            # Ansible gives this one for every host that has no ansible_python_interpreter.
+            if "discovered Python interpreter" not in str(warning):
+                self.report("warning", result, warning)
+
+    def report(self, event, result, message=""):
+        host, task, _ = unpack(result)
+        if self.plays is None:
+            emit(event=event, host=host.name, task="Gather the facts of %s" % host.name, message=message)
         else:
-            emit(event="failed", task=name_task(task), file=task.get_path(), message=describe(values))
+            emit(event=event, host=host.name, task=name_task(task), file=task.get_path(), message=message)

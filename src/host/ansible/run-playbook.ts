@@ -1,4 +1,4 @@
-/** @module Runs `ansible-playbook` on the controller for one host, and collects the events of `plugin.py`. */
+/** @module Runs `ansible-playbook` on the controller, and collects the events of `plugin.py`. */
 
 import { once } from "node:events";
 import { existsSync } from "node:fs";
@@ -11,20 +11,19 @@ import { makeShortRunDirectory } from "../../platform/files/run-directory.ts";
 import { mkdirSync, symlinkSync, writeFile } from "../../platform/files/write.ts";
 import { isProgramMissing, mayStartPrograms, startProgram } from "../../platform/process/start.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
-import type { AnsibleResult, AnsibleSources } from "../shell/ansible-request.ts";
+import type { AnsibleSources } from "../shell/ansible-request.ts";
 import { createSemaphore } from "../ssh/index.ts";
 import type { AnsibleConnection } from "./connection.ts";
+import inputsSource from "./inputs.py";
 import isolationSource from "./isolation.py";
+import { type PlaybookEvent, type PlaybookResult, toHostResults } from "./playbook-events.ts";
 import pluginSource from "./plugin.py";
 
 /** The inputs of one run. Only the variables may contain secrets. */
 export interface Playbook extends AnsibleSources {
-  /** The name of the host. Without one, Ansible runs no task, and the result describes the project. */
-  readonly host?: string;
-  readonly connection?: AnsibleConnection;
   readonly groups?: readonly string[];
   readonly hostVars?: PlainObject;
-  /** The extra variables of a playbook, or the parameters of a role. */
+  /** The extra variables of a playbook that all hosts share, or the parameters of a role. */
   readonly vars?: PlainObject;
   readonly factHosts?: string | null;
   /** The privileges of a role. A playbook has its own keywords. */
@@ -33,20 +32,11 @@ export interface Playbook extends AnsibleSources {
   readonly args?: readonly string[];
 }
 
-/** The paths and hosts that Ansible has found for a playbook or role. */
-export interface AnsibleProject {
-  /** The directories of the roles in `roles` sections, and of their dependencies. */
-  readonly roles: readonly string[];
-  readonly inventories: readonly string[];
-  /** The log, the fact cache and the Vault password file, which may be in the project without being part of it. */
-  readonly privateFiles: readonly string[];
-  readonly hosts: readonly string[];
-  /** The hosts that a play matches, or may match because its pattern is a template. */
-  readonly matchedHosts: readonly string[];
-}
-
-export interface PlaybookResult extends AnsibleResult {
-  readonly project?: AnsibleProject | undefined;
+/** A host of a run. A role has exactly one. */
+export interface PlaybookHost extends AnsibleConnection {
+  readonly name: string;
+  /** All extra variables of the host. */
+  readonly vars: PlainObject;
 }
 
 export interface PlaybookListener {
@@ -54,13 +44,7 @@ export interface PlaybookListener {
   readonly onTask?: ((name: string) => void) | undefined;
 }
 
-type PlaybookEvent =
-  | { readonly event: "project"; readonly project: AnsibleProject }
-  | { readonly event: "excluded"; readonly reason: keyof typeof exclusions }
-  | { readonly event: "task" | "changed"; readonly task: string }
-  | { readonly event: "failed"; readonly task: string; readonly file?: string; readonly message: string };
-
-/** Each run is a Python process of about 100 MB that mostly waits for its host. */
+/** Each run is a Python process of about 100 MB that mostly waits for its hosts. */
 const processes = createSemaphore(Math.min(32, 4 * availableParallelism()));
 
 export const variableDirectories = ["group_vars", "host_vars"];
@@ -71,14 +55,6 @@ const playbookDirectories = [
   ...["action_plugins", "filter_plugins", "lookup_plugins", "test_plugins"],
 ];
 
-/** The messages for a host on which a playbook would do nothing. */
-export const exclusions = {
-  missing: (host: string) =>
-    `The inventory of the playbook has no host "${host}". Check the settings inventory and directory, or set host_name to the name of the host in the inventory.`,
-  unmatched: (host: string) =>
-    `No play of the playbook matches the host "${host}". Add the host to a group of a play, or exclude it from the step with when.`,
-};
-
 /** Returns the absolute path of Ansible's working directory. */
 export const getDirectory = ({ directory, playbook }: AnsibleSources): string =>
   resolve(directory ?? dirname(playbook ?? "."));
@@ -86,28 +62,38 @@ export const getDirectory = ({ directory, playbook }: AnsibleSources): string =>
 export const forbiddenMessage =
   "Ansible runs programs on this machine, which -no-exec and -untrusted forbid. Review the playbook or role, and run without that option.";
 
-const failed = (message: string): PlaybookResult => ({ changed: [], failure: { message } });
-
 /**
- * Runs a playbook or role. The result and the task names are not masked.
+ * Runs a playbook or role, and returns the result of each host. The results and the task names are not masked.
  *
- * @param prepare returns the playbook, given a private directory that exists until the run has ended
+ * @param connectors each prepares a host. Without any, Ansible runs no task, and the only result describes the project.
  */
 export async function runPlaybook(
-  prepare: (directory: string) => Promise<Playbook>,
+  playbook: Playbook,
+  connectors: readonly (() => Promise<PlaybookHost>)[] = [],
   listener: PlaybookListener = {},
-): Promise<PlaybookResult> {
-  if (!mayStartPrograms()) return failed(forbiddenMessage);
+): Promise<readonly PlaybookResult[]> {
+  const fail = (message: string) => toHostResults(Array(connectors.length || 1).fill(""), [], message);
+  if (!mayStartPrograms()) return fail(forbiddenMessage);
   const leave = await processes.acquire();
+  const hosts: PlaybookHost[] = [];
   try {
-    if (listener.stopping?.aborted) return failed(interruptedMessage);
+    if (listener.stopping?.aborted) return fail(interruptedMessage);
     const { path, remove } = await makeShortRunDirectory();
     try {
-      const playbook = await prepare(path);
-      return await writeFiles(path, playbook)
-        .then((args) => runProgram(args, playbook, listener))
-        .finally(playbook.connection?.release);
+      for (const connect of connectors) hosts.push(await connect());
+      const names = hosts.length === 0 ? ["host"] : hosts.map(({ name }) => name);
+      const events: PlaybookEvent[] = [];
+      const args = await writeFiles(path, playbook, names[0]!);
+      const error = await runProgram(
+        args,
+        playbook,
+        toPluginInput(playbook, hosts),
+        listener.stopping,
+        (event) => (event.event === "task" ? listener.onTask?.(event.task) : events.push(event)),
+      );
+      return toHostResults(names, events, error);
     } finally {
+      for (const host of hosts) await host.release();
       await remove();
     }
   } finally {
@@ -121,7 +107,7 @@ export async function runPlaybook(
  *
  * @returns the arguments that name the inventories and the playbooks
  */
-async function writeFiles(directory: string, playbook: Playbook): Promise<readonly string[]> {
+async function writeFiles(directory: string, playbook: Playbook, host: string): Promise<readonly string[]> {
   const write = async (name: string, content: unknown) => {
     const path = join(directory, name);
     mkdirSync(dirname(path), { recursive: true });
@@ -132,9 +118,10 @@ async function writeFiles(directory: string, playbook: Playbook): Promise<readon
     for (const name of names.filter((one) => existsSync(join(source, one))))
       symlinkSync(resolve(source, name), join(directory, target, name));
   };
-  const { role, inventory, host = "host", groups = [], vars = {}, become } = playbook;
+  const { role, inventory, groups = [], vars = {}, become } = playbook;
   await write("callback_plugins/conn3x.py", pluginSource);
   await write("isolation.py", isolationSource);
+  await write("inputs.py", inputsSource);
   const facts = await write("facts.yml", [{ hosts: "{{ conn3x.fact_hosts }}", gather_facts: true }]);
   const inventories = inventory === null ? [] : ["--inventory", resolve(inventory)];
   if (role === null) {
@@ -159,14 +146,18 @@ async function writeFiles(directory: string, playbook: Playbook): Promise<readon
 }
 
 /** Returns the JSON that `plugin.py` reads. */
-function toPluginInput(playbook: Playbook): string {
-  const { role, host = null, hostVars = {}, vars = {}, connection, factHosts, become } = playbook;
+function toPluginInput(playbook: Playbook, hosts: readonly PlaybookHost[]): string {
+  const { role, hostVars = {}, vars = {}, factHosts, become } = playbook;
   const conn3x = {
     fact_hosts: factHosts ?? "!all",
     ...(role !== null && { vars, become_user: become?.user }),
   };
   const extraVars = { ...(role === null && vars), conn3x };
-  return JSON.stringify({ host, hostVars, extraVars, ...connection });
+  const toEntry = ({ name, vars: all, ...login }: PlaybookHost) => {
+    const own = Object.entries(all).filter(([key]) => !Object.hasOwn(vars, key));
+    return [name, { ...login, vars: Object.fromEntries(own) }];
+  };
+  return JSON.stringify({ hosts: Object.fromEntries(hosts.map(toEntry)), hostVars, extraVars });
 }
 
 /** Checks whether a role is given by its path, and not by a name such as `nginx` or `acme.web.nginx`. */
@@ -177,36 +168,27 @@ const interruptedMessage = "The run was interrupted.";
 /** The time in milliseconds that Ansible gets to end its workers. */
 const stopGraceMs = 5000;
 
+/** Runs `ansible-playbook`, and returns its error message unless it has succeeded. */
 async function runProgram(
   fileArguments: readonly string[],
   playbook: Playbook,
-  { stopping, onTask }: PlaybookListener,
-): Promise<PlaybookResult> {
-  const { host, args = [] } = playbook;
-  const limit = host === undefined ? [] : [`--limit=${host}`];
-  const child = startProgram("ansible-playbook", [...args, ...limit, ...fileArguments], {
+  input: string,
+  stopping: AbortSignal | undefined,
+  onEvent: (event: PlaybookEvent) => void,
+): Promise<string | undefined> {
+  const child = startProgram("ansible-playbook", [...(playbook.args ?? []), ...fileArguments], {
     cwd: getDirectory(playbook),
     stdio: ["pipe", "ignore", "pipe", "pipe"],
     env: { ...process.env, ...requiredEnvironment, ...(playbook.role !== null && roleEnvironment) },
   });
-  child.stdin!.on("error", () => undefined).end(toPluginInput(playbook));
+  child.stdin!.on("error", () => undefined).end(input);
   let errors = "";
-  let project: AnsibleProject | undefined;
-  let exclusion: keyof typeof exclusions | undefined;
-  let failure: PlaybookResult["failure"];
-  const changed: string[] = [];
   child.stderr!.setEncoding("utf8").on("data", (text: string) => {
     errors += text;
   });
   createInterface(child.stdio[3] as Readable).on("line", (line) => {
     // A killed process may leave half a line.
-    if (!line.endsWith("}")) return;
-    const event: PlaybookEvent = JSON.parse(line);
-    if (event.event === "project") project = event.project;
-    else if (event.event === "excluded") exclusion = event.reason;
-    else if (event.event === "failed") failure = event;
-    else if (event.event === "changed") changed.push(event.task);
-    else onTask?.(event.task);
+    if (line.endsWith("}")) onEvent(JSON.parse(line));
   });
   const stop = () => {
     child.kill("SIGTERM");
@@ -219,21 +201,14 @@ async function runProgram(
   if (stopping?.aborted) stop();
   try {
     const [status] = await once(child, "close");
-    if (/--limit leaves us with no hosts/.test(errors)) exclusion = "missing";
-    if (exclusion !== undefined) return failed(exclusions[exclusion](host!));
-    if (status === 0) return { project, changed };
-    // A task's failure may have been rescued. Ansible exits with 2 or 4 if one was not.
-    const isTask = failure !== undefined && [2, 4].includes(status) && !/^\[?ERROR/m.test(errors);
-    const message = stopping?.aborted
+    if (status === 0) return undefined;
+    return stopping?.aborted
       ? `${interruptedMessage} Its last task may still be running on the host.`
       : explainErrors(errors, status);
-    return { project, changed, failure: isTask ? failure! : { message } };
   } catch (error) {
-    return failed(
-      isProgramMissing("ansible-playbook", error as Error)
-        ? 'ansible-playbook was not found in PATH. Install it with "pipx install ansible-core".'
-        : `ansible-playbook could not be started: ${systemErrorText(error)}.`,
-    );
+    return isProgramMissing("ansible-playbook", error as Error)
+      ? 'ansible-playbook was not found in PATH. Install it with "pipx install ansible-core".'
+      : `ansible-playbook could not be started: ${systemErrorText(error)}.`;
   } finally {
     stopping?.removeEventListener("abort", stop);
   }

@@ -1,5 +1,6 @@
 /** @module The request to run an Ansible playbook or role for a host, and its result. */
 
+import type { ReportEntry } from "../../diagnostics/report-entry.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 
 /** The files that Ansible runs. Either `playbook` or `role` is set. Relative paths start in the current directory. */
@@ -29,10 +30,16 @@ export interface AnsibleRequest extends AnsibleSources {
   readonly isCheck: boolean;
 }
 
-/** The outcome of a playbook or role. */
+/** The outcome of a playbook or role on one host. */
 export interface AnsibleResult {
   /** The names of the tasks that have reported a change, in order. */
   readonly changed: readonly string[];
+  /** The changed tasks, `debug` messages, warnings and ignored failures, in order. */
+  readonly report: readonly ReportEntry[];
+  /** The absolute paths and, with the prefix `$`, the environment variables that the whole run has read. */
+  readonly inputs: readonly string[];
+  /** Whether the failure is only that of other hosts, so that no task was interrupted on this one. */
+  readonly isStopped?: true;
   /** Set if the run has failed. `task` and `file` are missing if the failure is not that of a task. */
   readonly failure?: { readonly task?: string; readonly file?: string; readonly message: string };
 }

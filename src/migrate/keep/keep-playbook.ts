@@ -1,4 +1,4 @@
-/** @module Writes a circuit that runs an unchanged playbook, and reports the constructs that behave differently with `--limit`. */
+/** @module Writes a circuit that runs an unchanged playbook. */
 import { basename, relative, resolve } from "node:path";
 import { sanitizeLine, wrap } from "../../diagnostics/terminal-text.ts";
 import { formatPrinted } from "../../lang/hcl/print/print.ts";
@@ -9,7 +9,7 @@ import { abandon, attempt, MigrationError } from "../migration-error.ts";
 import { printInput } from "../output/print-directory.ts";
 import { printExpr } from "../output/print-expr.ts";
 import { toIdentifier } from "../output/unit.ts";
-import { filterHosts, listMatchingHosts, matchHosts } from "../plays/host-pattern.ts";
+import { filterHosts, matchHosts } from "../plays/host-pattern.ts";
 import { type InventorySummary, locateInventory, summarizeInventory } from "../project/inventory-summary.ts";
 import type { Project, ProjectOptions } from "../project/project.ts";
 import { findNamedPath } from "../project/project-files.ts";
@@ -18,8 +18,15 @@ import { escapeMarkdown, reportFile } from "../report/format-report.ts";
 import { isLocalhost } from "../steps/step-keywords.ts";
 import { hostsVariable, type TranslationOptions } from "../translate-project.ts";
 import { vaultPasswordInput } from "../variables/variable-scope.ts";
-import { type Construct, constructs } from "./constructs.ts";
-import { scanPlaybook } from "./scan-playbook.ts";
+
+/** The parts of a playbook from which no circuit can be derived, each with its next step. */
+const constructs = {
+  remote_user: "All plays use the login of the step. Set the user in the inventory, or in an ssh block.",
+  "unknown hosts":
+    "The hosts of the play are computed or selected by position, or its playbook was not found. Replace the call of manual in the circuit, and pass extra variables in vars.",
+} as const;
+
+type Construct = keyof typeof constructs;
 
 type Report = (construct: Construct, location: string) => void;
 
@@ -39,7 +46,6 @@ export function keepPlaybook(
 
   const found = new Map(Object.keys(constructs).map((name) => [name as Construct, new Set<string>()]));
   const report: Report = (construct, location) => void found.get(construct)!.add(location);
-  const groups = scanPlaybook(project, source?.paths ?? [], report);
   const hosts = filterHosts(
     reference(source ? "local.inventory" : "var.hosts"),
     matchPlays(project, inventory, report),
@@ -56,7 +62,6 @@ export function keepPlaybook(
     playbook: toOutputPath(findNamedPath(options.path)!),
     inventory: options.inventory && toOutputPath(findNamedPath(options.inventory)!),
     directory: settingsDirectory !== project.directory && toOutputPath(settingsDirectory),
-    gather_facts_from: groups.has("all") ? "all" : [...groups].join(":"),
   });
   const name = quote(toIdentifier(basename(options.path).replace(/\.\w+$/, ""), "playbook"));
   const circuit = [
@@ -72,8 +77,7 @@ export function keepPlaybook(
   ];
 
   const sections = [...found].filter(([, locations]) => locations.size > 0);
-  const findings = sections.filter(([construct]) => construct !== "not checked").length;
-  const title = `Each host gets its own run of ansible-playbook --limit. ${findings > 0 ? "These constructs behave differently:" : "No construct was found that behaves differently."}`;
+  const title = `The circuit runs the playbook with ansible-playbook.${sections.length > 0 ? " These parts need a review:" : ""}`;
   const format = (heading: (text: string) => string, item: (text: string) => string) =>
     sections
       .map(
@@ -92,7 +96,7 @@ export function keepPlaybook(
       [reportFile, `# Migration report\n\n${title}\n${markdown}`],
     ]),
     report: `${fill(title)}\n${format(fill, (text) => `  ${sanitizeLine(text)}\n`)}`,
-    findings,
+    findings: sections.length,
   };
 }
 
@@ -127,9 +131,8 @@ function findRemoteUser(
   return undefined;
 }
 
-/** Returns the condition under which some play selects a host, and reports the plays that depend on other hosts. */
+/** Returns the condition under which some play selects a host. */
 function matchPlays({ plays }: Project, inventory: InventorySummary | undefined, report: Report) {
-  const earlier: (readonly string[])[] = [];
   const patterns = plays.map(({ keywords }) =>
     listItems(keywords.get("hosts"))
       .map(getScalar)
@@ -138,14 +141,9 @@ function matchPlays({ plays }: Project, inventory: InventorySummary | undefined,
   );
   const conditions = plays.map(({ node, keywords }, at) => {
     const [pattern, location] = [patterns[at]!, locate(keywords.get("hosts") ?? node)];
-    if (pattern.split(/[:,\s]/).some(isLocalhost)) report("localhost", location);
     if (isLocalhost(pattern))
       return inventory?.hosts.has(pattern) === false ? undefined : matchHosts(pattern, inventory, literal);
-    // A host has run the earlier plays that include it, but other hosts may not have started theirs.
     const group = pattern.replace(/\[[-\d:]+\]$/, "");
-    const hosts = inventory ? listMatchingHosts(group, inventory) : [group];
-    if (earlier.some((one) => hosts.some((host) => !one.includes(host)))) report("order", location);
-    if (hosts.length > 0 && pattern !== "all") earlier.push(hosts);
     if (group !== pattern && patterns.includes(group)) return undefined;
     const condition = /^$|\{[{%]/.test(pattern)
       ? undefined

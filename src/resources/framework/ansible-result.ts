@@ -3,8 +3,13 @@
 import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
 import type { CommandResponse } from "./operation.ts";
 
-/** Returns the result in the response to an Ansible operation or probe. */
-export const parseAnsibleResult = ({ stdout }: CommandResponse): AnsibleResult =>
+/** The response to an Ansible operation or probe. Only an operation that has run Ansible returns the other inputs. */
+export interface AnsibleOutcome extends Pick<AnsibleResult, "changed" | "failure"> {
+  readonly otherInputs?: readonly string[];
+  readonly otherInputsHash?: string;
+}
+
+export const parseAnsibleResult = ({ stdout }: CommandResponse): AnsibleOutcome =>
   JSON.parse(stdout.toString("utf8"));
 
 /** Describes a failure in complete sentences, with its task and file if it has them. */

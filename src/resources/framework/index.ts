@@ -30,7 +30,7 @@ export { defineAction } from "./define-action.ts";
 export { defineStep } from "./define-step.ts";
 export { reportReadFailure } from "./step-lifecycle.ts";
 export { defineHostCheck, type HostCheck } from "./host-check.ts";
-export type { LocalFiles } from "./local-file.ts";
+export type { LocalFile, LocalFiles } from "./local-file.ts";
 export type { RequiredStart, ServiceStart } from "./service-restart.ts";
 export type { ActionKind, Kind, KindReference, StepKind } from "./kind.ts";
 export { createExcludeMatcher, type LocalEntry, type LocalTree } from "./local-tree.ts";

@@ -8,8 +8,20 @@ export type LocalFile =
       readonly size: number;
       /** The content of the file, if it is valid UTF-8 and small enough to show in a plan. */
       readonly text?: string;
+      /** Only the entry for {@link combinedInputs} has it. */
+      readonly project?: ProjectChanges;
     }
   | { readonly state: "unreadable"; readonly why: string };
+
+/** The differences between the files of an Ansible project and those of the stored object. */
+export interface ProjectChanges {
+  /** A short hash of each file, to be stored. They serve only to name the files of a later change. */
+  readonly fingerprints: string;
+  /** The new and the modified files. It is empty if the stored object has no fingerprints. */
+  readonly changedFiles: readonly string[];
+  /** The Git-ignored paths and environment variables of the last run, if at least one of them has changed. */
+  readonly changedInputs: readonly string[];
+}
 
 /** Files on the controller, keyed by the path as it is written in the setting. */
 export type LocalFiles = ReadonlyMap<string, LocalFile>;

@@ -193,6 +193,8 @@ export interface AnsibleOperation {
   /** The planned hash of the files. The operation fails if they have changed. */
   readonly sha256: string;
   readonly request: AnsibleRequest;
+  /** False if the host only takes part in a run that another host needs. */
+  readonly isNeeded: boolean;
 }
 
 /** Like {@link AnsibleOperation}, for check mode. A failure of a task is part of the response. */
@@ -201,6 +203,8 @@ export interface AnsibleProbe {
   readonly request: AnsibleRequest;
   /** Whether the result of the preceding refresh will do, if it had the same request. */
   readonly isPreview: boolean;
+  /** Whether the host is checked alone, and not together with the playbook's other hosts. */
+  readonly isIndependent: boolean;
 }
 
 /** Polls a script, command or URL until it succeeds. The polling loop runs on the controller. */

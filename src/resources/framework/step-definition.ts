@@ -417,7 +417,11 @@ export interface PlanHooks<S, F, A, N extends string = never> {
   readonly sideEffects?: (
     request: PlanRequest<S> &
       Pick<ChangeContext, "changes"> &
-      Partial<Pick<CheckRequest<S, F>, "prior">> & { readonly facts: F; readonly removals: PlannedRemovals },
+      Partial<Pick<CheckRequest<S, F>, "prior">> & {
+        readonly facts: F;
+        readonly removals: PlannedRemovals;
+        readonly localFiles?: LocalFiles | undefined;
+      },
   ) => (Omit<SideEffects, "removes"> & Partial<SideEffects>) | undefined;
   /** Returns changed content that no setting stores, for the diff. `wasCopied` is true if the old one came from a local file. */
   readonly contents?: (

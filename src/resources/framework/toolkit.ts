@@ -388,6 +388,6 @@ export {
   type NetworkService,
   networkServices,
 } from "./network-services.ts";
-export type { AnsibleRequest, AnsibleResult } from "../../host/shell/ansible-request.ts";
+export type { AnsibleRequest } from "../../host/shell/ansible-request.ts";
 export { combinedInputs } from "./local-file.ts";
-export { describeAnsibleFailure, parseAnsibleResult } from "./ansible-result.ts";
+export { type AnsibleOutcome, describeAnsibleFailure, parseAnsibleResult } from "./ansible-result.ts";

@@ -156,7 +156,9 @@ idle1
     write("main.circuit.hcl", read("main.circuit.hcl").replace("site.yml", "project/site.yml"));
     await run(0, ...apply);
     write("group_vars/web.yml", "zone: east\n");
-    expect(await run(2, "plan", "-detailed-exitcode", "-out=saved")).toContain("its files changed");
+    expect(await run(2, "plan", "-detailed-exitcode", "-out=saved")).toContain(
+      "reads the changed file ../group_vars/web.yml",
+    );
     await run(0, "apply", "saved");
     write("group_vars/web.yml", "zone: west\n");
     await run(0, "plan", "-out=saved");

@@ -1062,74 +1062,38 @@ test("suggests -keep-playbook, which needs no translation, role or vault passwor
     hosts: "[web]\nweb1\n[db]\ndb1\n",
     "group_vars/web/vault.yml": encrypted,
     "roles/odd/vars/main.yml": encrypted,
-    "roles/odd/defaults/main.yml": "serial: 2024\n",
-    "roles/odd/tasks/main.yml": `
-# hostvars[item].ansible_fqdn
-- { acme.tools.copy: { dest: "{{ hostvars[inventory_hostname].ansible_fqdn }}" }, run_once: false }
-- debug: msg="{{ hostvars[groups.db[0]].ansible_host }} {{ groups.db | map('extract', hostvars, 'port') }}"
-- include_vars: "{{ ansible_os_family }}.yml"
-`,
+    "roles/odd/tasks/main.yml": "- acme.tools.copy: {}\n",
     "playbooks/site.yml": "- { hosts: web, roles: [odd, acme.installed] }\n- hosts: web[0]\n",
-    "playbooks/other.yml": "- { hosts: db, tasks: [{ ping: , run_once: true }] }\n",
   };
   const translated = createProject(files);
   await translated.run("migrate", "ansible", "playbooks/site.yml");
   expect(translated.read("MIGRATION.md")).toContain("run the migration with -keep-playbook.");
   const { status, circuit, found } = await keepPlaybook(files, "playbooks/site.yml");
-  expect(found).toEqual({
-    "not checked": [
-      "group_vars/web/vault.yml",
-      "playbooks/site.yml:1: role acme.installed",
-      "roles/odd/vars/main.yml",
-    ],
-  });
+  expect(found).toEqual({});
   expect(status).toBe(0);
   expect(circuit).toContain('variable "vault_password"');
   expect(circuit).toContain('if contains(host.groups, "web") || name == "web" } ssh { user = "deploy" }');
   expect(circuit).toContain('ansible { playbook = "../playbooks/site.yml" directory = ".." }');
 });
 
-test("reports the constructs of a kept playbook that behave differently with --limit", async () => {
+test("selects the hosts of all plays of a kept playbook, and reports logins that differ", async () => {
   const { run, status, circuit, found } = await keepPlaybook(
     {
       hosts: "[web]\nweb1\n[db]\ndb1\n[unused]\nother\n",
-      "group_vars/web.yml": `database: "{{ hostvars[groups['db'][0]]['ansible_default_ipv4'].address }}"\n`,
       "site.yml": `- { hosts: localhost, tasks: [{ add_host: name=new }] }
 - import_playbook: plays/db.yml
 - hosts: "{{ target | default('web') }}"
   serial: 1
   remote_user: root
-  vars_files: [vars/web.yml]
-  roles: [web]
 `,
-      "plays/db.yml": "- hosts: db\n  tasks:\n    - include_tasks: 'tasks/{{ system }}.yml'\n",
-      "plays/tasks/debian.yml":
-        "- block:\n    - command: token\n      register: token\n      run_once: yes\n",
-      "vars/web.yml": `secret: "{{ hostvars.db1.token }}"\npeers: "{{ ansible_play_hosts }}"\n`,
-      "roles/web/meta/main.yml": "dependencies: [{ role: base }]\n",
-      "roles/base/tasks/main.yml": "- ansible.builtin.include_role: name=proxy\n",
-      "roles/proxy/handlers/main.yml": "- { name: reload, command: reload, run_once: true }\n",
-      "roles/proxy/templates/peers.j2": `{# hostvars[x].ansible_fqdn #}
-{% for name in groups.web %}{% set peer = hostvars[name] %}
-{{ peer.ansible_facts.fqdn }}{% endfor %}
-`,
+      "plays/db.yml": "- hosts: db\n",
     },
     ...["site.yml", "-inventory", "hosts"],
   );
-  expect(found).toEqual({
-    run_once: ["plays/tasks/debian.yml:4", "roles/proxy/handlers/main.yml:1"],
-    serial: ["site.yml:4"],
-    localhost: ["site.yml:1"],
-    add_host: ["site.yml:1"],
-    order: ["site.yml:3"],
-    "play hosts": ["vars/web.yml:2"],
-    "other hosts' facts": ["group_vars/web.yml:1", "roles/proxy/templates/peers.j2:2"],
-    "other hosts' results": ["vars/web.yml:1"],
-    remote_user: ["site.yml:5"],
-  });
+  expect(found).toEqual({ remote_user: ["site.yml:5"] });
   expect(status).toBe(2);
   expect(circuit).toContain('if contains(host.groups, "db") || contains(host.groups, "web") }');
-  expect(circuit).toContain('inventory = "../hosts" gather_facts_from = "db:web"');
+  expect(circuit).toContain('inventory = "../hosts" }');
   const validation = await run("-chdir=conn3x", "validate");
   expect(validation.status, validation.stderr).toBe(0);
 });

@@ -211,7 +211,7 @@ function describeRun(change: PlannedChange, why: string, { removed, tense }: Pla
     );
   // Only a computed hash of the Ansible files has changed, which the decision does not list as a reason.
   if (why === "" && decision.action === "update" && runsAnsible(change.type))
-    return withReason(`${run} again`, "its files changed");
+    return withReason(`${run} again`, "its files or inputs changed");
   const doubt = tense === "past" || role === "handler" ? "" : describeUnknownCondition(change);
   const firstRun = isReboot(change.type) ? reboot + doubt : run + (doubt || " for the first time");
   const text = why === "" ? firstRun : withReason(role === "handler" ? run : `${run} again`, why);

@@ -24,6 +24,7 @@ const stateClasses: Readonly<Record<HostState, string>> = {
   unreachable: "magenta",
   failed: "red",
   unknown: "plain",
+  uninspected: "plain",
   destroyed: "plain",
 };
 

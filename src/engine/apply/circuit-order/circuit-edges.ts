@@ -38,7 +38,8 @@ export function withCircuitBarriers(
           ? { batch: task.batch, host: undefined }
           : getPartition(task.instance, getCircuitFleet(work, circuit));
       const partition = `${circuit} ${formatPartition(own)}`;
-      turns.add(subject.host, getCircuitRank(ranks, subject), circuit, { circuit, partition });
+      for (const { subject } of task.taskType === "shared_run" ? task.instances : [task.instance])
+        turns.add(subject.host, getCircuitRank(ranks, subject), circuit, { circuit, partition });
       join(`finished ${partition}`, group.name);
       join(`finished ${circuit}`, `finished ${partition}`);
       const isEarly = task.taskType === "destroy" && !isFinalRun(task.instance);

@@ -8,7 +8,7 @@ import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.
 import { isCertainlyKept } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { nullValue } from "../../../values/value.ts";
-import type { Event, EventSink } from "../../event.ts";
+import { type Event, type EventSink, isResultEvent, reportsNoChange } from "../../event.ts";
 import { getHandlerRunsField } from "../../event-runs-field.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import type { ProviderSideChannel } from "../provider/provider-side-channel.ts";
@@ -38,7 +38,7 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
   const changes = new Map(plan.changes.map((change) => [change.address, log.approved.withEvidence(change)]));
   const trackRunning = forwardProgress(log.approved, events);
   return (reported) => {
-    const event = toUpdateEvent(reported, changes);
+    const event = toUpdateEvent(withReport(reported, log), changes);
     if (event === undefined) return;
     trackRunning(event);
     const step = event.kind === "apply_complete" ? changes.get(event.subject.address) : undefined;
@@ -66,6 +66,14 @@ export function annotateApplyEvents(plan: Plan, log: ProviderSideChannel, events
     else if (event.kind === "apply_complete" && wasKept(change, log)) events({ ...event, kept: true });
     else events(event);
   };
+}
+
+function withReport(event: Event, { approved }: ProviderSideChannel): Event {
+  if (!isResultEvent(event) || event.action === "delete") return event;
+  const response = approved.reports.get(event.subject.address);
+  return response
+    ? { ...event, report: response.report, ...(reportsNoChange(response) && { unchanged: true }) }
+    : event;
 }
 
 /** Reports the destroy of a step that is being disabled as its update, and drops the create that only records it. */

@@ -44,6 +44,9 @@ export class ApprovedChanges {
   /** The commands and handlers that had nothing to do, by address, with the reason that the provider gave. */
   readonly #idle = new Map<string, string | undefined>();
 
+  /** The responses that have a report, by address. */
+  readonly reports = new Map<string, Pick<ApplyResponse, "report" | "idle">>();
+
   /** @param evidence the findings of the review, by address. Neither a saved plan nor that of a host batch has the data to find them again. */
   constructor(readonly evidence = new Map<string, RunEvidence>()) {}
 
@@ -109,6 +112,7 @@ export class ApprovedChanges {
         .filter((path) => isUndeclaredSecret(schema, path)),
       onProgress: (progress) => this.onProgress?.(matches, progress),
     });
+    if (response.report) this.reports.set(instance.address, { report: response.report, idle: response.idle });
     if (response.idle === "not_needed" && (!isNull(planned) || instance.role === "handler"))
       for (const { address } of matches) this.#idle.set(address, response.skipReason);
     if (isNull(planned)) return response;

@@ -9,8 +9,8 @@
  */
 
 import {
+  type AnsibleOutcome,
   type AnsibleRequest,
-  type AnsibleResult,
   type ApplyRequest,
   type CheckRequest,
   combinedInputs,
@@ -21,11 +21,11 @@ import {
   errorAt,
   excerpt,
   type FactQuery,
-  getRootName,
   hasUnknown,
   isPlainObject,
   isPlanRead,
   knownStrings,
+  type LocalFile,
   type ModifyRequest,
   type Operation,
   type Planned,
@@ -40,7 +40,7 @@ import { type AnsibleSettings, ansibleSettings } from "./schema.ts";
 
 /** The result of check mode, if it has run. */
 interface AnsibleFacts {
-  readonly checked?: AnsibleResult;
+  readonly checked?: AnsibleOutcome;
 }
 
 /** The step has nothing on the host that a script could read. The query only shows that the host is reachable. */
@@ -55,7 +55,7 @@ const condition = runsWhenChanged(ansibleSettings, []);
 export const ansibleKind = defineStep({
   name: "ansible",
   description:
-    "Runs an existing Ansible playbook or role with your own `ansible-playbook` and the login of the step. It runs once, and again whenever its files, its variables or `triggers` change, or its last run did not succeed. After the first successful run, handlers are notified only if a task reports a change. This kind is a [preview](../../compatibility.md#previews), and has [limits](../ansible.md#limits-of-the-step): it removes and restores nothing, detects no conflicts, has no lockout protection, and runs for one host at a time.",
+    "Runs an existing Ansible playbook or role with your own `ansible-playbook` and the login of the step. It runs once, and again whenever its files, its variables or `triggers` change, or its last run did not succeed. After the first successful run, handlers are notified only if a task reports a change. This kind is a [preview](../../compatibility.md#previews), and has [limits](../ansible.md#limits-of-the-step): it removes and restores nothing, detects no conflicts, and has no lockout protection.",
   example: `step "site" {
   ansible {
     playbook  = "../ansible/site.yml"
@@ -67,8 +67,6 @@ export const ansibleKind = defineStep({
   inImage: "refuse",
   occupies: {
     id: { from: ["playbook", "role"], format: ({ settings }) => String(settings.playbook ?? settings.role) },
-    // Two runs on one host would compete for its package manager and its files.
-    lock: () => "ansible",
   },
   read: {
     query: emptyQuery,
@@ -78,7 +76,12 @@ export const ansibleKind = defineStep({
         if (settings.check !== true || !(isPreview || purpose === "refresh")) return undefined;
         if (condition.decisive.some((name) => name !== "triggers" && hasUnknown(settings[name])))
           return undefined;
-        return { type: "ansible", request: toRequest(settings, true), isPreview };
+        return {
+          type: "ansible",
+          request: toRequest(settings, true),
+          isPreview,
+          isIndependent: settings.independent_hosts === true,
+        };
       },
       parse: ({ response }) => ({ checked: parseAnsibleResult(response) }),
     },
@@ -99,34 +102,31 @@ export const ansibleKind = defineStep({
   plan: {
     modify: planRun,
     check: checkLogin,
-    sideEffects({ facts, prior, planned, changes }) {
-      const listed = knownStrings(prior?.pending_tasks);
-      const isEdited = changes.some(({ path }) =>
-        condition.decisive.some((name) => name === getRootName(path)),
-      );
-      const runs = isEdited || planned.sha256 !== prior?.sha256 || listed.length > 0;
-      return { text: previewTasks(facts, listed, runs) };
+    sideEffects({ facts, prior, planned, localFiles }) {
+      const runs = isPlannedToRun(planned);
+      const tasks = previewTasks(facts, knownStrings(prior?.pending_tasks), runs);
+      return { text: [...describeChangedFiles(localFiles?.get(combinedInputs)), ...tasks] };
     },
   },
-  apply: (request): readonly Operation[] =>
-    hasToRun(request)
-      ? [
-          {
-            do: "ansible",
-            sha256: String(request.desired.sha256),
-            request: toRequest(request.desired, false),
-          },
-        ]
-      : [],
+  apply(request): readonly Operation[] {
+    const [{ desired }, isNeeded] = [request, hasToRun(request)];
+    return isNeeded || isPlannedToRun(desired)
+      ? [{ do: "ansible", sha256: String(desired.sha256), request: toRequest(desired, false), isNeeded }]
+      : [];
+  },
   display: { title: ({ settings }) => String(settings.playbook ?? settings.role) },
   execution: {
-    result: ({ responses: [response], changing }) => ({
-      attributes: {},
-      // The run that failed may have made the changes, and has not notified the handlers (rule C5).
-      changed:
-        changing?.isUnfinished === true ||
-        (response !== undefined && parseAnsibleResult(response).changed.length > 0),
-    }),
+    result({ responses: [response], prior, changing }) {
+      const { changed = [], otherInputs, otherInputsHash } = response ? parseAnsibleResult(response) : {};
+      return {
+        attributes: {
+          other_inputs: [...(otherInputs ?? knownStrings(prior?.other_inputs))],
+          other_inputs_hash: otherInputsHash ?? prior?.other_inputs_hash ?? "",
+        },
+        // The run that failed may have made the changes, and has not notified the handlers (rule C5).
+        changed: changing?.isUnfinished === true || changed.length > 0,
+      };
+    },
   },
 });
 
@@ -149,20 +149,42 @@ const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): Ansibl
   isCheck,
 });
 
-/** Plans the repair of the tasks that the refresh has found. */
-function planRun(request: ModifyRequest<AnsibleSettings>): void {
-  planHash(request);
-  request.diff.setNew("pending_tasks", []);
-}
-
-function planHash({ diff, localFiles }: ModifyRequest<AnsibleSettings>): void {
+/** Plans the hashes of the files, and the repair of the tasks that the refresh has found. */
+function planRun({ diff, localFiles }: ModifyRequest<AnsibleSettings>): void {
   const files = localFiles.get(combinedInputs);
-  if (files === undefined) diff.setNewComputed("sha256");
-  else if (files.state === "file") diff.setNew("sha256", files.sha256);
-  else {
+  diff.setNew("pending_tasks", []);
+  if (files?.state === "unreadable") {
     const setting = diff.get("playbook") === null ? "role" : "playbook";
     diff.veto(setting, "ansible-load-failed", "Failed to load the Ansible project", files.why);
+    return;
   }
+  if (files === undefined) diff.setNewComputed("sha256");
+  else diff.setNew("sha256", files.sha256);
+  const runs =
+    diff.isUnfinished ||
+    diff.hasChange("sha256") ||
+    knownStrings(diff.prior("pending_tasks")).length > 0 ||
+    files!.project!.changedInputs.length > 0 ||
+    condition.decisive.some(
+      (name) => diff.isRewritten(name) || (name !== "secret_vars" && diff.hasEffectiveChange(name)),
+    );
+  for (const name of ["file_hashes", "other_inputs", "other_inputs_hash"] as const)
+    if (runs) diff.setNewComputed(name);
+    else diff.clear(name);
+  if (runs && files) diff.setNew("file_hashes", files.project!.fingerprints);
+}
+
+/** Checks whether `planRun` has left the results of a run unknown. An object from an earlier release has no hashes. */
+const isPlannedToRun = ({ file_hashes, other_inputs }: Planned<AnsibleSettings>): boolean =>
+  file_hashes !== null && !Array.isArray(other_inputs);
+
+function describeChangedFiles(files: LocalFile | undefined): readonly string[] {
+  const { changedFiles = [], changedInputs = [] } = (files?.state === "file" && files.project) || {};
+  const others = `reads ${changedInputs.length > 1 ? "a changed input among" : "the changed input"} ${changedInputs.join(", ")}`;
+  return [
+    ...changedFiles.map((name) => `reads the changed file ${name}`),
+    ...(changedInputs.length > 0 ? [others] : []),
+  ];
 }
 
 function checkSettings({ config }: ValidateRequest<AnsibleSettings>): readonly Diagnostic[] {

@@ -39,7 +39,7 @@ export const ansibleSettings = {
     oneOf: "content",
     localInputs: "playbook",
     description:
-      "The path of a playbook, which runs as with `ansible-playbook --limit HOST`. Exactly one of `playbook` and `role` is required.",
+      "The path of a playbook, which runs once for all hosts of the step, as with `ansible-playbook`. Exactly one of `playbook` and `role` is required.",
     check: checkNotEmpty,
   }),
   role: string({
@@ -134,9 +134,30 @@ export const ansibleSettings = {
     hostEffect: false,
     description: "Whether Ansible's own handlers also run if a later task fails. Defaults to `false`.",
   }),
+  independent_hosts: bool({
+    optional: true,
+    hostEffect: false,
+    description:
+      "Whether each host gets its own run with `--limit HOST`, and only if it needs one. Set it only if no task waits for, reads or delegates to another host. OpenTofu, Terraform and workers require it for a playbook on several hosts. Defaults to `false`.",
+  }),
   sha256: string({
     computed: true,
     description: "A hash of the files of the project or the role, and of the inventory.",
+  }),
+  file_hashes: string({
+    computed: true,
+    internal: true,
+    description: "A short hash of each file, with which a plan names the changed ones.",
+  }),
+  other_inputs: stringList({
+    computed: true,
+    internal: true,
+    description: "The paths that Git ignores and the environment variables that the last run has read.",
+  }),
+  other_inputs_hash: string({
+    computed: true,
+    internal: true,
+    description: "A scrypt hash of the contents of `other_inputs`.",
   }),
   pending_tasks: stringList({
     computed: true,
