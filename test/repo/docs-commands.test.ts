@@ -86,11 +86,8 @@ describe.each(pages)("%s", (page) => {
   });
 });
 
-test("the reference lists every command, and the README links to that list", () => {
-  const table = readFileSync(join(root, "docs/reference/README.md"), "utf8").split("\n## Commands\n")[1]!;
-  const listed = [...table.matchAll(/^\| \[`(.+?)`\]/gm)].map(([, name]) => name!);
-  expect(listed.sort()).toEqual(commandSet.commands.map(({ name }) => name).sort());
-  expect(readFileSync(join(root, "README.md"), "utf8")).toContain("](docs/reference/README.md#commands)");
+test("the README links to the list of commands", () => {
+  expect(readFileSync(join(root, "README.md"), "utf8")).toContain("](docs/reference/commands.md)");
 });
 
 test("the documentation index lists every page that is not generated", () => {

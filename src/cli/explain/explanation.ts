@@ -6,7 +6,7 @@ export type ExplanationParagraphs = readonly string[];
 
 /** Background and advice for one diagnostic code, or for several related codes. */
 export interface DiagnosticExplanation {
-  /** The diagnostic codes that the explanation covers. The first is its heading in docs/reference/errors.md. */
+  /** The diagnostic codes that the explanation covers. */
   readonly codes: readonly [ExplainedCode, ...ExplainedCode[]];
   readonly title: string;
   readonly cause: ExplanationParagraphs;

@@ -1,59 +1,38 @@
-/** @module Renders the reference page of the commands, which ends with the options that they share. */
+/** @module Renders the overview of the commands. Their full descriptions are in `-help` and the manual page. */
 import { type CommandDefinition, formatUsage } from "../command.ts";
 import { formatOptionTerm } from "../command-line/command-line.ts";
-import { groupOptions } from "../command-line/group-options.ts";
 import { filterVisibleOptions, type OptionSpec } from "../command-line/option.ts";
 import { code, codeBlock, page, table } from "./markdown.ts";
-import {
-  findSharedEntries,
-  formatSharedLinks,
-  type ReferenceEntry,
-  type SharedEntries,
-} from "./shared-entries.ts";
-
-export const getCommandLink = ({ name }: CommandDefinition): string =>
-  `commands.md#conn3x-${name.replaceAll(" ", "-")}`;
 
 export function commandsPage(commands: readonly CommandDefinition[], globals: readonly OptionSpec[]): string {
-  const shared = findSharedEntries(
-    commands.map(({ name, options }) => [code(name), filterVisibleOptions(options).map(toEntry)]),
-    3,
+  // If both commands have an option, the description is that of `plan`.
+  const everyday = new Map(
+    ["apply", "plan"]
+      .flatMap((name) => commands.find((command) => command.name === name)!.options)
+      .map((option) => [option.name, option]),
   );
   return page(
     "# Commands",
-    "This page describes [every command](README.md#commands) and its options. You can write an option with one or two dashes, so `-json` and `--json` are equivalent. All commands accept these options:",
+    "This page lists every command, and describes [the options of `plan` and `apply`](#options-of-plan-and-apply). For the full description of a command, with its arguments and options, read `man conn3x` or pass `-help`:",
+    codeBlock("sh", "conn3x state mv -help"),
+    "Commands exit with code 0 on success and 1 on error. The help names [any other exit codes](lifecycle.md#exit-statuses). You can write an option with one or two dashes, so `-json` and `--json` are equivalent. All commands accept these options:",
     optionTable(globals),
-    ...commands.map((command) => renderCommand(command, shared)),
-    "## Shared options",
-    ...shared.sections,
+    ...commands.map(renderCommand),
+    "## Options of `plan` and `apply`",
+    optionTable([...everyday.values()].sort((a, b) => a.name.localeCompare(b.name, "en"))),
   );
 }
 
-function renderCommand(command: CommandDefinition, shared: SharedEntries): string {
-  const { name, summary, description = "", args = [], options } = command;
-  const isShared = (option: OptionSpec): boolean => shared.has(toEntry(option));
+function renderCommand(command: CommandDefinition): string {
+  const args = formatUsage(command).replace(/^\[options\] ?/, "");
+  const options = filterVisibleOptions(command.options).map(({ name }) => code(`-${name}`));
   return page(
-    `## ${code(`conn3x ${name}`)}`,
-    `${summary}. ${description}`.trimEnd(),
-    codeBlock("text", `conn3x ${name} ${formatUsage(command)}`),
-    table(
-      ["Argument", "Description"],
-      args.map((arg) => [code(arg.name), `${arg.description}.${arg.required ? "" : " Optional."}`]),
-    ),
-    optionTable(options.filter((option) => !isShared(option))),
-    ...groupOptions(options).map(([heading, specs]) =>
-      formatSharedLinks(
-        heading === "Options" ? "Shared options" : heading,
-        specs.filter(isShared).map((option) => toEntry(option).name),
-      ),
-    ),
+    `## ${code(`conn3x ${command.name}`)}`,
+    `${command.summary}.`,
+    args === "" ? "" : `Arguments: ${code(args)}`,
+    options.length === 0 ? "" : `Options: ${options.join(", ")}`,
   );
 }
-
-const toEntry = (option: OptionSpec): ReferenceEntry => ({
-  name: `-${option.name}`,
-  text: `${code(formatOptionTerm(option))}: ${option.description}.`,
-});
 
 const optionTable = (options: readonly OptionSpec[]): string =>
   table(

@@ -48,29 +48,37 @@ test("the limits of every kind appear on its page", () => {
     expect(pages.get(`steps/${name}.md`), name).toContain("## Limits");
 });
 
-test("the pages of a kind and a command describe or link each of its settings and options", () => {
-  const findSection = (path: string, heading: string): string =>
-    pages
-      .get(path)!
-      .split(/^(?=###? )/m)
-      .find((part) => part.startsWith(`${heading}\n`))!;
-  const expectDocumented = (text: string, sharedPath: string, name: string, description: string): void => {
-    const isLinked = new RegExp(`\\[\`${name}\`\\]\\((\\.\\./${sharedPath})?#${name}\\)`).test(text);
-    const section = isLinked ? findSection(sharedPath, `### \`${name}\``) : text.replaceAll("\\|", "|");
-    expect(section, name).toContain(description);
+test("the page of a kind describes or links each of its settings", () => {
+  const findDescription = (path: string, name: string): string => {
+    const text = pages.get(path)!;
+    if (text.includes(`[\`${name}\`](../settings.md#${name})`))
+      return pages
+        .get("settings.md")!
+        .split(/^(?=###? )/m)
+        .find((part) => part.startsWith(`### \`${name}\`\n`))!;
+    const row = text.split("\n").find((line) => /^\| [^|]+/.exec(line)?.[0].includes(`\`${name}\``))!;
+    const [, target] = /\| As in \[.+\]\((.+)\)\. \|$/.exec(row) ?? [];
+    return target === undefined
+      ? row.replaceAll("\\|", "|")
+      : findDescription(join(dirname(path), target), name);
   };
   const [, filledIn] = pages.get("settings.md")!.split("## Settings that Conn3x fills in");
   for (const kind of documentedKinds().filter((one) => !isFacts(one) && !isMaintenanceRecord(one)))
     for (const [name, { description }] of Object.entries(kind.schema.attributes))
       if (name in splitSettings(kind).resourceOnly.attributes) expect(filledIn).toContain(description);
       else if (!generatedSettings.includes(name) && !isServerArgument(name))
-        expectDocumented(pages.get(getKindPagePath(kind))!, "settings.md", name, description);
-  const findCommand = (name: string): string => findSection("commands.md", `## \`conn3x ${name}\``);
-  for (const command of commandSet.commands)
-    for (const { name, description } of filterVisibleOptions(command.options))
-      expectDocumented(findCommand(command.name), "commands.md", `-${name}`, description);
+        expect(findDescription(getKindPagePath(kind), name), name).toContain(description);
   expect(pages.get("steps/link.md")).toContain("(../settings.md#on_remove)");
-  expect(findCommand("plan")).toContain("(#-limit)");
+  expect(pages.get("steps/query.md")).toContain("As in [`command`](command.md).");
+});
+
+test("the page of the commands names each option of each command", () => {
+  const sections = pages.get("commands.md")!.split(/^(?=## )/m);
+  for (const { name, options } of commandSet.commands) {
+    const section = sections.find((part) => part.startsWith(`## \`conn3x ${name}\`\n`));
+    expect(section, name).toBeDefined();
+    for (const option of filterVisibleOptions(options)) expect(section).toContain(`\`-${option.name}\``);
+  }
 });
 
 test("every link points to an existing page", () => {

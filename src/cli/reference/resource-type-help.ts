@@ -2,8 +2,7 @@
 
 import { displayWidth, wrap } from "../../diagnostics/terminal-text.ts";
 import type { KindReference } from "../../resources/framework/kind.ts";
-import { explainIgnoreRestriction } from "../../values/schema/attribute-flags.ts";
-import { type AttributeSchema, isConfigurable, type ResourceSchema } from "../../values/schema/schema.ts";
+import { isConfigurable } from "../../values/schema/schema.ts";
 import {
   firstSentence,
   getHandlerBlockName,
@@ -11,7 +10,7 @@ import {
   isMaintenanceRecord,
   splitSettings,
 } from "./resource-type-page.ts";
-import { formatSettingType } from "./settings-tables.ts";
+import { formatSettingNotes, formatSettingType } from "./settings-tables.ts";
 
 /** The maximum width of help text in columns, even on a wider terminal. Longer lines are hard to read. */
 const maxWidth = 100;
@@ -51,7 +50,7 @@ export function formatKind(kind: KindReference, width: number): string {
   const settings = (isUsual: boolean) =>
     Object.entries(splitSettings(kind).block.attributes)
       .filter(([name, a]) => isConfigurable(a) && Boolean(a.required || used.has(name)) === isUsual)
-      .map(([name, a]) => formatSetting(schema, name, a, width));
+      .map(([name, a]) => formatEntry(name, formatSettingNotes(schema, name, a), a.description, width));
   const attributes = Object.entries(schema.attributes)
     .filter(([, a]) => !isConfigurable(a))
     .map(([name, a]) => formatEntry(name, formatSettingType(a), a.description, width));
@@ -72,24 +71,6 @@ export function formatKind(kind: KindReference, width: number): string {
       ? `This kind compiles to a ${type} resource ${kind.compiledAs}.\n`
       : `The ${type} resource has the same settings.\n`,
   ].join("\n");
-}
-
-function formatSetting(
-  schema: ResourceSchema,
-  name: string,
-  attribute: AttributeSchema,
-  width: number,
-): string {
-  const notes = [
-    formatSettingType(attribute),
-    ...(attribute.required ? ["required"] : []),
-    ...(attribute.identity ? ["forces replacement"] : []),
-    ...(attribute.sensitive ? ["sensitive"] : []),
-    ...(attribute.observed && explainIgnoreRestriction(schema, name) === undefined
-      ? ["checked for drift"]
-      : []),
-  ];
-  return formatEntry(name, notes.join(", "), attribute.description, width);
 }
 
 export const formatEntry = (name: string, notes: string, description: string, width: number): string =>

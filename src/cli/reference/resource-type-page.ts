@@ -6,7 +6,7 @@ import { maintenanceRecordType } from "../../revision/handlers/maintenance-actio
 import type { ResourceSchema } from "../../values/schema/schema.ts";
 import { kindLimits } from "./kind-limits.ts";
 import { code, codeBlock, page } from "./markdown.ts";
-import { formatRows, listAttributes, listSettings, type SchemaRow } from "./settings-tables.ts";
+import { listAttributes, listSettings, type RowFormatter, type SchemaRow } from "./settings-tables.ts";
 import {
   findSharedEntries,
   formatSharedLinks,
@@ -76,16 +76,18 @@ export function splitSettings(kind: KindReference): Record<"block" | "resourceOn
 }
 
 /** Returns the path and the content of each kind's page, and of the page with the settings that many kinds share. */
-export function renderKindPages(kinds: readonly KindReference[]): readonly [string, string][] {
+export function renderKindPages(
+  kinds: readonly KindReference[],
+  formatRows: RowFormatter,
+): readonly [string, string][] {
   const findShared = (part: "block" | "resourceOnly", minimumPages: number): SharedEntries =>
     findSharedEntries(
       kinds.map((kind) => {
         const schema = splitSettings(kind)[part];
         return [
-          kind.role === "action" ? `the ${code(getHandlerBlockName(kind.name))} handler` : code(kind.name),
+          formatKindName(kind),
           [...listSettings(schema), ...listAttributes(schema)]
-            // A page must show everything that its kind needs, including whether the object is to be present.
-            .filter(({ name, isRequired }) => !isRequired && name !== "state")
+            .filter(({ isEssential }) => !isEssential)
             .map(toEntry),
         ];
       }),
@@ -96,6 +98,7 @@ export function renderKindPages(kinds: readonly KindReference[]): readonly [stri
     "# Shared settings and attributes",
     "These settings and read-only attributes have the same meaning in many [kinds](README.md#steps-and-handlers). The page of each kind links to those that it has. If that page describes a name itself, its description applies instead.",
     "Set `when` in the enclosing [`step` block](language.md#the-step-block). The [`ssh`](ssh.md) block configures the connection to the host, and the [`drift`](drift.md) block controls how changes made outside Conn3x are handled. The [`check` and `verify`](lifecycle.md#handlers) blocks of a handler run before and after its action.",
+    "A *path role* determines [which users may control a path](kind-api.md#settings-that-hold-a-path-on-the-host).",
     "## Settings and attributes of kinds",
     ...shared.sections,
     "## Settings that Conn3x fills in",
@@ -104,9 +107,15 @@ export function renderKindPages(kinds: readonly KindReference[]): readonly [stri
   );
   return [
     ["settings.md", sharedPage],
-    ...kinds.map((kind): [string, string] => [getKindPagePath(kind), renderKindPage(kind, shared)]),
+    ...kinds.map((kind): [string, string] => [
+      getKindPagePath(kind),
+      renderKindPage(kind, shared, formatRows),
+    ]),
   ];
 }
+
+const formatKindName = ({ role, name }: KindReference): string =>
+  role === "action" ? `the ${code(getHandlerBlockName(name))} handler` : code(name);
 
 const toEntry = ({ name, type, description }: SchemaRow): ReferenceEntry => ({
   name,
@@ -121,16 +130,21 @@ const blockPages = Object.entries({
   verify: "lifecycle.md#handlers",
 });
 
-function renderKindPage(kind: KindReference, shared: SharedEntries): string {
+function renderKindPage(kind: KindReference, shared: SharedEntries, formatRows: RowFormatter): string {
   const { schema, example } = kind;
   const { block } = splitSettings(kind);
   const root = isFacts(kind) ? "" : "../";
   const limits = kind.role === "step" ? kindLimits[kind.name] : undefined;
-  const isShared = (row: SchemaRow): boolean => !row.isRequired && shared.has(toEntry(row));
+  const isShared = (row: SchemaRow): boolean => !row.isEssential && shared.has(toEntry(row));
+  const place = {
+    label: isFacts(kind) ? code("host.facts") : formatKindName(kind),
+    path: getKindPagePath(kind),
+  };
   const describeRows = (title: string, label: string, rows: readonly SchemaRow[]): readonly string[] => [
     formatRows(
       title,
       rows.filter((row) => !isShared(row)),
+      place,
     ),
     formatSharedLinks(
       label,

@@ -6,7 +6,7 @@ import { code, codeBlock, page } from "./markdown.ts";
 export const rulesPage = (): string =>
   page(
     "# Rules",
-    "The built-in [analyzers](../guides/testing.md#check-a-configuration) check these rules during a plan and in `conn3x lint`. The ID of a rule has the form `ANALYZER/RULE`. To accept a finding, add `allow_findings` to the step, handler, module or circuit, and give a reason:",
+    "The built-in [analyzers](../guides/testing.md#check-a-configuration) check these rules during a plan and in `conn3x lint`. The ID of a rule has the form `ANALYZER/RULE`. For most rules, `conn3x explain ID` also shows an incorrect and a correct example. To accept a finding, add `allow_findings` to the step, handler, module or circuit, and give a reason:",
     codeBlock("hcl", 'allow_findings = { "security/world-writable" = "The reason for this exception." }'),
     ...[...builtInAnalyzers].flatMap(([name, rules]) => [
       `## Analyzer ${code(name)}`,
@@ -19,12 +19,9 @@ export const rulesPage = (): string =>
 - It skips outputs, the resources of other providers, and rules that depend on an unknown value.`,
   );
 
-const renderRule = ({ id, description, severity, needsPlan, help, example }: BuiltInRule): string =>
+const renderRule = ({ id, description, severity, needsPlan, help }: BuiltInRule): string =>
   page(
     `### ${code(id)}`,
     `**${severity === "error" ? "Error" : "Warning"}: ${description}.**${needsPlan ? " This rule is checked only during a plan." : ""}`,
     help,
-    ...(example === undefined
-      ? []
-      : ["Incorrect:", codeBlock("hcl", example.wrong), "Correct:", codeBlock("hcl", example.right)]),
   );

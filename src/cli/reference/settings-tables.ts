@@ -1,5 +1,6 @@
 /** @module Renders the settings and read-only attributes of a resource schema as Markdown tables. */
 
+import { posix } from "node:path";
 import { friendlyConstraintName } from "../../values/format-type.ts";
 import {
   explainIgnoreRestriction,
@@ -9,39 +10,65 @@ import {
 import { type AttributeSchema, type BlockSchema, isConfigurable } from "../../values/schema/schema.ts";
 import { code, table } from "./markdown.ts";
 
-/** Renders the table of a block's configurable settings. */
-export const settingsTable = (schema: BlockSchema): string => formatRows("Setting", listSettings(schema));
-
-/** Renders the table of a block's read-only attributes. */
-export const attributesTable = (schema: BlockSchema): string =>
-  formatRows("Attribute", listAttributes(schema));
-
 /** A setting or read-only attribute, as the reference shows it. */
 export interface SchemaRow {
   readonly name: string;
+  /** The type, followed by notes such as "required". */
   readonly type: string;
-  readonly isRequired: boolean;
+  /** Whether the row must stand on the page of each kind that has it, instead of a link to another page. */
+  readonly isEssential: boolean;
   readonly description: string;
 }
 
-export const formatRows = (title: string, rows: readonly SchemaRow[]): string =>
-  table(
-    [title, "Type", "Description"],
-    rows.map(({ name, type, isRequired, description }) => [
-      code(name),
-      isRequired ? `${type}, required` : type,
-      description,
-    ]),
-  );
+/** The place of a table, to which later tables link. */
+export interface TablePlace {
+  /** The text of the link. */
+  readonly label: string;
+  /** The path of the page, relative to `docs/reference`, with an optional anchor. */
+  readonly path: string;
+}
+
+export type RowFormatter = (title: string, rows: readonly SchemaRow[], place: TablePlace) => string;
+
+/** A few short rows are easier to read again than to look up on another page. */
+const minimumReferencedLength = 200;
+
+/** Creates a formatter that describes each row once. A later table names the rows that it repeats, and links to them. */
+export function createRowFormatter(): RowFormatter {
+  const places = new Map<string, TablePlace>();
+  const toKey = (row: SchemaRow): string => JSON.stringify(row);
+  return (title, rows, place) => {
+    const findRepeated = (earlier: TablePlace): readonly SchemaRow[] =>
+      rows.filter((row) => !row.isEssential && places.get(toKey(row)) === earlier);
+    const references = [...new Set(places.values())]
+      .map((earlier) => ({ earlier, repeated: findRepeated(earlier) }))
+      .filter(
+        ({ repeated }) => repeated.map((row) => row.description).join("").length >= minimumReferencedLength,
+      );
+    const own = rows.filter((row) => !references.some(({ repeated }) => repeated.includes(row)));
+    for (const row of own) if (!places.has(toKey(row))) places.set(toKey(row), place);
+    return table(
+      [title, "Type", "Description"],
+      [
+        ...own.map(({ name, type, description }) => [code(name), type, description]),
+        ...references.map(({ earlier, repeated }) => [
+          repeated.map(({ name }) => code(name)).join(", "),
+          "",
+          `As in [${earlier.label}](${posix.relative(posix.dirname(place.path), earlier.path)}).`,
+        ]),
+      ],
+    );
+  };
+}
 
 export const listSettings = (schema: BlockSchema): readonly SchemaRow[] =>
   Object.entries(schema.attributes)
     .filter(([name, attribute]) => isConfigurable(attribute) && !isServerArgument(name))
     .map(([name, attribute]) => ({
       name,
-      type: formatSettingType(attribute),
-      isRequired: attribute.required === true,
-      description: [attribute.description, ...notes(schema, name, attribute)].join(" "),
+      type: formatSettingNotes(schema, name, attribute),
+      isEssential: attribute.required === true || name === "state",
+      description: [attribute.description, ...describePathRoles(attribute)].join(" "),
     }));
 
 export const listAttributes = (schema: BlockSchema): readonly SchemaRow[] =>
@@ -50,35 +77,41 @@ export const listAttributes = (schema: BlockSchema): readonly SchemaRow[] =>
     .map(([name, attribute]) => ({
       name,
       type: formatSettingType(attribute),
-      isRequired: false,
-      description: attribute.concealed
-        ? `${attribute.description} OpenTofu and Terraform always treat it as sensitive.`
-        : attribute.description,
+      isEssential: false,
+      description: attribute.description,
     }));
 
 /** Renders a section for each nested block of a schema. */
-export const blockSections = (schema: BlockSchema): readonly string[] =>
+export const blockSections = (
+  schema: BlockSchema,
+  formatRows: RowFormatter,
+  place: TablePlace,
+): readonly string[] =>
   Object.entries(schema.blocks).flatMap(([name, block]) => [
     `## The ${code(name)} block`,
     `${block.description}${block.repeated ? " This block can be repeated." : ""}`,
-    settingsTable(block),
+    formatRows("Setting", listSettings(block), place),
   ]);
 
 /** Returns the type of a setting as the help and the reference show it. */
 export const formatSettingType = ({ type }: AttributeSchema): string =>
   type.kind === "dynamic" ? "any" : friendlyConstraintName(type);
 
-function notes(schema: BlockSchema, name: string, attribute: AttributeSchema): readonly string[] {
-  return [
-    ...(attribute.identity ? ["Changing it forces replacement."] : []),
-    ...new Set(
-      listPathRoles(attribute)
-        .filter((one) => !one.createsPrivate)
-        .map(({ role, guarded }) => `Path role: ${role}${guarded ? " (guarded)" : ""}.`),
-    ),
-    ...(attribute.sensitive ? ["The value is sensitive."] : []),
+/** Returns the type of a setting, followed by notes such as "required". */
+export const formatSettingNotes = (schema: BlockSchema, name: string, attribute: AttributeSchema): string =>
+  [
+    formatSettingType(attribute),
+    ...(attribute.required ? ["required"] : []),
+    ...(attribute.identity ? ["forces replacement"] : []),
+    ...(attribute.sensitive ? ["sensitive"] : []),
     ...(attribute.observed && explainIgnoreRestriction(schema, name) === undefined
-      ? ["Conn3x checks it for drift."]
+      ? ["checked for drift"]
       : []),
-  ];
-}
+  ].join(", ");
+
+const describePathRoles = (attribute: AttributeSchema): ReadonlySet<string> =>
+  new Set(
+    listPathRoles(attribute)
+      .filter((one) => !one.createsPrivate)
+      .map(({ role, guarded }) => `Path role: ${role}${guarded ? " (guarded)" : ""}.`),
+  );

@@ -1,7 +1,7 @@
-/** @module Describes the settings or options that many reference pages have in common on a single page. */
+/** @module Describes the settings that many reference pages have in common on a single page. */
 import { code } from "./markdown.ts";
 
-/** A setting, attribute or option, with its complete description in Markdown. */
+/** A setting or attribute, with its complete description in Markdown. */
 export interface ReferenceEntry {
   readonly name: string;
   readonly text: string;
@@ -47,8 +47,8 @@ export function findSharedEntries(
   return { has, sections };
 }
 
-/** Renders a label with links to sections of the page at `path`, or of the same page. Returns an empty string if there are no names. */
-export const formatSharedLinks = (label: string, names: readonly string[], path: string = ""): string =>
+/** Renders a label with links to sections of the page at `path`. Returns an empty string if there are no names. */
+export const formatSharedLinks = (label: string, names: readonly string[], path: string): string =>
   names.length === 0
     ? ""
     : `${label}: ${names.map((name) => `[${code(name)}](${path}#${name})`).join(", ")}.`;
