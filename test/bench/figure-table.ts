@@ -77,9 +77,11 @@ export function formatFigureTable(figures: readonly Figure[], columns = allColum
   return rows.map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }
 
-/** Returns the page with the table of a benchmark. `budget` only detects regressions, so it is not in the manual. */
-export const getFigurePagePath = (name: string): string =>
-  name === "budget" ? "test/bench/README.md" : "docs/benchmarks.md";
+/** Returns the page with the table of a benchmark. `budget` only detects regressions, so it is not in the documentation. */
+export function getFigurePagePath(name: string): string {
+  if (name === "budget") return "test/bench/README.md";
+  return ["accounts", "bulk", "scale", "stack"].includes(name) ? "docs/benchmarks.md" : "docs/dev/benchmarks.md";
+}
 
 /**
  * Returns the text of a page with new content between the two comments that enclose a benchmark's table.
