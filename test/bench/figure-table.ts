@@ -80,7 +80,9 @@ export function formatFigureTable(figures: readonly Figure[], columns = allColum
 /** Returns the page with the table of a benchmark. `budget` only detects regressions, so it is not in the documentation. */
 export function getFigurePagePath(name: string): string {
   if (name === "budget") return "test/bench/README.md";
-  return ["accounts", "bulk", "scale", "stack"].includes(name) ? "docs/benchmarks.md" : "docs/dev/benchmarks.md";
+  return ["accounts", "bulk", "scale", "stack"].includes(name)
+    ? "docs/benchmarks.md"
+    : "docs/dev/benchmarks.md";
 }
 
 /**

@@ -45,19 +45,19 @@ export function createRowFormatter(): RowFormatter {
       .filter(
         ({ repeated }) => repeated.map((row) => row.description).join("").length >= minimumReferencedLength,
       );
-    const own = rows.filter((row) => !references.some(({ repeated }) => repeated.includes(row)));
-    for (const row of own) if (!places.has(toKey(row))) places.set(toKey(row), place);
-    return table(
-      [title, "Type", "Description"],
-      [
-        ...own.map(({ name, type, description }) => [code(name), type, description]),
-        ...references.map(({ earlier, repeated }) => [
-          repeated.map(({ name }) => code(name)).join(", "),
-          "",
-          `As in [${earlier.label}](${posix.relative(posix.dirname(place.path), earlier.path)}).`,
-        ]),
-      ],
-    );
+    const cells = rows.flatMap((row) => {
+      const reference = references.find(({ repeated }) => repeated.includes(row));
+      if (reference === undefined) {
+        if (!places.has(toKey(row))) places.set(toKey(row), place);
+        return [[code(row.name), row.type, row.description]];
+      }
+      const { earlier, repeated } = reference;
+      const link = `[${earlier.label}](${posix.relative(posix.dirname(place.path), earlier.path)})`;
+      return row === repeated[0]
+        ? [[repeated.map(({ name }) => code(name)).join(", "), "", `As in ${link}.`]]
+        : [];
+    });
+    return table([title, "Type", "Description"], cells);
   };
 }
 
