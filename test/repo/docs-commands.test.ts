@@ -42,8 +42,9 @@ const options = new Set(
     ({ name }) => name,
   ),
 );
-/** The options of other programs, and `-K`, which is short for `-ask-become-pass`. */
+/** The options of other programs, `-help`, which the parser adds, and `-K`, which is short for `-ask-become-pass`. */
 const others = [
+  "help",
   "concise",
   "consolidate-errors",
   "consolidate-warnings",
