@@ -27,4 +27,4 @@ updates:
         patterns: ["@temporalio/*"]
       others:
         patterns: ["*"]
-        exclude-patterns: [ssh2, esbuild, "@esbuild/*", "@temporalio/*"]
+        exclude-patterns: [ssh2, yaml, "@msgpack/msgpack", esbuild, "@esbuild/*", "@temporalio/*"]

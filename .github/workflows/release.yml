@@ -53,7 +53,7 @@ jobs:
 
       - name: Build the release
         run: |
-          npm ci
+          npm ci --ignore-scripts
           npm run release -- --vscode --crate-licences --runtime="$RUNNER_TEMP"/{linux,darwin}-{x64,arm64}
           # The assets of a GitHub release cannot be directories.
           cd release

@@ -70,6 +70,9 @@ prepare_user() {
 # copy_from_user DIRECTORY…: replaces directories with the user's, which is faster than creating them a second time.
 copy_from_user() { rm -rf "$@" && cp -a --no-preserve=ownership "${@/#/$checkout/}" .; }
 
+# Gives root a copy of the user's npm cache, from which test/engines/install.test.ts installs offline.
+copy_npm_cache() { cp -a --no-preserve=ownership "/home/$user/.npm" "$scratch/npm" && export npm_config_cache=$scratch/npm; }
+
 # OpenSSH finds ~/.ssh through passwd, so a temporary HOME does not protect it from a test.
 list_ssh_directories() {
   local home

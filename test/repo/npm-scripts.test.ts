@@ -1,15 +1,17 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import { expect, test } from "vitest";
+import manifest from "../../package.json" with { type: "json" };
+import lock from "../../package-lock.json" with { type: "json" };
 
-const root = join(import.meta.dirname, "../..");
+test("package.json denies the install script of every dependency", () => {
+  const names = Object.entries(lock.packages)
+    .filter(([, entry]) => "hasInstallScript" in entry)
+    .map(([path]) => path.replace(/.*node_modules\//, ""));
+  expect(manifest.allowScripts).toEqual(Object.fromEntries(names.map((name) => [name, false])));
+});
 
-test("npm runs no lifecycle scripts", () => {
-  expect(readFileSync(join(root, ".npmrc"), "utf8")).toMatch(/^ignore-scripts=true$/m);
-  const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
-    readonly scripts: Readonly<Record<string, string>>;
-  };
-  // With ignore-scripts, npm also skips pre and post scripts, so a script that needs the build must run it explicitly.
-  for (const name of Object.keys(scripts)) expect(name).not.toMatch(/^(?:pre|post)(?!pare$)/);
-  for (const name of ["demo", "test:lab"]) expect(scripts[name]).toMatch(/^node scripts\/build\.mjs && /);
+test("scripts that need the build run it themselves", () => {
+  // npm skips pre and post scripts for users who have set ignore-scripts.
+  for (const name of Object.keys(manifest.scripts)) expect(name).not.toMatch(/^(?:pre|post)(?!pare$)/);
+  for (const name of ["demo", "test:lab"] as const)
+    expect(manifest.scripts[name]).toMatch(/^node scripts\/build\.mjs && /);
 });
