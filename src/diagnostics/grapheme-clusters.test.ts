@@ -1,12 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { measureCpuSeconds } from "../../test/support/timing.ts";
-import { countCharacters, iterateCharacters } from "./grapheme-clusters.ts";
+import { countCharacters, iterateCharacters, takeCharacters } from "./grapheme-clusters.ts";
 
 // The expected values are the characters that `strrev` and `substr` of a real engine use. `split("", x)` does not
 // reveal them.
 describe("iterateCharacters", () => {
   it.each([
     ["", []],
+    ["ab", ["a", "b"]],
     ["a\r\nb", ["a", "\r\n", "b"]],
     ["e\u0301x", ["e\u0301", "x"]],
     ["👨‍👩‍👧🇩🇪", ["👨‍👩‍👧", "🇩🇪"]],
@@ -23,6 +24,20 @@ describe("iterateCharacters", () => {
   ])("splits %j into grapheme clusters", (text, expected) => {
     expect([...iterateCharacters(text)]).toEqual(expected);
     expect(countCharacters(text)).toBe(expected.length);
+    expect(takeCharacters(text, 1)).toBe(expected[0] ?? "");
+  });
+
+  it("does not split a grapheme cluster at the boundary of a chunk", () => {
+    for (let before = 495; before < 520; before++) {
+      expect(countCharacters(`${"a".repeat(before)}👨‍👩‍👧‍👦${"b".repeat(2000)}`)).toBe(before + 2001);
+      expect(countCharacters(`${"a".repeat(before)}\r\nb`)).toBe(before + 2);
+    }
+    expect(countCharacters(`a${"\u0301".repeat(5000)}`)).toBe(1);
+  });
+
+  it("counts the characters of a very long string without running out of memory", () => {
+    expect(countCharacters("ab".repeat(1_500_000))).toBe(3_000_000);
+    expect(countCharacters("é".repeat(300_000))).toBe(300_000);
   });
 });
 

@@ -43,7 +43,7 @@ const windowSize = 512;
 
 /**
  * Yields the grapheme clusters of a string. The string is processed in small chunks, because `Intl.Segmenter` takes
- * quadratic time on long runs of joined emoji and flags.
+ * quadratic time and memory on long strings.
  *
  * The last cluster of a chunk may be incomplete, so the next chunk starts at that cluster.
  */
@@ -58,7 +58,7 @@ function* segmentInWindows(text: string): Generator<string> {
     const last = end === text.length;
     let pending = "";
     const before = start;
-    for (const segment of /^[ -~]*$/.test(part) ? part : segmentGraphemes(part)) {
+    for (const segment of isSimpleAscii(part) ? part : segmentGraphemes(part)) {
       if (pending !== "") yield pending;
       start += pending.length;
       pending = segment;
@@ -71,9 +71,26 @@ function* segmentInWindows(text: string): Generator<string> {
   }
 }
 
+/** Checks whether each code unit is one character. Carriage returns are excluded because CRLF counts as one character. */
+// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern covers all of ASCII except the carriage return
+const isSimpleAscii = (text: string): boolean => /^[\0-\x0c\x0e-\x7f]*$/.test(text);
+
 /** Returns the number of characters (grapheme clusters) in a string. */
 export function countCharacters(text: string): number {
+  if (isSimpleAscii(text)) return text.length;
   let count = 0;
   for (const _ of iterateCharacters(text)) count++;
   return count;
+}
+
+/** Returns at most the first `count` characters (grapheme clusters) of a string. */
+export function takeCharacters(text: string, count: number): string {
+  if (isSimpleAscii(text)) return text.slice(0, count);
+  let result = "";
+  let left = count;
+  for (const character of iterateCharacters(text)) {
+    if (left-- <= 0) break;
+    result += character;
+  }
+  return result;
 }

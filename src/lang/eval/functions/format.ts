@@ -1,6 +1,8 @@
 /**
  * @module Implements `format` and `formatlist`, with the same subset of Go's formatting verbs that OpenTofu supports.
  */
+
+import { countCharacters, takeCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
 import { toJson } from "../../../values/json/json.ts";
@@ -11,7 +13,6 @@ import { boolType, dynamicType, listOf, numberType, stringType, type Type } from
 import { isUnknown, listValue, stringValue, unknownValue, type Value } from "../../../values/value.ts";
 import { type EagerFunction, type FunctionError, functionError } from "../function-definition.ts";
 import { elements, isCollection, parameter, stringArgument } from "./arguments.ts";
-import { characterCount, firstCharacters } from "./grapheme-clusters.ts";
 import { formatFixed, formatGeneral, formatScientific } from "./number-format.ts";
 
 /** A parsed verb in a format string, such as `%-08.3f`. */
@@ -166,11 +167,11 @@ function addSign({ flags }: FormatVerb, formatted: string): string {
 
 /** Truncates a string to the number of characters that the verb's precision specifies. */
 function truncateToPrecision({ precision }: FormatVerb, value: string): string {
-  return precision === undefined ? value : firstCharacters(value, precision);
+  return precision === undefined ? value : takeCharacters(value, precision);
 }
 
 function padToWidth({ flags, width }: FormatVerb, value: string): string {
-  const missing = (width ?? 0) - characterCount(value);
+  const missing = (width ?? 0) - countCharacters(value);
   if (missing <= 0) return value;
   if (flags.includes("-")) return value + " ".repeat(missing);
   if (!flags.includes("0")) return " ".repeat(missing) + value;

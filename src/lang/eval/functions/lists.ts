@@ -1,5 +1,6 @@
 /** @module Implements the functions that measure, slice, combine and generate lists and tuples. */
 
+import { countCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 import { BigFloat } from "../../../values/big-float.ts";
 import { isEntries } from "../../../values/compact-entries.ts";
 import { convert, isConversionError } from "../../../values/convert.ts";
@@ -31,7 +32,6 @@ import {
   passThroughElements,
   toIntegerValue,
 } from "./arguments.ts";
-import { characterCount } from "./grapheme-clusters.ts";
 
 const length: EagerFunction = {
   name: "length",
@@ -46,7 +46,7 @@ const length: EagerFunction = {
     if (type.kind === "tuple") return toIntegerValue(type.elements.length);
     if (type.kind === "object") return toIntegerValue(Object.keys(type.attributes).length);
     if (data instanceof Unknown) return unknownValue(numberType, { notNull: true });
-    if (typeof data === "string") return toIntegerValue(characterCount(data));
+    if (typeof data === "string") return toIntegerValue(countCharacters(data));
     if (isSetOfUnknownSize(value!)) return unknownValue(numberType, { notNull: true });
     return toIntegerValue(isElements(data) ? data.length : isEntries(data) ? data.size : 0);
   },

@@ -1,5 +1,6 @@
 /** @module Implements the string functions for changing case, trimming, splitting, joining and replacing. */
 
+import { iterateCharacters } from "../../../diagnostics/grapheme-clusters.ts";
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, Unknown, unknownValue } from "../../../values/value.ts";
 import { leadingWhiteSpace, trimEnd } from "../../hcl/scan/characters.ts";
@@ -13,7 +14,6 @@ import {
   stringArgument,
   stringFunction,
 } from "./arguments.ts";
-import { splitCharacters } from "./grapheme-clusters.ts";
 import { lower, title, upper } from "./letter-case.ts";
 
 function trimSet(value: string, cutset: string): string {
@@ -93,7 +93,7 @@ export const stringFunctions: readonly EagerFunction[] = [
     value.endsWith(suffix) ? value.slice(0, value.length - suffix.length) : value,
   ),
   stringFunction("chomp", ["str"], chomp),
-  stringFunction("strrev", ["str"], (value) => splitCharacters(value).reverse().join("")),
+  stringFunction("strrev", ["str"], (value) => [...iterateCharacters(value)].reverse().join("")),
   startswith,
   stringPredicate("endswith", "suffix", (value, suffix) => value.endsWith(suffix)),
   stringPredicate("strcontains", "substr", (value, part) => value.includes(part)),
@@ -106,7 +106,7 @@ export const stringFunctions: readonly EagerFunction[] = [
       const length = integerArgument(lengthValue, 2);
       if (typeof offset === "object") return offset;
       if (typeof length === "object") return length;
-      const all = splitCharacters(stringArgument(value));
+      const all = [...iterateCharacters(stringArgument(value))];
       const start = offset < 0 ? Math.max(0, all.length + offset) : offset;
       // With a negative offset and a length of zero, OpenTofu returns the rest of the string.
       const toEnd = length < 0 || (length === 0 && offset < 0);
