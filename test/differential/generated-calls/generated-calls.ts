@@ -2,6 +2,7 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import fc from "fast-check";
+import { decodeFromCharset, findCharset } from "../../../src/lang/eval/functions/charsets/charset.ts";
 import { charsetAliases } from "../../../src/lang/eval/functions/charsets/charset-names.ts";
 import { characterIn, concatenation, number, oneWord, quote, text, value } from "./literals.ts";
 import { yamlDocument } from "./yaml-documents.ts";
@@ -27,6 +28,28 @@ const charset = fc.oneof(
   oneWord("UTF-8 UTF-16 UTF-16LE UTF-16BE GBK GB18030 Shift_JIS EUC-JP EUC-KR Big5"),
   fc.constantFrom(...charsetNames, "utf8", "ascii", "sjis", "UTF_16", " latin1 ", ""),
 );
+
+/** The characters that the tables of `iconv-lite` and OpenTofu do not share. `docs/reference/language.md` describes them. */
+const unsharedCharacters = [
+  [/^iso-8859-(?![19]$)/, /[\x80-\x9f]/],
+  [/^(?:gbk|gb18030|shift_jis)$/, /[\ue000-\uf8ff\u1e3f]/],
+  [/^koi8-u$/, /[ўЎ╝╬]/],
+  [/^macintosh$/, /[¤€\u03a9\u2126\uf8ff]/],
+] as const;
+
+/** The ranges in which some characters have two codes, of which the libraries write different ones. */
+const duplicateCodes = [/^(?:big5|euc-jp|shift_jis)$/, /[\x80\u2116-\u2570\u4e00-\u9fa5]/] as const;
+
+function isComparable(input: string | Uint8Array, encoding: string): boolean {
+  const name = findCharset(encoding);
+  if (typeof name !== "string") return true;
+  const [characters, differences] =
+    typeof input === "string"
+      ? [input.normalize(), [...unsharedCharacters, duplicateCodes]]
+      : [decodeFromCharset(input, name), unsharedCharacters];
+  return !differences.some(([names, pattern]) => names.test(name) && pattern.test(characters));
+}
+
 const scriptText = fc
   .constantFrom(
     [0, 0x7f],
@@ -124,8 +147,16 @@ export const generatedCalls: Readonly<Record<string, fc.Arbitrary<string>>> = {
   csvdecode: call("csvdecode", withDamage(csvDocument, '",\r\n').map(quote)),
   jsonencode: call("jsonencode", value),
   jsondecode: call("jsondecode", withDamage(jsonDocument, ',]}" \ufeff').map(quote)),
-  textencodebase64: call("textencodebase64", scriptText.map(quote), charset.map(quote)),
-  textdecodebase64: call("textdecodebase64", base64(encodedBytes), charset.map(quote)),
+  textencodebase64: fc
+    .tuple(scriptText, charset)
+    .filter((args) => isComparable(...args))
+    .map((args) => `textencodebase64(${args.map(quote).join(", ")})`),
+  textdecodebase64: fc
+    .tuple(base64(encodedBytes), charset)
+    .filter(([source, name]) =>
+      isComparable(Buffer.from(source.replace(/\\n|\\U\w{8}/g, ""), "base64"), name),
+    )
+    .map(([source, name]) => `textdecodebase64(${source}, ${quote(name)})`),
   urlencode: call("urlencode", string),
   urldecode: call(
     "urldecode",

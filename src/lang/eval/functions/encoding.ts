@@ -16,7 +16,7 @@ import {
 } from "../function-definition.ts";
 import { parameter, stringArgument, stringFunction } from "./arguments.ts";
 import { isBase64 } from "./base64.ts";
-import { findCharset } from "./charsets/find-charset.ts";
+import { decodeFromCharset, encodeInCharset, findCharset } from "./charsets/charset.ts";
 import { parseCsv } from "./csv.ts";
 import { gzip } from "./gzip/gzip.ts";
 import { decodeJson } from "./json-decode.ts";
@@ -128,23 +128,23 @@ const csvdecode: EagerFunction = {
   },
 };
 
-function encodeText(value: string, encoding: string): string | FunctionError {
+function textencodebase64(value: string, encoding: string): string | FunctionError {
   const charset = findCharset(encoding);
-  if ("error" in charset) return functionError(charset.error, 1);
+  if (typeof charset !== "string") return functionError(charset.error, 1);
   return (
-    charset.encode(value)?.toString("base64") ??
+    encodeInCharset(value, charset)?.toString("base64") ??
     functionError(`the given string contains characters that cannot be represented in ${encoding}`, 0)
   );
 }
 
-function decodeText(encoded: string, encoding: string): string | FunctionError {
+function textdecodebase64(encoded: string, encoding: string): string | FunctionError {
   const charset = findCharset(encoding);
-  if ("error" in charset) return functionError(charset.error, 1);
+  if (typeof charset !== "string") return functionError(charset.error, 1);
   const bytes = fromBase64(encoded);
   if ("error" in bytes) return { ...bytes, argument: 0 };
-  const text = charset.decode(Buffer.from(bytes));
+  const text = decodeFromCharset(bytes, charset);
   // Like OpenTofu, this rejects a replacement character even if the input really contains one.
-  if (text !== undefined && !text.includes("\ufffd")) return text;
+  if (!text.includes("\ufffd")) return text;
   return functionError(`the given string contains bytes that cannot be decoded as ${encoding}`, 0);
 }
 
@@ -155,8 +155,8 @@ export const encodingFunctions: readonly EagerFunction[] = [
   stringFunction("base64gunzip", ["str"], gunzip),
   stringFunction("urlencode", ["str"], urlEncode),
   stringFunction("urldecode", ["str"], urlDecode),
-  stringFunction("textencodebase64", ["string", "encoding"], encodeText),
-  stringFunction("textdecodebase64", ["source", "encoding"], decodeText),
+  stringFunction("textencodebase64", ["string", "encoding"], textencodebase64),
+  stringFunction("textdecodebase64", ["source", "encoding"], textdecodebase64),
   jsonencode,
   jsondecode,
   csvdecode,
