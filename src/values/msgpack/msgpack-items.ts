@@ -43,26 +43,14 @@ const commonOptions = {
   },
 };
 
-/** Recently decoded map keys, indexed by a hash of their bytes. Every object repeats the attribute names of its type. */
-const recentKeys = new Array<string>(4096).fill("");
-
-/** Decodes a map key and adds {@link keyPrefix}. Reusing a string also saves V8 from interning it as a property name. */
-function decodeKey(bytes: Uint8Array, start: number, length: number): string {
-  let hash = 0;
-  for (let i = 0; i < length; i++) hash = (hash * 31 + bytes[start + i]!) % recentKeys.length;
-  const recent = recentKeys[hash]!;
-  let isSame = recent.length === keyPrefix.length + length;
-  for (let i = 0; isSame && i < length; i++)
-    isSame = bytes[start + i]! < 0x80 && recent.charCodeAt(keyPrefix.length + i) === bytes[start + i];
-  if (!isSame) recentKeys[hash] = keyPrefix + asBuffer(bytes).toString("utf8", start, start + length);
-  return recentKeys[hash]!;
-}
-
 const decoderOptions: DecoderOptions = {
   ...commonOptions,
   // The library's own UTF-8 decoder drops a leading byte order mark from long strings, which would change a file's content.
   rawStrings: true,
-  keyDecoder: { canBeCached: () => true, decode: decodeKey },
+  keyDecoder: {
+    canBeCached: () => true,
+    decode: (bytes, start, length) => keyPrefix + asBuffer(bytes).toString("utf8", start, start + length),
+  },
 };
 
 /**
@@ -70,8 +58,8 @@ const decoderOptions: DecoderOptions = {
  *
  * The library preallocates each array at its declared length, so a hundred bytes of nested array headers could exhaust
  * the heap, and `maxArrayLength` only limits individual arrays. Since every element takes at least one byte, this
- * decoder caps the total element count at the input length. It patches a private library method to do so, and a test
- * fails if an upgrade renames that method.
+ * decoder caps the total element count at the input length. It patches a private library method to do so, which is why
+ * the library's version is pinned.
  */
 function createDecoder(inputLength: number): Decoder {
   const decoder = new (loadLibrary().Decoder)(decoderOptions);
