@@ -47,8 +47,8 @@ const alteredNumber = /^[-+]?(0[0-7]+|\d+\.\d+0|[1-9]\d*(:[0-5]?\d)+)$/;
  *
  * @throws MigrationError if the file is invalid
  */
-export function parseYaml(original: string, name: string): YamlNode {
-  const { document, lines: counter, text } = parseYamlDocument(original);
+export function parseYaml(text: string, name: string): YamlNode {
+  const { document, lines: counter } = parseYamlDocument(text);
   const lineAt = (offset: number) => counter.linePos(offset).line;
   const [error] = document.errors;
   // The library's message quotes a line, which may contain a secret.

@@ -31,6 +31,15 @@ test.each(capturedInventories())(
   },
 );
 
+// The expected values are those of PyYAML. Without its patch, the `yaml` library rejects all of these files.
+test.each([
+  ['x: "one\ntwo"\nz: 1', { x: "one two", z: 1 }],
+  ["x:\n  a: 'one\n\n'\n  b: [\"c\nd\", e]\n", { x: { a: "one\n", b: ["c d", "e"] } }],
+  [`x:\n${'- "a\nb"\n'.repeat(150)}`, { x: Array(150).fill("a b") }],
+])("accepts any indentation inside a quoted string (%#)", (text, variables) => {
+  expect(read({ hosts: "a", "host_vars/a": text }).a).toHaveProperty("vars", variables);
+});
+
 test("uses the configuration directory as the default playbook directory", () => {
   const files = { "production/hosts": "a", "group_vars/all": "x: 1", "plays/group_vars/all": "x: 2" };
   expect(read(files).a).toHaveProperty("vars", { x: 1 });
@@ -113,6 +122,8 @@ test.each<[Record<string, string>, string]>([
   [{ hosts: "a ansible_ssh_extra_args='-o SetEnv=hunter2'" }, "contains the unsupported option SetEnv"],
   [{ hosts: "a", "host_vars/a": "x=hunter2" }, "host_vars/a: expected a mapping"],
   [{ hosts: "a", "host_vars/a": "x: 1\ny: hunter2: z" }, "host_vars/a:2: invalid YAML"],
+  [{ hosts: "a", "host_vars/a": "x: 1\n---\ny: 2" }, "host_vars/a:2: invalid YAML (multiple docs)"],
+  [{ hosts: "a", "host_vars/a": 'x: "hunter2\n---\n"' }, "invalid YAML"],
   [{ hosts: "a", "host_vars/a": "x: &x [*x]" }, "aliases are recursive"],
   [{ hosts: "a", "host_vars/a": "x: *hunter2" }, "refers to an undefined anchor"],
   [

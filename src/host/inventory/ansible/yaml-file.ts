@@ -26,37 +26,35 @@ const yaml = (): typeof import("yaml") => require("yaml");
 /** The limits for alias expansion, which protect against recursive and exponentially growing aliases. */
 const limits = { depth: 100, nodes: 2_000_000 };
 
-/** The number of quoted strings that are indented in one file. Each makes the parser start again. */
-const maximumRepairs = 100;
+/** The private members of the library's lexer that {@link parseYamlDocument} uses. The library's version is pinned. */
+interface LexerInternals {
+  /** The indentation that the further lines of a scalar need. */
+  indentNext: number;
+  parseQuotedScalar(): Generator<string, string>;
+}
 
 /**
- * Parses YAML without converting its scalars. PyYAML accepts any indentation for the further lines of a quoted string,
- * so such lines are indented first. That changes neither values nor line numbers. Offsets refer to the returned text.
+ * Parses YAML without converting its scalars. Like PyYAML and unlike the specification, it accepts any indentation for
+ * the further lines of a quoted string.
  */
-export function parseYamlDocument(
-  text: string,
-  repairs = 0,
-): { document: Document; lines: LineCounter; text: string } {
-  const lines = new (yaml().LineCounter)();
-  const document = yaml().parseDocument(text, { schema: "failsafe", lineCounter: lines, uniqueKeys: false });
-  let repaired = text;
-  if (document.errors.length > 0 && repairs < maximumRepairs)
-    yaml().visit(document, {
-      Scalar(_, { type, range }) {
-        if (!range || !type?.startsWith("QUOTE")) return undefined;
-        const [start, end] = range;
-        const [whole = ""] =
-          /^(?:"[^"\\]*(?:\\.[^"\\]*)*"|'[^']*(?:''[^']*)*')/s.exec(text.slice(start)) ?? [];
-        if (start + whole.length <= end) return undefined;
-        const indented = whole.replace(
-          /\n(?!(---|\.\.\.)\s) */g,
-          `\n${" ".repeat(Math.min(lines.linePos(start).col, 200))}`,
-        );
-        repaired = text.slice(0, start) + indented + text.slice(start + whole.length);
-        return yaml().visit.BREAK;
-      },
-    });
-  return repaired === text ? { document, lines, text } : parseYamlDocument(repaired, repairs + 1);
+export function parseYamlDocument(text: string): { document: Document; lines: LineCounter } {
+  const { Composer, LineCounter, Parser, YAMLParseError } = yaml();
+  const lines = new LineCounter();
+  const parser = new Parser(lines.addNewLine);
+  const { lexer } = parser as unknown as { lexer: LexerInternals };
+  const parseQuotedScalar = lexer.parseQuotedScalar.bind(lexer);
+  lexer.parseQuotedScalar = function* () {
+    const { indentNext } = lexer;
+    lexer.indentNext = 0;
+    const nextState = yield* parseQuotedScalar();
+    lexer.indentNext = indentNext;
+    return nextState;
+  };
+  const composer = new Composer({ schema: "failsafe", uniqueKeys: false });
+  const [document, second] = composer.compose(parser.parse(text), true, text.length);
+  if (second)
+    document!.errors.push(new YAMLParseError([second.range[0], second.range[1]], "MULTIPLE_DOCS", ""));
+  return { document: document!, lines };
 }
 
 /** A YAML node that has not been converted to a value yet. */
