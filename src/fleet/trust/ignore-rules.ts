@@ -1,7 +1,5 @@
 /** @module Reads `.conn3xignore`, which selects the files of a bundle. Its patterns follow gitignore(5). */
-import { basename } from "node:path";
-import { globRegExp } from "../../lang/regexp/glob.ts";
-import { isGoRegExp } from "../../lang/regexp/go-regexp.ts";
+import ignore, { type Ignore } from "ignore";
 import { TrustError } from "./trust-error.ts";
 
 export const ignoreFile = ".conn3xignore";
@@ -21,26 +19,32 @@ export interface IgnoreRules {
  * @throws TrustError if a pattern is invalid
  */
 export function parseIgnoreRules(text: string): IgnoreRules {
-  const lines = text.split("\n").map((line) => line.trimEnd());
-  const rules = lines.flatMap((line, index) => (/^(?:#|$)/.test(line) ? [] : parseRule(line, index + 1)));
+  // Git ignores a pattern that starts with "./", which would bundle the files that it names.
+  const lines = text.split("\n").map((line) => line.trimEnd().replace(/^(!?)\.\//, "$1/"));
+  lines.forEach(checkPattern);
+  const matchers: Ignore[] = [];
+  /** A module is bundled even below an excluded directory such as `..`, so the last patterns include all parents. */
+  const createMatcher = (depth: number): Ignore =>
+    ignore({ ignoreCase: false, allowRelativePaths: true })
+      .add(lines)
+      .add(Array.from({ length: depth }, (_, level) => `!/${"*/".repeat(level + 1)}`));
   return {
     additions: lines.filter((line) => /^!\.\.\/[^*?[{]*$/.test(line)).map((line) => line.slice(1)),
-    decide: (path, isDirectory) => rules.findLast(({ matches }) => matches(path, isDirectory))?.decision,
+    decide(path, isDirectory) {
+      const depth = path.split("/").length - 1;
+      matchers[depth] ??= createMatcher(depth);
+      const { ignored, unignored } = matchers[depth].test(isDirectory ? `${path}/` : path);
+      return ignored ? "ignore" : unignored ? "include" : undefined;
+    },
   };
 }
 
-function parseRule(line: string, lineNumber: number) {
-  const pattern = line.replace(/^!/, "").replace(/\/$/, "");
-  const glob = globRegExp(pattern.replace(/^\.?\//, "").replaceAll("[!", "[^"));
-  if (!isGoRegExp(glob))
-    throw new TrustError(
-      "invalid-ignore-pattern",
-      `Invalid pattern in ${ignoreFile}`,
-      `Line ${lineNumber} has an unclosed bracket or brace, or an invalid range. Put a backslash before a literal [ or {.`,
-    );
-  return {
-    decision: line.startsWith("!") ? ("include" as const) : ("ignore" as const),
-    matches: (path: string, isDirectory: boolean): boolean =>
-      (isDirectory || !line.endsWith("/")) && glob.test(pattern.includes("/") ? path : basename(path)),
-  };
+/** Refuses the patterns that would silently match none of the files that they seem to name. */
+function checkPattern(line: string, index: number): void {
+  if (line.startsWith("#") || !/[[{]/.test(line.replace(/\\.|\[[^\]]+\]/g, ""))) return;
+  throw new TrustError(
+    "invalid-ignore-pattern",
+    `Invalid pattern in ${ignoreFile}`,
+    `Line ${index + 1} has a brace or an unclosed bracket. As in .gitignore, write each alternative on its own line, and put a backslash before a literal [ or {.`,
+  );
 }

@@ -268,7 +268,7 @@ describe("a path that is not bundled", () => {
 
 test(".conn3xignore selects the same files as .gitignore", async () => {
   const patterns =
-    "# Comment\n*.log\n!keep.log\n/top\nbuild/\ndocs/**/*.tmp\n[!a-m]?.bak\ncache/*\n!cache/kept\n";
+    "# Comment\n*.log\n!keep.log\n/top\nbuild/\ndocs/**/*.tmp\n[!a-m]?.bak\ncache/*\n!cache/kept\nv[[:digit:]]\n\\{a}\n";
   const names = [
     "a.log",
     "sub/b.log",
@@ -285,6 +285,9 @@ test(".conn3xignore selects the same files as .gitignore", async () => {
     "z1.bak",
     "cache/a",
     "cache/kept/a",
+    "A.LOG",
+    "v1",
+    "{a}",
   ];
   const files = Object.fromEntries(names.map((name) => [name, ""]));
   const directory = writeFiles({
@@ -310,11 +313,30 @@ test(".conn3xignore selects the same files as .gitignore", async () => {
   expect(names.filter(isRefused)).toEqual(ignored);
 });
 
+test("a module below an excluded directory is bundled, except for the files that a pattern names", async () => {
+  const root = writeFiles({
+    "site/main.tf": 'module "a" { source = "./vendor/a" }\nmodule "b" { source = "../b" }\n',
+    "site/.conn3xignore": ".*\n/vendor/\n*.log\n./notes\n../b/draft\n",
+    "site/vendor/a/main.tf": "# inner module",
+    "b/main.tf": "# outer module",
+    ...Object.fromEntries(
+      ["site/notes", "site/vendor/other", "site/vendor/a/a.log", "b/.env", "b/draft"].map((name) => [
+        name,
+        "confidential",
+      ]),
+    ),
+  });
+  await store(await loadProject(join(root, "site")));
+  expect(readBackend()).toMatch(/# outer module.*# inner module/s);
+  expect(readBackend()).not.toContain("confidential");
+});
+
 test.each<[string, Record<string, string>]>([
   ["configuration-file-not-bundled", { ".conn3xignore": "main.*\n" }],
   ["private-key-in-bundle", { "key.tf": `locals { key = ${JSON.stringify(sshKey)} }\n` }],
   ["private-key-in-bundle", { ".conn3x/modules/base/id": sshKey }],
   ["invalid-ignore-pattern", { ".conn3xignore": "[a\n" }],
+  ["invalid-ignore-pattern", { ".conn3xignore": "*.{pem,log}\n" }],
   ["bundle-file-unreadable", { ".conn3xignore": "!../missing\n" }],
 ])("the client reports %s and stores nothing", async (code, files) => {
   const client = await loadProject(writeFiles({ "main.tf": "", ...files }));
