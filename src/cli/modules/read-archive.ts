@@ -1,7 +1,7 @@
 /** @module Reads the entries of a zip or gzipped tar archive in memory. The libraries never touch the file system. */
 import { posix } from "node:path";
 import { gunzipSync } from "node:zlib";
-import type { ReadEntry } from "tar";
+import { parseTar } from "../../platform/files/tar.ts";
 import { DownloadError } from "./download-error.ts";
 import { createSizeLimit, maxPackageSize, type PackageEntry, tooLargeError } from "./package-files.ts";
 
@@ -47,33 +47,18 @@ async function readZip(archive: Buffer): Promise<Entries> {
 }
 
 async function readTar(archive: Buffer): Promise<Entries> {
-  const { Parser } = await import("tar/parse");
-  const tar = gunzipSync(archive, { maxOutputLength: maxPackageSize });
-  // The parser would decompress a second layer of gzip, to which the size limit would not apply.
-  if (tar[0] === 0x1f && tar[1] === 0x8b) throw new Error("The archive is compressed twice.");
   const count = createSizeLimit();
   const entries: Entries = [];
-  const add = (entry: ReadEntry): void => {
-    const { path, type, linkpath = "", mode = 0, size } = entry;
-    const parts: Buffer[] = [];
-    count(size);
-    entry.on("data", (part) => parts.push(part));
-    entry.on("end", () => {
-      if (type === "SymbolicLink") entries.push([path, { target: linkpath }]);
-      else if (type === "Link") entries.push([path, { target: toRelativeTarget(path, linkpath) }]);
-      else if (["File", "OldFile", "ContiguousFile"].includes(type))
-        entries.push([path, { content: Buffer.concat(parts), isExecutable: (mode & 0o100) !== 0 }]);
-    });
-  };
-  return new Promise((resolve, reject) => {
-    new Parser({ strict: true, brotli: false, zstd: false, onReadEntry: add })
-      .on("error", reject)
-      .on("ignoredEntry", ({ path, type }: ReadEntry) => {
-        if (type === "SparseFile") reject(sparseFileError(path));
-      })
-      .on("end", () => resolve(entries))
-      .end(tar);
+  const tar = gunzipSync(archive, { maxOutputLength: maxPackageSize });
+  await parseTar(tar, ({ path, type, linkpath = "", mode = 0 }, content) => {
+    count(content.length);
+    if (type === "SparseFile") throw sparseFileError(path);
+    if (type === "SymbolicLink") entries.push([path, { target: linkpath }]);
+    else if (type === "Link") entries.push([path, { target: toRelativeTarget(path, linkpath) }]);
+    else if (["File", "OldFile", "ContiguousFile"].includes(type))
+      entries.push([path, { content, isExecutable: (mode & 0o100) !== 0 }]);
   });
+  return entries;
 }
 
 const sparseFileError = (path: string): DownloadError =>

@@ -16,13 +16,19 @@ import type { ObjectStore } from "../storage/fleet-storage.ts";
 import type { BundleCoverage, ExtractedFiles } from "./bundle-coverage.ts";
 import { type BundledVariable, bundleVariables } from "./bundled-variables.ts";
 import { collectFiles } from "./collect-files.ts";
-import { extractArchive, invalidBundleError, isPlainRelativePath, packArchive } from "./file-archive.ts";
+import {
+  type BundleFormat,
+  extractArchive,
+  invalidBundleError,
+  isPlainRelativePath,
+  packArchive,
+} from "./file-archive.ts";
 import type { Signer } from "./signer.ts";
 import { TrustError } from "./trust-error.ts";
 import { type SignerIdentity, verifySignature } from "./verify-signature.ts";
 
 interface Manifest {
-  readonly format: 1;
+  readonly format: BundleFormat;
   readonly version: string;
   /** The time of signing, in RFC 3339 format. */
   readonly created: string;
@@ -149,7 +155,7 @@ export async function createBundle({ project, request, version, signer }: Omit<B
   const { base, configurationDirectory, entries, coverage } = collectFiles(project);
   const archive = await packArchive(entries);
   const manifest: Manifest = {
-    format: 1,
+    format: 2,
     version,
     created: new Date().toISOString(),
     request,
@@ -219,7 +225,7 @@ export async function extractBundle(
   // At the same depth as on the client, a path such as `../../file` does not reach the worker's own files.
   const base = join(top, manifest.base);
   makeDirectory(base, 0o700);
-  await extractArchive(archive, base);
+  await extractArchive(archive, manifest.format, base);
   const configurationDirectory = join(base, manifest.configurationDirectory);
   if (realpathSync(configurationDirectory) !== configurationDirectory)
     throw invalidBundleError("Its configuration directory is a symbolic link.");
@@ -277,7 +283,12 @@ function parseManifest(message: string): Manifest {
     const hasSafePaths = [base, configurationDirectory].every(
       (path) => path === "" || isPlainRelativePath(path),
     );
-    if (format === 1 && typeof request.id === "string" && matches(files, /^[0-9a-f]{64}$/) && hasSafePaths)
+    if (
+      [1, 2].includes(format) &&
+      typeof request.id === "string" &&
+      matches(files, /^[0-9a-f]{64}$/) &&
+      hasSafePaths
+    )
       return manifest;
   } catch {
     // The parser's message is not shown, because it quotes the variables.

@@ -1,7 +1,9 @@
 /**
- * @module Writes a tar archive as a stream. It uses the GNU format, which GNU tar, BusyBox and bsdtar all read, because
- * that format stores names of any length as plain bytes. Source: "Basic Tar Format" in the GNU tar manual.
+ * @module Writes and reads tar archives without touching the file system. Long names use the GNU extension, which GNU
+ * tar, BusyBox and bsdtar all read as plain bytes. A pax header would be converted to the host's locale.
  */
+import type { ReadEntry } from "tar";
+import type { HeaderData } from "tar/header";
 
 export interface TarContent {
   /** The size in bytes. */
@@ -12,7 +14,7 @@ export interface TarContent {
 
 /** A member of an archive. Members have no owner or time, and only the user who unpacks them has access. */
 export type TarMember = { readonly name: string } & (
-  | { readonly type: "file"; readonly content: TarContent }
+  | { readonly type: "file"; readonly content: TarContent; readonly isExecutable?: boolean }
   | { readonly type: "directory" }
   | { readonly type: "link"; readonly target: string }
 );
@@ -52,15 +54,31 @@ export async function* streamTar(members: readonly TarMember[]): AsyncGenerator<
 }
 
 function* listPieces(members: readonly TarMember[]): Generator<Buffer> {
+  const { Header }: typeof import("tar/header") = require("tar/header");
+  const encodeHeader = (fields: HeaderData): Buffer => {
+    const block = Buffer.allocUnsafe(blockBytes).fill(0);
+    new Header({ mode: 0o600, uid: 0, gid: 0, size: 0, mtime: new Date(0), ...fields }).encode(block);
+    return block;
+  };
+  function* encodeFile(fields: HeaderData, { size, read }: TarContent): Generator<Buffer> {
+    yield encodeHeader({ ...fields, size });
+    yield* read();
+    yield zeros.subarray(0, padding(size));
+  }
+  /** Yields a long name as a member of its own, and returns the text for the next header. */
+  function* encodeName(type: "NextFileHasLongPath" | "NextFileHasLongLinkpath", name: string) {
+    if (!isLong(name)) return name;
+    yield* encodeFile({ type, path: "././@LongLink" }, toTarContent(Buffer.from(`${name}\0`)));
+    return "long-name";
+  }
   for (const member of members) {
-    if (member.type === "link") yield* encodeLongName("K", member.target);
-    yield* encodeLongName("L", member.name);
-    if (member.type === "link") yield encodeHeader("2", member.name, 0, member.target);
-    else if (member.type === "directory") yield encodeHeader("5", member.name, 0);
+    const path = yield* encodeName("NextFileHasLongPath", member.name);
+    if (member.type === "file")
+      yield* encodeFile({ type: "File", path, mode: member.isExecutable ? 0o700 : 0o600 }, member.content);
+    else if (member.type === "directory") yield encodeHeader({ type: "Directory", path, mode: 0o700 });
     else {
-      yield encodeHeader("0", member.name, member.content.size);
-      yield* member.content.read();
-      yield zeros.subarray(0, padding(member.content.size));
+      const linkpath = yield* encodeName("NextFileHasLongLinkpath", member.target);
+      yield encodeHeader({ type: "SymbolicLink", path, linkpath });
     }
   }
   yield zeros;
@@ -68,30 +86,28 @@ function* listPieces(members: readonly TarMember[]): Generator<Buffer> {
 
 const isLong = (name: string): boolean => Buffer.byteLength(name) >= maxNameBytes;
 
-/** Returns the member that holds the next member's name (`L`) or link target (`K`), if the header is too short for it. */
-function encodeLongName(typeFlag: "K" | "L", name: string): readonly Buffer[] {
-  if (!isLong(name)) return [];
-  const bytes = Buffer.from(`${name}\0`);
-  return [
-    encodeHeader(typeFlag, "././@LongLink", bytes.length),
-    bytes,
-    zeros.subarray(0, padding(bytes.length)),
-  ];
-}
+export const toTarContent = (bytes: Buffer): TarContent => ({ size: bytes.length, read: () => [bytes] });
 
-function encodeHeader(typeFlag: string, name: string, size: number, target = ""): Buffer {
-  const header = Buffer.allocUnsafe(blockBytes).fill(0);
-  header.write(name, 0, maxNameBytes);
-  // The fields are the mode, UID, GID, size, time, a blank checksum and the type.
-  const octalSize = size.toString(8).padStart(11, "0").slice(-11);
-  const fields = [typeFlag === "5" ? "0000700" : "0000600", "0000000", "0000000", octalSize, "00000000000"];
-  header.write(`${fields.join("\0")}\0        ${typeFlag}`, 100, "latin1");
-  // A size of 8 GiB or more is stored as a binary number, which a leading 0x80 marks.
-  if (size >= 2 ** 33) header.fill(0, 124, 136).fill(0x80, 124, 125).writeBigUInt64BE(BigInt(size), 128);
-  header.write(target, 157, maxNameBytes);
-  header.write("ustar  ", 257, "latin1");
-  let checksum = 0;
-  for (let i = 0; i < blockBytes; i++) checksum += header[i]!;
-  header.write(`${checksum.toString(8).padStart(6, "0")}\0`, 148, "latin1");
-  return header;
+/**
+ * Calls a function for each member of an uncompressed archive. A member of an unsupported type has no content.
+ * @throws the function's error, or an error if the archive is damaged
+ */
+export async function parseTar(
+  archive: Buffer,
+  onMember: (member: ReadEntry, content: Buffer) => void,
+): Promise<void> {
+  const { Parser } = await import("tar/parse");
+  // The parser would decompress a second layer of gzip, to which the caller's size limit would not apply.
+  if (archive[0] === 0x1f && archive[1] === 0x8b) throw new Error("The archive is compressed twice.");
+  const onReadEntry = (member: ReadEntry): void => {
+    const parts: Buffer[] = [];
+    member.on("data", (part) => parts.push(part)).on("end", () => onMember(member, Buffer.concat(parts)));
+  };
+  await new Promise((resolve, reject) => {
+    new Parser({ strict: true, brotli: false, zstd: false, onReadEntry })
+      .on("error", reject)
+      .on("ignoredEntry", (member: ReadEntry) => onMember(member, Buffer.alloc(0)))
+      .on("end", resolve)
+      .end(archive);
+  });
 }

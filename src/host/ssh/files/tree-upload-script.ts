@@ -11,7 +11,7 @@
  */
 import { createHash } from "node:crypto";
 import { posix } from "node:path";
-import type { TarContent, TarMember } from "../../../platform/files/tar.ts";
+import { type TarContent, type TarMember, toTarContent } from "../../../platform/files/tar.ts";
 import { formatMode } from "../../../values/file-mode.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { removeExtraSlashes } from "../../../values/host-path.ts";
@@ -117,5 +117,5 @@ const planPlacements = (entries: readonly Entry[]): readonly Placement[] =>
 /** Returns a file with the input for `xargs -0`. */
 function createList(name: string, entries: readonly Entry[]): TarMember {
   const bytes = Buffer.from(entries.map((entry) => `${entry.name}\0`).join(""));
-  return { type: "file", name, content: { size: bytes.length, read: () => [bytes] } };
+  return { type: "file", name, content: toTarContent(bytes) };
 }

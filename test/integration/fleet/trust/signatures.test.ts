@@ -5,6 +5,7 @@ import { once } from "node:events";
 import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
+import { Header } from "tar";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Approval, RunReference } from "../../../../src/fleet/run/protocol.ts";
 import { signApproval, verifyApproval } from "../../../../src/fleet/trust/approval.ts";
@@ -140,14 +141,38 @@ describe("a bundle", () => {
   });
 });
 
-describe("a hostile bundle from an allowed signer", () => {
+type Entry = readonly [path: string, type: string, sizeOrTarget?: number | string];
+
+const packFormat1 = (...index: readonly Entry[]): Buffer => gzipSync(`${JSON.stringify(index)}\ncontent`);
+
+function packTar(...entries: readonly Entry[]): Buffer {
+  const types = { file: "File", directory: "Directory", link: "SymbolicLink", hardlink: "Link" } as const;
+  const blocks = [["first", "directory"] as const, ...entries].map(([path, type, detail]: Entry) => {
+    const block = Buffer.alloc(type === "file" ? 1024 : 512);
+    const fields = typeof detail === "string" ? { size: 0, linkpath: detail } : { size: detail ?? 0 };
+    new Header({ path, type: types[type as keyof typeof types], ...fields }).encode(block);
+    if (type === "file") block.write("content", 512);
+    return block;
+  });
+  return gzipSync(Buffer.concat([...blocks, Buffer.alloc(1024)]));
+}
+
+describe.each([
+  [1, packFormat1],
+  [2, packTar],
+])("a hostile bundle of format %i from an allowed signer", (format, pack) => {
   function signArchive(bytes: Buffer, changes: object = {}): RunReference {
     const archive = bytes.toString("base64");
-    const manifest = { ...JSON.parse(readBundle().message), files: sha256(archive), base: "", ...changes };
+    const manifest = {
+      ...JSON.parse(readBundle().message),
+      files: sha256(archive),
+      base: "",
+      format,
+      ...changes,
+    };
     const message = JSON.stringify(manifest);
     return forge(signAsAlice("conn3x-bundle", message) + message, run.id, archive);
   }
-  const pack = (...index: readonly unknown[]): Buffer => gzipSync(`${JSON.stringify(index)}\ncontent`);
   const outside = fixture.makeDirectory();
   const upwards = `${"../".repeat(20)}${outside.slice(1)}`;
 
