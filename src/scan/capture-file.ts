@@ -28,7 +28,7 @@ export const unreadReason = "These files are too large, or could not be read or 
 const publicKeyring = /\/(?:keyrings|trusted\.gpg\.d|rpm-gpg)\/[^/]+$|^\/etc\/apt\/trusted\.gpg$/;
 
 /** Returns the content as a string, unless it is binary or HCL would normalise it. */
-export function decodeText(content: Buffer | undefined): string | undefined {
+export function toLiteralText(content: Buffer | undefined): string | undefined {
   const text = content !== undefined && isUtf8(content) && !content.includes(0) ? String(content) : undefined;
   return text === text?.normalize("NFC") ? text : undefined;
 }
@@ -100,7 +100,7 @@ function captureContent(file: SurveyedFile, locator: SecretLocator): readonly Fi
     return publicKeyring.test(path)
       ? [copy]
       : "These files are binary, so they cannot be searched for secrets.";
-  const [text, original] = [decodeText(content), decodeText(file.original)];
+  const [text, original] = [toLiteralText(content), toLiteralText(file.original)];
   const secrets = locator.locate(text ?? content.toString("latin1"), original);
   if (text === undefined) return [secrets.length > 0 ? hideFile(file, content) : copy];
   if (secrets.length > maximumTemplateSecrets || (secrets.length > 0 && text.includes("PRIVATE KEY")))
@@ -205,7 +205,7 @@ export function withTextSecret(step: CapturedStep): CapturedStep {
   const { secret_content: content, secret_encoding: encoding, ...others } = step.settings;
   if (encoding === undefined) return step;
   const { secret } = content as { readonly secret: Secret };
-  const value = decodeText(Buffer.from(secret.value, "base64"));
+  const value = toLiteralText(Buffer.from(secret.value, "base64"));
   // Editors drop a byte order mark.
   if (value === undefined || value.startsWith("\ufeff")) return step;
   return {

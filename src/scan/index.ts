@@ -1,7 +1,7 @@
 /** @module Converts the surveys of hosts to circuits, the files that they copy and a report. It performs no I/O. */
 import { encryptSops, type SopsKey } from "../secrets/index.ts";
 import type { Survey } from "../survey/index.ts";
-import { decodeText, withTextSecret } from "./capture-file.ts";
+import { toLiteralText, withTextSecret } from "./capture-file.ts";
 import { captureHost } from "./capture-host.ts";
 import { formatReport } from "./format-report.ts";
 import { SecretLocator } from "./locate-secrets.ts";
@@ -49,12 +49,13 @@ export function generateConfiguration(
   const locator = new SecretLocator();
   const objects = [...surveys.values()].flatMap((survey) => survey.objects);
   for (const object of objects) {
-    if (object.type === "file") locator.learn(decodeText(object.content) ?? "", decodeText(object.original));
+    if (object.type === "file")
+      locator.learn(toLiteralText(object.content) ?? "", toLiteralText(object.original));
     // If a file has a private mode and consists of one word, that word is a password.
     if (
       object.type === "file" &&
       (object.mode & 0o004) === 0 &&
-      /^\S+\n?$/.test(decodeText(object.content) ?? "")
+      /^\S+\n?$/.test(toLiteralText(object.content) ?? "")
     )
       locator.learn(`password=${object.content}`);
     if (object.type === "cron") locator.learn(object.command);

@@ -207,9 +207,7 @@ export const isReadablePrivate = (bytes: Uint8Array): boolean =>
 export const decodePrivateField = (bytes: Uint8Array): JsonObject | undefined =>
   bytes.length === 0 ? undefined : parseBytes(bytes).json;
 
-const parseBytes = memoize((bytes: Uint8Array) => parsePrivateField(utf8.decode(bytes)));
-
-const utf8 = new TextDecoder("utf-8", { ignoreBOM: true });
+const parseBytes = memoize((bytes: Uint8Array) => parsePrivateField(Buffer.from(bytes).toString()));
 
 /** The result is memoized because a plan decodes the field of each instance several times. */
 const parsePrivateField = memoizeByString(1000, (text): { readonly json?: JsonObject } => {

@@ -19,7 +19,7 @@ import {
   claimFilePart,
   compileRegexp,
   type Diagnostic,
-  decodeUtf8,
+  decodeForEditing,
   defineEditedFileQuery,
   defineStep,
   EditError,
@@ -144,7 +144,7 @@ function replaceInFile(
   if (content === undefined)
     return [refuseEdit(desired.path, new EditError("does not exist. Create it in an earlier step"))];
   if (replaceAll(getFileText(facts), desired).changes === 0) return [];
-  const text = tryEdit(() => replaceIdempotently(decodeUtf8(content), desired));
+  const text = tryEdit(() => replaceIdempotently(decodeForEditing(content), desired));
   return text instanceof EditError
     ? [refuseEdit(desired.path, text)]
     : writeText(facts, text, toWriteOptions(desired));

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { type Context, createContext, runInContext } from "node:vm";
 import {
-  decodeUtf8,
+  decodeForEditing,
   EditError,
   type FilePart,
   isPlainObject,
@@ -79,7 +79,7 @@ export const createValuePart = (
  * these changes after the text has been edited.
  */
 function decode(content: Buffer): readonly [text: string, encode: (edited: string) => Buffer] {
-  const [text, restore] = normalizeText(decodeUtf8(content));
+  const [text, restore] = normalizeText(decodeForEditing(content));
   return [text, (edited) => Buffer.from(restore(edited))];
 }
 

@@ -142,7 +142,7 @@ export function tryEdit<T>(edit: () => T): T | EditError {
  *
  * @throws EditError if the content is not valid UTF-8, because decoding would corrupt it
  */
-export function decodeUtf8(content: Buffer): string {
+export function decodeForEditing(content: Buffer): string {
   if (!isUtf8(content))
     throw new EditError("is not valid UTF-8, so editing it would corrupt it. Convert it to UTF-8 first");
   return content.toString("utf8");
