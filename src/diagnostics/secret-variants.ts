@@ -1,6 +1,6 @@
 /** @module Lists the spellings that a secret can have after a program has normalised or parsed it. */
 import { isIPv6 } from "node:net";
-import { canonicalIPv6 } from "../values/ip-address.ts";
+import { canonicalIPv6 } from "../platform/network/ip-address.ts";
 import { globalSecretLength, isPublicAddress } from "../values/secrets/secret-registry.ts";
 
 /**

@@ -14,7 +14,8 @@ const root = join(import.meta.dirname, "../..");
 const layers = parseTable({
   values: "",
   "values/schema": "values",
-  diagnostics: "values",
+  "platform/network": "",
+  diagnostics: "values platform/network",
   "platform/files": "",
   "platform/v8": "platform/files",
   "platform/process": "values diagnostics platform/files",
@@ -22,10 +23,10 @@ const layers = parseTable({
   "platform/grpc": "diagnostics platform/files",
   "lang/regexp": "",
   "lang/hcl": "values diagnostics",
-  "lang/eval": "values diagnostics platform/files lang/regexp lang/hcl",
-  "lang/jinja": "values diagnostics platform/files lang/regexp",
+  "lang/eval": "values diagnostics platform/files platform/network lang/regexp lang/hcl",
+  "lang/jinja": "values diagnostics platform/files platform/network lang/regexp",
   secrets: "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
-  "host/shell": "values",
+  "host/shell": "values platform/network",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets host/ssh",
   "host/ansible": "values diagnostics platform/files platform/process host/shell host/ssh",
@@ -34,7 +35,8 @@ const layers = parseTable({
     "values diagnostics platform/files platform/process secrets lang/jinja host/ssh host/login",
   model: "values",
   revision: "model values values/schema diagnostics",
-  resources: "model values values/schema diagnostics lang/regexp host/shell host/login revision",
+  resources:
+    "model values values/schema diagnostics platform/network lang/regexp host/shell host/login revision",
   compiler:
     "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory revision resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision

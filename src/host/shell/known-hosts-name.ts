@@ -1,6 +1,6 @@
 /** @module Converts host names to the canonical form that is used in `known_hosts` files. */
 import { isIPv4, isIPv6 } from "node:net";
-import { canonicalIPv6 } from "../../values/ip-address.ts";
+import { canonicalIPv6 } from "../../platform/network/ip-address.ts";
 
 /**
  * Matches the IPv4 notations that inet_aton(3) accepts, which have one to four decimal, octal or hexadecimal numbers.

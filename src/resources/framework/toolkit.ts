@@ -163,7 +163,7 @@ export { editBatch, predictFile } from "./text/edit-batch.ts";
 export {
   asTextFile,
   tryEdit,
-  decodeUtf8,
+  decodeForEditing,
   EditError,
   type TextFile,
   getFileText,
@@ -319,7 +319,7 @@ export {
 } from "../../values/file-mode.ts";
 export { groupBy } from "../../values/group-by.ts";
 export { isWithin, removeExtraSlashes, withAncestors } from "../../values/host-path.ts";
-export { canonicalIPv6 } from "../../values/ip-address.ts";
+export { canonicalIPv6, parseIpNetwork } from "../../platform/network/ip-address.ts";
 export { jsonText, tryParseJson } from "../../values/json/json-text.ts";
 export { isJsonArray, isJsonObject, type Json } from "../../values/json/json-tree.ts";
 export { editedSuffix, linkTargetSeparator, subtreeSuffix } from "../../values/schema/attribute-flags.ts";
@@ -372,7 +372,6 @@ export {
   matchFromSettings,
   maxListLength,
   normaliseNetwork,
-  parseNetwork,
   parseRule,
   parseRuleSettings,
   ruleFromSettings,

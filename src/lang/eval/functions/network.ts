@@ -1,6 +1,12 @@
 /** @module Implements the IP network functions, such as `cidrhost` and `cidrsubnet`. */
 
-import { formatIpAddress, type IpAddress, parseIpAddress } from "../../../values/ip-address.ts";
+import {
+  containsIpNetwork,
+  formatIpAddress,
+  type IpNetwork,
+  parseIpNetwork,
+  toIpNetwork,
+} from "../../../platform/network/ip-address.ts";
 import { boolType, listOf, numberType, stringType } from "../../../values/type.ts";
 import { boolValue, listValue, stringValue, type Value } from "../../../values/value.ts";
 import {
@@ -11,19 +17,11 @@ import {
 } from "../function-definition.ts";
 import { integerArgument, numberArgument, parameter, stringArgument, stringFunction } from "./arguments.ts";
 
-/** An IP network, which consists of an address with all host bits cleared and a prefix length in bits. */
-interface IpNetwork extends IpAddress {
-  readonly prefix: number;
-}
-
-function parseNetwork(cidr: string): IpNetwork | FunctionError {
-  const [, host = "", length = ""] = /^([^/]+)\/(\d{1,3})$/.exec(cidr) ?? [];
-  const address = parseIpAddress(host);
-  const prefix = Number(length);
-  if (address === undefined || length === "" || prefix > address.bits) {
-    return functionError(`invalid CIDR expression: invalid CIDR address: ${cidr}`);
-  }
-  return unmapIpv4({ ...clearHostBits(address, prefix), prefix });
+function parseCidr(cidr: string): IpNetwork | FunctionError {
+  const network = cidr.includes("/") ? parseIpNetwork(cidr) : undefined;
+  return network
+    ? unmapIpv4(network)
+    : functionError(`invalid CIDR expression: invalid CIDR address: ${cidr}`);
 }
 
 /** Converts an IPv4-mapped IPv6 network to the equivalent IPv4 network. Other networks are returned unchanged. */
@@ -32,15 +30,10 @@ function unmapIpv4(network: IpNetwork): IpNetwork {
   return isMapped ? { bits: 32, value: network.value & 0xffff_ffffn, prefix: network.prefix - 96 } : network;
 }
 
-function clearHostBits({ value, bits }: IpAddress, prefix: number): IpAddress {
-  const hostBits = BigInt(bits - prefix);
-  return { bits, value: (value >> hostBits) << hostBits };
-}
-
 const formatNetwork = (network: IpNetwork): string => `${formatIpAddress(network)}/${network.prefix}`;
 
 function cidrhost(cidr: string, host: bigint): string | FunctionError {
-  const network = parseNetwork(cidr);
+  const network = parseCidr(cidr);
   if (isFunctionError(network)) return network;
   const size = 1n << BigInt(network.bits - network.prefix);
   // A negative host number counts backwards from the end of the network.
@@ -52,14 +45,14 @@ function cidrhost(cidr: string, host: bigint): string | FunctionError {
 }
 
 function cidrnetmask(cidr: string): string | FunctionError {
-  const network = parseNetwork(cidr);
+  const network = parseCidr(cidr);
   if (isFunctionError(network)) return network;
   if (network.bits !== 32) return functionError(`IPv6 addresses cannot have a netmask: ${cidr}`);
-  return formatIpAddress(clearHostBits({ bits: 32, value: 0xffff_ffffn }, network.prefix));
+  return formatIpAddress(toIpNetwork({ bits: 32, value: 0xffff_ffffn }, network.prefix));
 }
 
 function cidrsubnet(cidr: string, newBits: number, index: bigint): string | FunctionError {
-  const network = parseNetwork(cidr);
+  const network = parseCidr(cidr);
   if (isFunctionError(network)) return network;
   const prefix = network.prefix + newBits;
   if (prefix > network.bits) {
@@ -73,7 +66,7 @@ function cidrsubnet(cidr: string, newBits: number, index: bigint): string | Func
 }
 
 function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionError {
-  const network = parseNetwork(cidr);
+  const network = parseCidr(cidr);
   if (isFunctionError(network)) return network;
   const end = network.value + (1n << BigInt(network.bits - network.prefix));
   const subnets: IpNetwork[] = [];
@@ -111,14 +104,14 @@ function cidrsubnets(cidr: string, sizes: readonly Value[]): Value | FunctionErr
 }
 
 function cidrcontains(containing: string, contained: string): boolean | FunctionError {
-  const outer = parseNetwork(containing);
+  const outer = parseCidr(containing);
   if (isFunctionError(outer)) return outer;
-  const single = parseIpAddress(contained);
-  const inner = single === undefined ? parseNetwork(contained) : { ...single, prefix: single.bits };
-  if (isFunctionError(inner)) return functionError(`invalid IP address or prefix: ${contained}`);
+  const inner = contained.includes("/") ? parseCidr(contained) : parseIpNetwork(contained);
+  if (inner === undefined || isFunctionError(inner))
+    return functionError(`invalid IP address or prefix: ${contained}`);
   if (inner.bits !== outer.bits)
     return functionError(`address family mismatch: ${containing} vs. ${contained}`);
-  return inner.prefix >= outer.prefix && clearHostBits(inner, outer.prefix).value === outer.value;
+  return containsIpNetwork(outer, inner);
 }
 
 const prefixParameter = parameter("prefix", stringType);

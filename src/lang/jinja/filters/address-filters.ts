@@ -1,5 +1,12 @@
 /** @module The filters for IP addresses from the collection `ansible.utils`. */
-import ipaddr from "ipaddr.js";
+import {
+  canonicalIPv6,
+  formatIpAddress,
+  type IpAddress,
+  parseIpAddress,
+  toHexDigits,
+  toIpNetwork,
+} from "../../../platform/network/ip-address.ts";
 import { spend } from "../python/budget.ts";
 import { type BuiltinTable, defineBuiltin, findBuiltin } from "../python/define-builtin.ts";
 import { failUnsupported } from "../python/marker.ts";
@@ -10,6 +17,7 @@ type Version = 4 | 6;
 /** An address together with the network that contains it. */
 interface Address {
   readonly version: Version;
+  readonly bits: IpAddress["bits"];
   readonly ip: bigint;
   readonly prefix: bigint;
   /** Whether the input had a prefix length or a netmask. */
@@ -19,45 +27,20 @@ interface Address {
   readonly size: bigint;
 }
 
-const widths = { 4: 32n, 6: 128n } as const;
-
-const toInteger = (bytes: number[]): bigint => BigInt(`0x${Buffer.from(bytes).toString("hex")}`);
-
-const toHex = (version: Version, ip: bigint): string =>
-  ip.toString(16).padStart(Number(widths[version]) / 4, "0");
-
-/** Parses an address as strictly as inet_pton(3). The library also accepts zones, octal numbers and shortened IPv4 addresses. */
-function parseIp(text: string): readonly [Version, bigint] | undefined {
-  if (text.length > 45) return undefined;
-  if (ipaddr.IPv4.isValidFourPartDecimal(text)) return [4, toInteger(ipaddr.parse(text).toByteArray())];
-  const groups = text.replace(/(?<=:)[\d.]+$/, (tail) =>
-    ipaddr.IPv4.isValidFourPartDecimal(tail) ? toHex(...parseIp(tail)!).replace(/^.{4}/, "$&:") : tail,
-  );
-  const isValid =
-    !/[^\da-f:]|[^:]{5}|:::/i.test(groups) &&
-    groups.split(":").filter(Boolean).length < (groups.includes("::") ? 8 : 9) &&
-    ipaddr.IPv6.isValid(groups);
-  return isValid ? [6, toInteger(ipaddr.parse(groups).toByteArray())] : undefined;
-}
-
 /** Formats an address as inet_ntop(3) does, which uses dots for an embedded IPv4 address. */
-function formatIp({ version }: Pick<Address, "version">, ip: bigint): string {
-  const high = ip >> 32n;
-  if (version === 6 && (high === 0xffffn || (high === 0n && ip > 0xffffn)))
-    return `::${high ? "ffff:" : ""}${formatIp({ version: 4 }, ip & 0xffffffffn)}`;
-  const parsed = ipaddr.fromByteArray([...Buffer.from(toHex(version, ip), "hex")]);
-  return parsed instanceof ipaddr.IPv6 ? parsed.toRFC5952String() : parsed.toString();
+function formatIp({ bits }: Address, value: bigint): string {
+  const text = formatIpAddress({ bits, value });
+  return bits === 32 ? text : canonicalIPv6(text);
 }
 
 const formatCidr = (address: Address, ip: bigint): string => `${formatIp(address, ip)}/${address.prefix}`;
 
 /** Parses a prefix length, a netmask or a host mask. */
-function parsePrefix(version: Version, text: string): bigint | undefined {
-  if (/^\d+$/.test(text)) return BigInt(text) <= widths[version] ? BigInt(text) : undefined;
-  const [maskVersion, mask = 0n] = parseIp(text) ?? [];
-  if (maskVersion !== version) return undefined;
-  const bits = mask.toString(2).padStart(Number(widths[version]), "0");
-  const [, ones, zeros] = /^(?:(1*)0*|(0*)1*)$/.exec(bits) ?? [];
+function parsePrefix(bits: number, text: string): bigint | undefined {
+  if (/^\d+$/.test(text)) return Number(text) <= bits ? BigInt(text) : undefined;
+  const mask = parseIpAddress(text);
+  if (mask?.bits !== bits) return undefined;
+  const [, ones, zeros] = /^(?:(1*)0*|(0*)1*)$/.exec(mask.value.toString(2).padStart(bits, "0")) ?? [];
   const network = ones ?? zeros;
   return network === undefined ? undefined : BigInt(network.length);
 }
@@ -71,14 +54,16 @@ function parseAddress(value: Value): Address | undefined {
   if (/^[\s\d_+-]+(\/[\s\d_+-]+)?$/.test(text) && !/^-\d+$/.test(text))
     failUnsupported("An IP address in the form of an integer");
   const [host = "", suffix, ...rest] = text.split("/");
-  const [version, ip = 0n] = parseIp(host) ?? [];
-  if (version === undefined || rest.length > 0) return undefined;
+  const address = parseIpAddress(host);
+  if (address === undefined || rest.length > 0) return undefined;
+  const { bits, value: ip } = address;
   if (/[\s_+-]/.test(suffix ?? "")) failUnsupported("A prefix length with spaces or a sign");
-  const prefix = suffix === undefined ? widths[version] : parsePrefix(version, suffix);
+  const prefix = suffix === undefined ? BigInt(bits) : parsePrefix(bits, suffix);
   if (prefix === undefined) return undefined;
-  const size = 1n << (widths[version] - prefix);
-  const first = ip - (ip % size);
-  return { version, ip, prefix, hasPrefix: suffix !== undefined, first, last: first + size - 1n, size };
+  const size = 1n << (BigInt(bits) - prefix);
+  const first = toIpNetwork(address, Number(prefix)).value;
+  const version = bits === 32 ? 4 : 6;
+  return { version, bits, ip, prefix, hasPrefix: suffix !== undefined, first, last: first + size - 1n, size };
 }
 
 /** Checks whether an address can belong to a host. Both addresses of a point-to-point network can (RFC 3021, RFC 6164). */
@@ -100,14 +85,14 @@ const queries: Readonly<Record<string, (address: Address, value: Value) => Value
   "host/prefix": formatWithHost,
   hostmask: (a) => formatIp(a, a.size - 1n),
   net: (a) => (a.size > 1n && a.ip === a.first ? formatCidr(a, a.ip) : null),
-  netmask: (a) => formatIp(a, (1n << widths[a.version]) - a.size),
+  netmask: (a) => formatIp(a, (1n << BigInt(a.bits)) - a.size),
   network: (a) => formatIp(a, a.first),
   "network/prefix": (a) => formatCidr(a, a.first),
   prefix: (a) => a.prefix,
   revdns: (a) =>
     a.version === 4
       ? `${formatIp(a, a.ip).split(".").reverse().join(".")}.in-addr.arpa.`
-      : `${[...toHex(6, a.ip)].reverse().join(".")}.ip6.arpa.`,
+      : `${[...toHexDigits({ bits: a.bits, value: a.ip })].reverse().join(".")}.ip6.arpa.`,
   size: (a) => a.size,
   subnet: (a) => formatCidr(a, a.first),
   version: (a) => BigInt(a.version),

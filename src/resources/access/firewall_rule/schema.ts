@@ -7,7 +7,7 @@ import {
   normaliseNetwork,
   oneOf,
   onRemove,
-  parseNetwork,
+  parseIpNetwork,
   presence,
   type Show,
   string,
@@ -23,7 +23,7 @@ export function validatePort(text: string, show: Show): string | undefined {
 }
 
 export function validateSource(text: string, show: Show): string | undefined {
-  const network = parseNetwork(text);
+  const network = parseIpNetwork(text);
   if (network === undefined)
     return `must be an IP address or a network such as "10.0.0.0/8"${show(`, not ${JSON.stringify(text)}`)}`;
   if (network.prefix === 0)

@@ -6,7 +6,7 @@
  * - A subnet or option that the engine chose is reported as a change on every run.
  */
 
-import { isIP, isIPv4, isIPv6 } from "node:net";
+import { isIP, isIPv6 } from "node:net";
 import {
   type ApplyRequest,
   bool,
@@ -20,6 +20,7 @@ import {
   type Operation,
   onRemove,
   type Problems,
+  parseIpNetwork,
   string,
   stringList,
   type ValidateRequest,
@@ -48,10 +49,8 @@ const equivalent = (a: readonly string[], b: readonly string[]): boolean =>
   isSameSet(a.map(normalizeAddress), b.map(normalizeAddress));
 
 function isSubnet(text: string): boolean {
-  const [, address = "", bits] = /^(.*)\/(\d+)$/.exec(text) ?? [];
-  if (!isIPv4(address)) return isIPv6(address) && Number(bits) <= 128;
-  const number = address.split(".").reduce((sum, byte) => sum * 256 + Number(byte), 0);
-  return Number(bits) <= 32 && number % 2 ** (32 - Number(bits)) === 0;
+  const network = isIP(text.replace(/\/.*/, "")) && text.includes("/") ? parseIpNetwork(text) : undefined;
+  return network !== undefined && (network.bits === 128 || !network.hasHostPart);
 }
 
 type NetworkSettings = typeof networkSettings;

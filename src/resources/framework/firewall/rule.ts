@@ -3,7 +3,7 @@
  * wins, so the result does not depend on the order in which the steps were added.
  */
 
-import { formatIpAddress, parseIpAddress } from "../../../values/ip-address.ts";
+import { containsIpNetwork, formatIpAddress, parseIpNetwork } from "../../../platform/network/ip-address.ts";
 import { memoize } from "../../../values/memoize.ts";
 import type { MaybeUnknown } from "../../../values/plain-data.ts";
 import { definiteValue } from "../typed-settings.ts";
@@ -89,22 +89,12 @@ export const isIPv6 = ({ source }: FirewallRule): boolean => source?.includes(":
 export const hasRule = (rules: readonly FirewallRule[], rule: FirewallRule): boolean =>
   rules.some((one) => formatRule(one) === formatRule(rule));
 
-export function parseNetwork(text: string) {
-  const [, written = "", length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(text) ?? [];
-  const address = parseIpAddress(written);
-  const prefix = Number(length ?? address?.bits);
-  if (address === undefined || prefix > address.bits) return undefined;
-  const hostBits = BigInt(address.bits - prefix);
-  const value = (address.value >> hostBits) << hostBits;
-  return { bits: address.bits, value, prefix, hostBits, hasHostPart: value !== address.value };
-}
-
 /**
  * Normalises a CIDR to match firewall output. For example, `10.1.2.3/8` becomes `10.0.0.0/8`, and `10.1.2.3/32` becomes
  * `10.1.2.3`. Invalid input is returned unchanged.
  */
 export function normaliseNetwork(text: string): string {
-  const network = parseNetwork(text);
+  const network = parseIpNetwork(text);
   if (network === undefined) return text;
   return `${formatIpAddress(network)}${network.prefix === network.bits ? "" : `/${network.prefix}`}`;
 }
@@ -135,7 +125,7 @@ export function getPrecedence({ action, port, source, position }: FirewallRule):
   const byPort = port === undefined ? 0 : port.includes("-") ? 1 : 2;
   // The result is also a firewalld priority, which must be an integer, but only ufw has limit rules.
   const byAction = { allow: 0, limit: 0.5, deny: 1, reject: 1 }[action];
-  return ((parseNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + byAction;
+  return ((parseIpNetwork(source ?? "")?.prefix ?? 0) * 3 + byPort) * 2 + byAction;
 }
 
 export const sortByPrecedence = (rules: readonly FirewallRule[]): readonly FirewallRule[] =>
@@ -153,17 +143,12 @@ function coversPorts(outer: FirewallRule, inner: FirewallRule): boolean {
   return parsePortRange(inner.port).every((port) => first <= port && port <= last);
 }
 
-const parseSource = memoize(({ source = "" }: FirewallRule) => parseNetwork(source));
+const parseSource = memoize(({ source = "" }: FirewallRule) => parseIpNetwork(source));
 
 function coversSource(outer: FirewallRule, inner: FirewallRule): boolean {
   if (outer.source === undefined) return true;
   const [wide, narrow] = [parseSource(outer), parseSource(inner)];
-  return (
-    wide !== undefined &&
-    wide.bits === narrow?.bits &&
-    wide.prefix <= narrow.prefix &&
-    wide.value >> wide.hostBits === narrow.value >> wide.hostBits
-  );
+  return wide !== undefined && narrow !== undefined && containsIpNetwork(wide, narrow);
 }
 
 /** Checks whether `outer` matches all the traffic that `inner` matches. */
