@@ -57,7 +57,8 @@ function* listPieces(members: readonly TarMember[]): Generator<Buffer> {
   const { Header }: typeof import("tar/header") = require("tar/header");
   const encodeHeader = (fields: HeaderData): Buffer => {
     const block = Buffer.allocUnsafe(blockBytes).fill(0);
-    new Header({ mode: 0o600, uid: 0, gid: 0, size: 0, mtime: new Date(0), ...fields }).encode(block);
+    // The constructor takes longer to copy the fields than `encode` takes to write them.
+    Object.assign(new Header(), { mode: 0o600, size: 0 }, fields).encode(block);
     return block;
   };
   function* encodeFile(fields: HeaderData, { size, read }: TarContent): Generator<Buffer> {
