@@ -89,13 +89,22 @@ const isLong = (name: string): boolean => Buffer.byteLength(name) >= maxNameByte
 
 export const toTarContent = (bytes: Buffer): TarContent => ({ size: bytes.length, read: () => [bytes] });
 
+/** The header of a parsed member. Published type declarations cannot refer to the library's own type. */
+interface TarHeader {
+  readonly path: string;
+  /** The library's name for the type, such as `File`, `Directory` or `SymbolicLink`. */
+  readonly type: string;
+  readonly linkpath?: string | undefined;
+  readonly mode?: number | undefined;
+}
+
 /**
  * Calls a function for each member of an uncompressed archive. A member of an unsupported type has no content.
  * @throws the function's error, or an error if the archive is damaged
  */
 export async function parseTar(
   archive: Buffer,
-  onMember: (member: ReadEntry, content: Buffer) => void,
+  onMember: (member: TarHeader, content: Buffer) => void,
 ): Promise<void> {
   const { Parser } = await import("tar/parse");
   // The parser would decompress a second layer of gzip, to which the caller's size limit would not apply.
