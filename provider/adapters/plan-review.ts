@@ -4,12 +4,15 @@
  */
 import {
   type Change,
+  createAliasSearch,
   createHostChangeCheck,
   createObstacleCheck,
   createRepeatedRunCheck,
   describeDataLoss,
   describeObject,
+  describeStoredHost,
   enforcedSettings,
+  hostAliasError,
   PartialView,
   type PlanRequest,
   type PlanResponse,
@@ -39,6 +42,7 @@ import { createWeakeningCheck } from "./weakening-warnings.ts";
 export function withPlanReview(provider: Provider): Provider {
   let [view, checkWeakening] = [new PartialView(), createWeakeningCheck()];
   const checkRepeatedRun = createRepeatedRunCheck();
+  const checkAlias = createAliasCheck();
   const checkObstacle = createObstacleCheck();
   let checkHostChange: ReturnType<typeof createHostChangeCheck> = () => [];
   const checkKeptObject = createKeptObjectCheck();
@@ -104,7 +108,7 @@ export function withPlanReview(provider: Provider): Provider {
         isApplying && code === "authority-stays-trusted" ? false : !isDeposed || severity === "error",
       ),
       ...(isApplying ? [] : checkObstacle(change)),
-      ...(isApplying ? [] : [...checkRepeatedRun(change), ...checkHostChange(change)]),
+      ...(isApplying ? [] : [...checkRepeatedRun(change), ...checkHostChange(change), ...checkAlias(change)]),
       ...checkWeakening(change),
       ...checkKeptObject(request, response.decision),
     ];
@@ -123,6 +127,24 @@ export const withConflictChecks = (provider: Provider, getView: () => PartialVie
     if (view === undefined || hasErrors(response.diagnostics)) return [];
     return reviewPlan([toChange(provider, request, response)], view).conflicts;
   });
+
+/** Returns a function to call for each change of a plan. It reports the first result of `createAliasSearch`. */
+function createAliasCheck(): (change: Change) => readonly Diagnostic[] {
+  const search = createAliasSearch<Change>();
+  let found: ReturnType<typeof search>;
+  return (change) => {
+    if (found !== undefined) return [];
+    found = search(change);
+    if (found === undefined) return [];
+    const { type, before } = found.removed;
+    const removed = `${describeObject(type, before)} on ${describeStoredHost(before)}`;
+    const advice =
+      ' If you renamed a host, add a moved block, which "conn3x plan" prints. Otherwise, set on_host_removed = "forget" in the circuit, or forget the old instances with "state rm".';
+    return [
+      hostAliasError(removed, `another instance on ${describeStoredHost(found.declared.after)}`, advice),
+    ];
+  };
+}
 
 function toChange(
   { schema }: Provider,

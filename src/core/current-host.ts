@@ -33,8 +33,12 @@ export function planOnCurrentHost(context: ProviderContext, request: PlanRequest
     getFields(request.config)?.get("when")?.data === false
       ? checking.then((response) => planDisabling(context, request, response))
       : checking;
-  if (context.engine === "embedded") return planning;
-  return planning.then(async (response) => {
+  if (context.engine === "embedded")
+    // This engine refreshes all stored instances first, so they need no identity unless two of their addresses coincide.
+    return isNull(request.prior) || isNull(request.config) || context.machines.hasAliases()
+      ? withMachine(context, request, planning)
+      : planning;
+  return withMachine(context, request, planning).then(async (response) => {
     if (!isNull(request.config)) context.walk.removals.recordPlanned(request.prior, response.planned);
     // An external engine refreshes at the stored address, so only the plan shows that an address is still configured.
     const session = findSession(context, getSshBlock(request.config));
@@ -42,6 +46,23 @@ export function planOnCurrentHost(context: ProviderContext, request: PlanRequest
       session && context.machines.isIdentified(session) && (await context.machines.register(session));
     return prependDiagnostics(warnAboutAddressChange(context, request).concat(duplicate || []), response);
   });
+}
+
+/** Adds `Decision.machine` to the result of a plan. */
+async function withMachine(
+  context: ProviderContext,
+  { type, prior, config, priorPrivate, login, forgets }: PlanRequest,
+  planning: Promise<PlanResponse>,
+): Promise<PlanResponse> {
+  const response = await planning;
+  if (context.kinds.get(type)!.role === "action") return response;
+  if (isNull(config) && (forgets || isOnForgottenHost(context, prior))) return response;
+  const ssh = isNull(config)
+    ? (login ?? getCurrentLogin(context, type, prior, priorPrivate) ?? getSshBlock(prior))
+    : getSshBlock(config);
+  const session = findSession(context, ssh);
+  const machine = session && (await context.machines.findRunningId(session));
+  return machine ? { ...response, decision: { ...response.decision, machine } } : response;
 }
 
 function planOnConfiguredMachine(context: ProviderContext, original: PlanRequest): Promise<PlanResponse> {

@@ -194,6 +194,8 @@ export interface Decision {
   readonly stepBelow?: string;
   /** Set if a local user controls the object, so that a failure only stops the instances that refer to this one (rule X6). */
   readonly isIsolated?: true;
+  /** Identifies the running machine at all of its addresses, if the plan has queried it and may need it (rule C26). */
+  readonly machine?: string;
   /** Set if the last change of the step was restored after its handler failed (rule C24). That explains its drift. */
   readonly isRestored?: true;
   /** The findings on whether a handler runs. Read them with `decideHandlerRun`. */

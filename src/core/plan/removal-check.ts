@@ -78,6 +78,8 @@ export async function checkRemoval(
   try {
     const session = getSession(context, login ?? getSshBlock(prior));
     if (context.machines.hasFailed(session)) return unread;
+    // Without a refresh, no other query identifies the machine for `Decision.machine`.
+    void context.machines.getId(session);
     // A live condition (L3) keeps the access that the kind would revoke.
     const actual = keeps && revokesAccess(kind, stored, data) ? { ...data, keepsAccess: true } : data;
     const leavesAccess = mayLeaveAccess

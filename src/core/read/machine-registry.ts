@@ -39,6 +39,10 @@ export interface MachineRegistry {
    * @returns undefined if the host cannot be read
    */
   getId(session: ReadOnlySession): Promise<MachineId | undefined>;
+  /** Returns `Decision.machine` for a session whose machine has been queried. It starts no query. */
+  findRunningId(session: ReadOnlySession): Promise<string | undefined>;
+  /** Checks whether any machine has responded at two addresses. */
+  hasAliases(): boolean;
   /** Returns the change records that the effective user had when the machine was last identified. */
   getChangeRecords(session: ReadOnlySession): ChangeRecords;
   /** Returns the markers of saved and restored changes, from the same query. */
@@ -87,8 +91,8 @@ ${listChangeRecords}`);
 interface MachineIdentity {
   readonly machine: MachineId;
   /**
-   * The boot ID and network namespace, which distinguish a machine from its clones. Undefined if the host does not
-   * report them.
+   * A hash that includes the boot ID and network namespace, which distinguish a machine from its clones. Undefined if the
+   * host does not report them.
    */
   readonly running: string | undefined;
   readonly changeRecords: ChangeRecords;
@@ -104,6 +108,9 @@ export function createMachineRegistry(): MachineRegistry {
   const latest = new Map<ReadOnlySession, MachineIdentity>();
   /** The first session that was registered for each machine identity. */
   const known = new Map<string, ReadOnlySession>();
+  /** The latest address at which each machine has responded, including the addresses that are only in the state. */
+  const addresses = new Map<string, string>();
+  let hasAliases = false;
   const freezes = new Map<ReadOnlySession, Freeze>();
   const setFreeze = (session: ReadOnlySession, freeze: Freeze | undefined) =>
     freeze === undefined ? freezes.delete(session) : freezes.set(session, freeze);
@@ -117,6 +124,10 @@ export function createMachineRegistry(): MachineRegistry {
         latest.set(session, found);
         failed.delete(session);
         setFreeze(session, found.freeze);
+        if (found.running === undefined) return;
+        const address = getHostIdentity(session);
+        hasAliases ||= (addresses.get(found.running) ?? address) !== address;
+        addresses.set(found.running, address);
       },
       // Do not cache a failure, so that the next call queries the host again.
       () => identities.delete(session),
@@ -132,11 +143,10 @@ export function createMachineRegistry(): MachineRegistry {
   const register: MachineRegistry["register"] = async (session) => {
     if (registered.has(session) || session.login.transport === "local") return undefined;
     registered.add(session);
-    const { machine, running } = (await tryGetIdentity(session)) ?? {};
+    const running = (await tryGetIdentity(session))?.running;
     if (running === undefined) return undefined;
-    const key = `${machine?.id ?? ""} ${running}`;
-    const first = known.get(key);
-    if (first === undefined) known.set(key, session);
+    const first = known.get(running);
+    if (first === undefined) known.set(running, session);
     return first === undefined || isSameAddress(first, session)
       ? undefined
       : duplicateMachineWarning(first, session);
@@ -151,6 +161,15 @@ export function createMachineRegistry(): MachineRegistry {
   return {
     register,
     getId: async (session) => (await tryGetIdentity(session))?.machine,
+    async findRunningId(session) {
+      // A command such as `chroot` can reach separate file systems that share all identifiers.
+      const { transport, execCommand, address, port } = session.login;
+      if (transport === "local" || execCommand !== undefined || !identities.has(session)) return undefined;
+      const running = (await tryGetIdentity(session))?.running;
+      // Each loopback port counts as a host of its own, as in `isSameAddress`.
+      return running && isLoopback(address) ? `${running}:${port}` : running;
+    },
+    hasAliases: () => hasAliases,
     getChangeRecords: (session) => latest.get(session)?.changeRecords ?? noChangeRecords,
     getRestoreMarkers: (session) => latest.get(session)?.restoreMarkers ?? [],
     freezes,
@@ -198,7 +217,7 @@ async function queryIdentity(session: ReadOnlySession): Promise<MachineIdentity>
       // Every instance stores this hash, so it is kept short.
       ...(hostKey !== undefined && { hostKey: hashMachineId(hostKey).slice(0, 12) }),
     },
-    running: boot === "" || network === "" ? undefined : `${boot} ${network}`,
+    running: boot && network ? hashMachineId(`${machine} ${hostKey} ${boot} ${network}`) : undefined,
     restoreMarkers: parseRestoreMarkers(output),
     freeze: parseFreeze(output),
     changeRecords: groupBy(parseChangeRecords(output), (name) => name.split(".")[0]!),

@@ -27,6 +27,7 @@ import { evaluateRefreshChecks } from "./checks/refresh-checks.ts";
 import { listForeignPendingRemovals } from "./foreign-instances.ts";
 import { createHostLimiter } from "./host-limiter.ts";
 import { buildHostSchedules } from "./host-schedules.ts";
+import { checkHostAliases } from "./moves/check-host-aliases.ts";
 import { checkRenamedRuns, type RemovedInstance } from "./moves/check-renamed-runs.ts";
 import { findDuplicateHosts } from "./objects/duplicate-hosts.ts";
 import { recordUnselected } from "./objects/untargeted-step-objects.ts";
@@ -105,6 +106,7 @@ export async function buildPlan(
   const excluded = pendingRemovals(planning);
   problems.reportAll([
     ...checkMissedNotifications(done.plan.changes, [...excluded, ...listForeignPendingRemovals(planning)]),
+    ...checkHostAliases(done.plan.changes),
     ...checkRenamedRuns(done.plan.changes, excluded, loaded),
   ]);
   if (problems.failed) return undefined;

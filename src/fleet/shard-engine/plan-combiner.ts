@@ -10,6 +10,7 @@ import { toPlanRollouts } from "../../engine/evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import { getEarlyScopes } from "../../engine/evaluate/names/early-scopes.ts";
 import { buildHostSchedules } from "../../engine/plan/host-schedules.ts";
+import { checkHostAliases } from "../../engine/plan/moves/check-host-aliases.ts";
 import { checkRenamedRuns } from "../../engine/plan/moves/check-renamed-runs.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
 import { sortForDestroy } from "../../engine/plan/stored/destroy-order.ts";
@@ -163,7 +164,7 @@ export class PlanCombiner {
       return convert(change);
     });
     const work = { loaded, deletes, others: [...others, ...substitutes], reads, hostSchedules };
-    problems.reportAll(checkRenamedRuns(changes, [], loaded));
+    problems.reportAll([...checkHostAliases(changes), ...checkRenamedRuns(changes, [], loaded)]);
     if (!problems.failed) checkForDeadlock(loaded, withStepOrder(work), problems);
     if (problems.failed) return { combined: undefined, diagnostics: problems.all };
     const { stages, ...assigned } = assignStages({

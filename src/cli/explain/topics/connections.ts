@@ -187,11 +187,14 @@ export const connections: ExplanationTopic = {
       title: "Two hosts are the same machine",
       cause: [
         "Two host names or addresses refer to the same machine. Steps and handlers that apply to both hosts run twice on that machine, and may revert each other's changes.",
+        "If one of the hosts is being removed, the plan fails, because the removal would delete the objects of the other one.",
       ],
-      fix: ["List the machine only once in `hosts`. To find hosts that share a machine ID, run:"],
+      fix: [
+        'List the machine only once in `hosts`. Add a `moved` block if you have renamed the host, or set `on_host_removed = "forget"` while you remove a second name. To find hosts that share a machine ID, run:',
+      ],
       example: shell("conn3x run -- cat /etc/machine-id"),
       notes: [
-        "Conn3x skips this check if both hosts use a loopback address such as `127.0.0.1`, because it assumes that you set up port forwarding on purpose.",
+        "Conn3x omits the warning if both hosts use a loopback address such as `127.0.0.1`, because it assumes that you set up port forwarding on purpose.",
       ],
     },
     {

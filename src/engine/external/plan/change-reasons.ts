@@ -56,7 +56,9 @@ export function explainChange(change: ExternalResourceChange, context: ChangeExp
     const fields = getFields(before);
     const stored = fields && hasLiveCondition(fields) ? unmarkDeep(before).value : undefined;
     const recorded = stored && context.log.decision(type, stored, stored);
-    return recorded?.isSuspended ? recorded : noChangeDecision;
+    if (recorded?.isSuspended) return recorded;
+    const machine = context.log.findMachine(before);
+    return machine === undefined ? noChangeDecision : { ...noChangeDecision, machine };
   }
   const forced = action === "replace" ? findForcedReplacementReason(change.reason) : undefined;
   const prior = unmarkDeep(before).value;

@@ -17,6 +17,7 @@ import {
   type RealNames,
 } from "../../../core/index.ts";
 import type { Diagnostic } from "../../../diagnostics/diagnostic.ts";
+import { getHostIdentity, getSshBlock } from "../../../host/login/index.ts";
 import type { RunEvidence } from "../../../revision/handlers/run-evidence.ts";
 import type { Decision, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
@@ -52,6 +53,8 @@ export interface ProviderSideChannel extends Pick<Provider, "readFreeze"> {
    * @returns the decision, or undefined if the change was not recorded
    */
   decision(type: string, prior: Value, planned: Value): Decision | undefined;
+  /** Returns `Decision.machine` for the address of an object. Unchanged instances have no recorded decision. */
+  findMachine(object: Value): string | undefined;
   /** Checks whether the provider failed to read a stored or planned object from its host. */
   wasUnread(type: string, object: Value): boolean;
   /** Retries the failed read of an instance. Returns undefined if no read of that instance failed in this process. */
@@ -159,6 +162,7 @@ export function createProviderLog(
   const keptParts = new Map(saved.keptParts);
   const approved = new ApprovedChanges(new Map(saved.runEvidence));
   const logins = new Map<string, Value>();
+  const machines = new Map<string | undefined, string>();
   const hostDiagnostics = new Set<string>();
   const wants = new Map<string, DesiredObjectSettings>();
   const realNames = new Map<string, RealNames>();
@@ -184,6 +188,9 @@ export function createProviderLog(
         decision: serializeDecision(hidden.get(decision) ?? decision),
       })),
     );
+  };
+  const recordMachine = (object: Value, { machine }: Decision): void => {
+    if (machine !== undefined) machines.set(getHostIdentity(getSshBlock(object)), machine);
   };
   const addEntry = (prior: string, entry: RecordedPlanDecision): void => {
     const others = entries.get(prior);
@@ -227,6 +234,7 @@ export function createProviderLog(
         if (response.removalErrors !== undefined) removalErrors.set(prior, response.removalErrors);
         const schema = provider.schema.resources.get(request.type);
         if (schema !== undefined && !isNull(request.config)) {
+          recordMachine(request.config, response.decision);
           hasUnknown ||= !isWhollyKnown(request.config);
           const real = response.realNames ?? realNames.get(prior);
           wants.set(objectKey(request.type, response.planned), {
@@ -278,6 +286,7 @@ export function createProviderLog(
       // there is no exact match, use the most recent `replace` entry.
       return (exact ?? found.findLast(({ decision }) => decision.action === "replace"))?.decision;
     },
+    findMachine: (object) => machines.get(getHostIdentity(getSshBlock(object))),
     wasUnread: (type, stored) => unread.has(objectKey(type, stored)),
     retryRead: ({ type, before }) => failedReads.get(objectKey(type, unmarkDeep(before).value))?.(),
     wasRead: (type, stored) => read.has(objectKey(type, stored)),

@@ -12,6 +12,7 @@ import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
 import { walkConfigurations } from "../../evaluate/modules/module-tree.ts";
 import { isDroppedAttributeWarning } from "../../evaluate/variables/dropped-attributes.ts";
 import { checkReplaceAddresses } from "../../plan/build-plan.ts";
+import { checkHostAliases } from "../../plan/moves/check-host-aliases.ts";
 import { checkRenamedRuns } from "../../plan/moves/check-renamed-runs.ts";
 import { checkSkippedReplacements, replacesSkippedInstance } from "../../plan/requested-handlers.ts";
 import { withConfiguredDrift } from "../../plan/stored/classify-drift.ts";
@@ -242,7 +243,11 @@ async function checkAndNarrowPlan(
     excluded,
   );
   const removals = excluded?.filter(({ decision }) => decision.action === "delete") ?? [];
-  const failures = [...mergeErrorsAcrossHosts(errors), ...checkRenamedRuns(whole.changes, removals, loaded)];
+  const failures = [
+    ...mergeErrorsAcrossHosts(errors),
+    ...checkHostAliases(whole.changes),
+    ...checkRenamedRuns(whole.changes, removals, loaded),
+  ];
   if (failures.length > 0) return { refusals: failures };
   const plan = narrowPlan(whole, targets?.coverage, (address) => targets?.includes(address) !== false);
   const found = [
