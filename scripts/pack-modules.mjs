@@ -31,7 +31,13 @@ export async function packModules(options, outfile) {
       const isPackage = path.includes("node_modules/");
       return external || !(isPackage || isOwnModule(path))
         ? []
-        : { importer, specifier, isPackage, id: isPackage ? `npm:${specifier}` : path };
+        : {
+            importer,
+            specifier,
+            isPackage,
+            id: isPackage ? `npm:${specifier}` : path,
+            isEsm: !isPackage || metafile.inputs[path].format === "esm",
+          };
     }),
   );
   const specifiers = [...new Set(imports.flatMap((one) => (one.isPackage ? one.specifier : [])))].sort();
@@ -66,6 +72,7 @@ export async function packModules(options, outfile) {
 async function compileFiles(options, files, imports) {
   const { absWorkingDir: root, target, minifyWhitespace, minifySyntax, lineLimit } = options;
   const ids = new Map(imports.map(({ importer, specifier, id }) => [`${importer} ${specifier}`, id]));
+  const esmIds = new Set(imports.flatMap(({ id, isEsm }) => (isEsm ? id : [])));
   const keepApart = {
     name: "keep-modules-apart",
     setup: ({ onResolve }) =>
@@ -88,7 +95,7 @@ async function compileFiles(options, files, imports) {
   return Promise.all(
     outputFiles.map(async ({ path, text }) => [
       relative(`${root}/unused`, path).replace(/\.js$/, ""),
-      (await transform(deferImports(text), settings)).code,
+      (await transform(deferImports(text, esmIds), settings)).code,
     ]),
   );
 }
@@ -97,12 +104,14 @@ async function compileFiles(options, files, imports) {
  * Rewrites esbuild's CommonJS output, which reads each import as `import_MODULE.NAME`. Each such read becomes a variable
  * that is set at its first use, so that hot code does not pay for the laziness.
  */
-function deferImports(code) {
+function deferImports(code, esmIds) {
   const loads = new Map();
   const variables = new Map();
   const body = code
-    // Our own modules need no conversion, which would add a default export to their namespace.
-    .replace(/__toESM\((require\("[^"]+\.ts"\))(?:, 1)?\)/g, "$1")
+    // ES modules need no conversion, which would replace their default export with their namespace.
+    .replace(/__toESM\((require\("([^"]+)"\))(?:, 1)?\)/g, (converted, load, id) =>
+      esmIds.has(id) ? load : converted,
+    )
     .replace(/^var (import_\w+) = (.*require\(.*);$/gm, (_, name, load) => {
       loads.set(name, { loader: `$load${loads.size}`, load });
       return "";
