@@ -28,7 +28,7 @@ const layers = parseTable({
   secrets: "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
   "host/shell": "values platform/network",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
-  "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets host/ssh",
+  "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets",
   "host/ansible": "values diagnostics platform/files platform/process host/shell host/ssh",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory":

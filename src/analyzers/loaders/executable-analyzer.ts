@@ -9,6 +9,7 @@ import { findProgram } from "../../plugins/program/discovery.ts";
 import { resolvePinnedProgram } from "../../plugins/program/pin-checksums.ts";
 import { PluginError } from "../../plugins/program/plugin-error.ts";
 import { type PluginProcess, startPlugin } from "../../plugins/program/plugin-process.ts";
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import {
   type AnalysisRequest,
   AnalyzerError,
@@ -117,13 +118,9 @@ async function analyze(
       };
     });
   };
-  const responses: (readonly RuleViolation[])[] = [];
-  for (let from = 0; from < resources.length; from += maxConcurrentCalls)
-    responses.push(
-      ...(await Promise.all(
-        resources.slice(from, from + maxConcurrentCalls).map((one) => sendRequest(one, one.address)),
-      )),
-    );
+  const responses = await mapConcurrently(resources, maxConcurrentCalls, (one) =>
+    sendRequest(one, one.address),
+  );
   if (snapshot !== undefined) responses.push(await sendRequest(snapshot));
   return responses.flat();
 }

@@ -1,4 +1,5 @@
 /** @module Selects the hosts of a command such as `conn3x run`, and runs a task on them with bounded concurrency. */
+
 import { createProvider, hostError } from "../../core/index.ts";
 import { type Diagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { type Project, type SelectedHosts, selectHosts, type TargetHost } from "../../engine/index.ts";
@@ -9,6 +10,7 @@ import {
   type Session,
   type SessionPool,
 } from "../../host/ssh/index.ts";
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import type { CommandContext } from "../command.ts";
 import type { HostConnectionOption } from "../command-line/shared-options.ts";
 import {
@@ -100,12 +102,9 @@ export async function withSelectedHosts<T>(
   interrupts.enter("acting");
   const { signal } = interrupts;
   const forEach: HostRunner["forEach"] = async (some, task) => {
-    const waiting = [...some];
-    const worker = async (): Promise<void> => {
-      for (let next = waiting.shift(); next !== undefined && !signal.aborted; next = waiting.shift())
-        report(await runTask(next, task, sessions));
-    };
-    await Promise.all(Array.from({ length: Math.min(parallelism, some.length) }, worker));
+    await mapConcurrently(some, parallelism, async (host) => {
+      if (!signal.aborted) report(await runTask(host, task, sessions));
+    });
   };
   try {
     const value = await callback({

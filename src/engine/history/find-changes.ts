@@ -1,8 +1,10 @@
 /** @module Finds the changes of many runs. */
+
 import { isWithin, removeExtraSlashes } from "../../values/host-path.ts";
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import { mayHaveStarted } from "./change-groups.ts";
 import { type RunQuery, type RunRecord, readRun, type UnreadableRecord } from "./find-runs.ts";
-import { type HistoryStore, listRecordKeys, mapRecords } from "./history-store.ts";
+import { type HistoryStore, listRecordKeys, recordBatchSize } from "./history-store.ts";
 import type { ChangeGroup } from "./run-record.ts";
 
 export interface ChangeQuery extends Pick<RunQuery, "hosts" | "steps" | "since" | "until"> {
@@ -31,7 +33,7 @@ export async function findChanges(store: HistoryStore, query: ChangeQuery): Prom
     wanted.some((one) => isWithin(path, one) || (path.endsWith("/") && one.startsWith(path)));
   const unreadable: UnreadableRecord[] = [];
   let withoutPaths = 0;
-  const runs = await mapRecords(keys, async ({ key }) => {
+  const runs = await mapConcurrently(keys, recordBatchSize, async ({ key }) => {
     const record = await readRun(store, key, query);
     if ("cause" in record || record.changes === undefined) {
       unreadable.push("cause" in record ? record : { key, cause: "damaged" });

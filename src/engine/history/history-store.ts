@@ -66,14 +66,3 @@ export const listRecordKeys = async (store: HistoryStore): Promise<readonly Reco
 
 /** The number of records that are processed together, because each request to a remote store takes a round trip. */
 export const recordBatchSize = 25;
-
-/** Processes records in concurrent batches, and returns the results in the order of the keys. */
-export async function mapRecords<Key, Result>(
-  keys: readonly Key[],
-  work: (key: Key) => Promise<Result>,
-): Promise<readonly Result[]> {
-  const results: Result[] = [];
-  for (let start = 0; start < keys.length; start += recordBatchSize)
-    results.push(...(await Promise.all(keys.slice(start, start + recordBatchSize).map(work))));
-  return results;
-}

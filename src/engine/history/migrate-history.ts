@@ -1,6 +1,8 @@
 /** @module Copies the history to the new backend of `conn3x init -migrate-state`, with any engine. */
+
 import { readdir } from "node:fs/promises";
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import { defaultWorkspace } from "../../values/urn.ts";
 import { embeddedEngine } from "../embedded/embedded-engine.ts";
 import type { EncryptionInputs } from "../encryption/load-keyring.ts";
@@ -11,7 +13,7 @@ import { readEngineRecord, readRecord } from "../state/backend/saved-backend-con
 import { listWorkspaces } from "../state/backend/workspace-operations.ts";
 import { isEncrypted, withEncryption } from "./encrypted-store.ts";
 import { openHistoryKeyring } from "./history-keyring.ts";
-import { type HistoryStore, mapRecords } from "./history-store.ts";
+import { type HistoryStore, recordBatchSize } from "./history-store.ts";
 import { fallbackDirectory, type HistoryLocation, selectStore } from "./open-history.ts";
 import { describeStoreError } from "./record-format.ts";
 import { withTimeout } from "./run-recording.ts";
@@ -90,7 +92,7 @@ async function copyRecords(
 ): Promise<number> {
   const existing = new Set(await withTimeout(target.list()));
   let runs = 0;
-  await mapRecords(await withTimeout(source.list()), async (key) => {
+  await mapConcurrently(await withTimeout(source.list()), recordBatchSize, async (key) => {
     for (const part of copiedParts) {
       const text = await withTimeout(source.read(key, part));
       if (text === undefined || (existing.has(key) && (await withTimeout(target.read(key, part))))) continue;

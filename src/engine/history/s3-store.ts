@@ -1,7 +1,8 @@
 /** @module Stores a history in an S3 bucket next to the state, with one object for each part of a record. */
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import { createBucket } from "../state/backend/s3/bucket.ts";
 import { getCompanionPrefix, type S3Settings } from "../state/backend/s3/s3-settings.ts";
-import { type HistoryStore, historyFailures, mapRecords } from "./history-store.ts";
+import { type HistoryStore, historyFailures, recordBatchSize } from "./history-store.ts";
 
 /** Creates a store for the objects `STATE.conn3x/history/RECORD.PART.json`. */
 export function createS3Store(settings: S3Settings, workspace: string): HistoryStore {
@@ -25,7 +26,7 @@ export function createS3Store(settings: S3Settings, workspace: string): HistoryS
       const objects = (await bucket.list(prefix, historyFailures.write)).filter((key) =>
         expired.has(recordKey(key)),
       );
-      await mapRecords(objects, (key) => bucket.delete(key, historyFailures.write));
+      await mapConcurrently(objects, recordBatchSize, (key) => bucket.delete(key, historyFailures.write));
     },
     close: async () => bucket.close(),
   };

@@ -3,14 +3,16 @@
  * once and holding all of their responses in memory, while the queries for one host are still sent together.
  */
 
+import pLimit from "p-limit";
+
 /** The default number of hosts to process concurrently. This is already enough to saturate the controller's CPU. */
 const defaultMaxHosts = 128;
 
 /** Runs tasks while limiting the number of hosts that are active at the same time. */
 export interface HostConcurrencyLimiter {
   /**
-   * Runs a task for a host. The task starts immediately if the host is already active, a slot is free, or `host` is
-   * undefined. Otherwise it waits for a free slot and then starts together with all other queued tasks for that host.
+   * Runs a task for a host. The tasks of a host share one slot, so they start together. A task without a host starts
+   * immediately.
    */
   run<T>(host: string | undefined, work: () => Promise<T>): Promise<T>;
 }
@@ -39,53 +41,43 @@ export async function startInGroups<I, T>(items: Iterable<I>, start: (item: I) =
 
 const ignore = (): void => undefined;
 
+/** The slot that a host holds or waits for. It is released when the last of its tasks ends. */
+interface HostSlot {
+  readonly granted: Promise<void>;
+  tasks: number;
+  readonly endTask: () => void;
+}
+
 export function createHostLimiter(size: number = defaultMaxHosts): HostConcurrencyLimiter {
-  const running = new Map<string, number>();
-  const waiting = new Map<string, (() => void)[]>();
-
-  const end = (host: string): void => {
-    const left = running.get(host)! - 1;
-    if (left > 0) running.set(host, left);
-    else {
-      running.delete(host);
-      openNext();
-    }
+  const limit = pLimit(size);
+  const slots = new Map<string, HostSlot>();
+  const requestSlot = (host: string): HostSlot => {
+    let release = ignore;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    const slot: HostSlot = {
+      granted: new Promise((grant) => {
+        void limit(() => {
+          grant();
+          return released;
+        });
+      }),
+      tasks: 0,
+      endTask() {
+        if (--slot.tasks === 0 && slots.delete(host)) release();
+      },
+    };
+    slots.set(host, slot);
+    return slot;
   };
-
-  // An async function would keep several more objects alive for each of thousands of waiting tasks.
-  const begin = <T>(host: string, work: () => Promise<T>): Promise<T> => {
-    running.set(host, (running.get(host) ?? 0) + 1);
-    let task: Promise<T>;
-    try {
-      task = work();
-    } catch (error) {
-      task = Promise.reject(error);
-    }
-    const release = () => end(host);
-    task.then(release, release);
-    return task;
-  };
-
-  const openNext = (): void => {
-    while (running.size < size) {
-      const [next] = waiting;
-      if (next === undefined) return;
-      const [host, begins] = next;
-      waiting.delete(host);
-      for (const begin of begins) begin();
-    }
-  };
-
   return {
+    // An async function would keep several more objects alive for each of thousands of waiting tasks.
     run(host, work) {
       if (host === undefined) return work();
-      if (running.has(host) || running.size < size) return begin(host, work);
-      return new Promise((resolve, reject) => {
-        const start = () => void begin(host, work).then(resolve, reject);
-        const others = waiting.get(host);
-        if (others === undefined) waiting.set(host, [start]);
-        else others.push(start);
-      });
+      const slot = slots.get(host) ?? requestSlot(host);
+      slot.tasks++;
+      const task = slot.granted.then(work);
+      task.then(slot.endTask, slot.endTask);
+      return task;
     },
   };
 }

@@ -1,5 +1,7 @@
 /** @module Runs the orchestrator and its activities in this process, for `-local`. */
+
 import { setTimeout as delay } from "node:timers/promises";
+import pLimit from "p-limit";
 import { version } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
@@ -75,16 +77,10 @@ const describeError = (error: unknown): Diagnostic =>
   error instanceof BackendError ? error.diagnostic : internalErrorDiagnostic(error);
 
 function limitConcurrency(activities: RunActivities): RunActivities {
-  const waiting: (() => void)[] = [];
-  let free = maxConcurrentShards;
-  const limit =
-    <Task, Result>(activity: (task: Task) => Promise<Result>) =>
-    async (task: Task): Promise<Result> => {
-      if (free-- <= 0) await new Promise<void>((resolve) => waiting.push(resolve));
-      return activity(task).finally(() => {
-        free++;
-        waiting.shift()?.();
-      });
-    };
-  return { ...activities, planShard: limit(activities.planShard), applyStage: limit(activities.applyStage) };
+  const limit = pLimit(maxConcurrentShards);
+  return {
+    ...activities,
+    planShard: (task) => limit(activities.planShard, task),
+    applyStage: (task) => limit(activities.applyStage, task),
+  };
 }

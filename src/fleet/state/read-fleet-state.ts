@@ -1,4 +1,5 @@
 /** @module Reads the states of all shards as one state. */
+
 import type { StateFile } from "../../engine/index.ts";
 import {
   groupCheckResults,
@@ -7,6 +8,7 @@ import {
 } from "../../engine/state/check-results.ts";
 import { hasShardedMarker, withShardedMarker } from "../../engine/state/sharded-marker.ts";
 import { MutableState } from "../../engine/state/state.ts";
+import { mapConcurrently } from "../../values/map-concurrently.ts";
 import { compareText } from "../../values/set-order.ts";
 import { rootShardId } from "../shard.ts";
 import { missingShardMapError } from "../shards/select-shards.ts";
@@ -31,14 +33,13 @@ export async function readShardStates(
   if (map?.pending !== undefined && !(acceptsPush && map.pending.work === "push"))
     throw new ShardCommandError(unfinishedOperationError(map.pending));
   const ids = [rootShardId, ...(map?.shards.map(({ id }) => id) ?? [])];
-  const states = new Map<string, StateFile>();
-  for (let start = 0; start < ids.length; start += concurrentReads) {
-    const reads = ids
-      .slice(start, start + concurrentReads)
-      .map(async (id) => [id, await readShardState(storage, id)] as const);
-    await Promise.allSettled(reads);
-    for (const [id, state] of await Promise.all(reads)) states.set(id, state);
-  }
+  const states = new Map(
+    await mapConcurrently(
+      ids,
+      concurrentReads,
+      async (id) => [id, await readShardState(storage, id)] as const,
+    ),
+  );
   // An instance that moved during the reads could have been missed in both of its shards.
   if (JSON.stringify(await readShardMap(storage)) !== JSON.stringify(map))
     return readShardStates(storage, acceptsPush);

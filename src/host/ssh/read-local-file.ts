@@ -4,13 +4,13 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import pLimit from "p-limit";
 import { decodeLoginFile } from "../../diagnostics/decode-text.ts";
 import { isResourceExhaustion } from "../../diagnostics/system-error.ts";
 import { readLoginFile } from "../../platform/files/read-regular.ts";
-import { createSemaphore } from "./semaphore.ts";
 
 /** Limits concurrent reads to the default size of Node's thread pool. */
-const readSlots = createSemaphore(4);
+const limitReads = pLimit(4);
 /** The delay between retries after a shortage of file descriptors, and the time after which retrying stops. */
 const [retryDelayMs, retryTimeoutMs] = [50, 20_000];
 
@@ -24,22 +24,17 @@ export function readText(path: string): Promise<string> {
   if (!pending.has(path))
     pending.set(
       path,
-      readWithRetries(path).finally(() => pending.delete(path)),
+      limitReads(readWithRetries, path).finally(() => pending.delete(path)),
     );
   return pending.get(path)!;
 }
 
 async function readWithRetries(path: string): Promise<string> {
-  const release = await readSlots.acquire();
-  try {
-    for (const end = Date.now() + retryTimeoutMs; ; await sleep(retryDelayMs)) {
-      try {
-        return decodeLoginFile(await readLoginFile(path));
-      } catch (error) {
-        if (!isResourceExhaustion(error) || Date.now() > end) throw error;
-      }
+  for (const end = Date.now() + retryTimeoutMs; ; await sleep(retryDelayMs)) {
+    try {
+      return decodeLoginFile(await readLoginFile(path));
+    } catch (error) {
+      if (!isResourceExhaustion(error) || Date.now() > end) throw error;
     }
-  } finally {
-    release();
   }
 }

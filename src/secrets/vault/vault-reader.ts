@@ -1,6 +1,7 @@
 /** @module Opens `conn3x_vault_secret` resources. */
+
+import pLimit from "p-limit";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { createSemaphore } from "../../host/ssh/index.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import { registerSecrets } from "../../values/secrets/secret-registry.ts";
 import type { SecretReading } from "../index.ts";
@@ -40,16 +41,14 @@ const maxConcurrentReads = 10;
  */
 export function createVaultReader(environment: NodeJS.ProcessEnv, signal: AbortSignal): VaultReader {
   const acquireToken = createTokenPool(signal);
-  const slots = createSemaphore(maxConcurrentReads);
+  const limit = pLimit(maxConcurrentReads);
   /** The recent failures that affect a whole server, by address. Otherwise each waiting read would also time out. */
   const outages = new Map<string, VaultError>();
   let pending = 0;
-  return async (plain) => {
+  const read: VaultReader = async (plain) => {
     const settings = plain as unknown as VaultSecretSettings;
     let lease: TokenLease | undefined;
     let address = "";
-    pending++;
-    const releaseSlot = await slots.acquire();
     try {
       const connection = await resolveConnection(settings, environment);
       address = connection.address;
@@ -76,9 +75,12 @@ export function createVaultReader(environment: NodeJS.ProcessEnv, signal: AbortS
       if (error.diagnostic.code === "vault-request-failed") outages.set(address, error);
       return { problem: error.diagnostic, release: lease?.release };
     } finally {
-      releaseSlot();
       if (--pending === 0) outages.clear();
     }
+  };
+  return (plain) => {
+    pending++;
+    return limit(read, plain);
   };
 }
 

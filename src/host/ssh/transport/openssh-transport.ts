@@ -3,9 +3,11 @@
  * process holds the connection, and each channel is another process that uses its control socket (ssh_config(5),
  * ControlPath).
  */
+
 import type { ChildProcessWithoutNullStreams } from "node:child_process";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import pLimit from "p-limit";
 import { isResourceExhaustion, systemErrorAdvice, systemReason } from "../../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../../platform/files/run-directory.ts";
 import { isProgramMissing, startProgram } from "../../../platform/process/start.ts";
@@ -20,7 +22,6 @@ import {
   unresponsiveHostAdvice,
 } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createPrivateAgentPool } from "./dedicated-ssh-agent.ts";
 import { type OpensshCredentialHelpers, prepareOpensshCommand } from "./openssh-command.ts";
@@ -48,7 +49,7 @@ export function createOpensshTransport(
     warn?(warning: LoginSettingsWarning): void;
   } = {},
 ): Transport {
-  const handshakes = createSemaphore(options.handshakes ?? 64);
+  const limitHandshakes = pLimit(options.handshakes ?? 64);
   const dependencies: OpensshCredentialHelpers = {
     agents: createPrivateAgentPool(),
     passphrases: options.passphrases,
@@ -59,8 +60,7 @@ export function createOpensshTransport(
       const effective = await loadEffectiveLogin(login);
       // The passphrase prompt comes first, so that it does not count against the connect timeout.
       await options.passphrases?.(effective);
-      const leave = await handshakes.acquire();
-      try {
+      return limitHandshakes(async () => {
         const deadline = Date.now() + toTimerDelay(effective.connectTimeout);
         for (let attempts = 1; ; attempts++) {
           const attempt = await startMaster(login, effective, dependencies, deadline - Date.now(), signal);
@@ -74,9 +74,7 @@ export function createOpensshTransport(
           options.report?.({ host: hostLogName(login), kind: "login", text });
           await sleep(pause, undefined, { signal }).catch(() => {});
         }
-      } finally {
-        leave();
-      }
+      });
     },
   };
 }

@@ -1,5 +1,7 @@
 /** @module The default transport, which uses the `ssh2` package as an in-process SSH client. */
+
 import { setTimeout as sleep } from "node:timers/promises";
+import pLimit from "p-limit";
 import { systemReason } from "../../../diagnostics/system-error.ts";
 import { mayStartPrograms } from "../../../platform/process/start.ts";
 import { keyTypeRounds } from "../auth/host-key.ts";
@@ -8,7 +10,6 @@ import { toTimerDelay } from "../concurrency.ts";
 import type { EffectiveLoginSettings } from "../config/effective-login-settings.ts";
 import { droppedConnectionAdvice, HostError, jumpHostAdvice, programRefusedError } from "../host-error.ts";
 import type { SshLoginSettings } from "../login/login.ts";
-import { createSemaphore } from "../semaphore.ts";
 import { type HostEventReporter, hostLogName } from "../trace/host-event.ts";
 import { createJumpHostPool, type JumpHostLease, type JumpHostPool } from "./jump-host-pool.ts";
 import { type JumpHostRoute, resolveJumpPath } from "./jump-host-route.ts";
@@ -32,7 +33,7 @@ export interface Ssh2TransportOptions {
 
 /** Creates the `ssh2` transport. No connection is opened until `connect` is called. */
 export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transport {
-  const handshakes = createSemaphore(options.handshakes ?? 64);
+  const limitHandshakes = pLimit(options.handshakes ?? 64);
   const jumpHosts = createJumpHostPool((jumpPath, signal) => connectAlongPath(jumpPath, signal));
 
   const connectAlongPath = async (jumpPath: JumpHostRoute, signal: AbortSignal): Promise<Ssh2Connection> => {
@@ -47,21 +48,15 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
       via !== "network" && "jumpHost" in via
         ? await acquireJumpHost(jumpHosts, login, via.jumpHost, signal)
         : undefined;
-    const leave = await handshakes.acquire();
     try {
-      const connection = await logInWithRetries(
-        login,
-        createStreamOpener(jumpPath, jumpHost),
-        signal,
-        options,
+      const connection = await limitHandshakes(() =>
+        logInWithRetries(login, createStreamOpener(jumpPath, jumpHost), signal, options),
       );
       connection.ended.then(() => jumpHost?.release());
       return connection;
     } catch (error) {
       jumpHost?.release();
       throw error;
-    } finally {
-      leave();
     }
   };
   return {
