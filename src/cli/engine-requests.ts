@@ -9,8 +9,9 @@ import {
   splitPatterns,
 } from "../engine/index.ts";
 import type { FleetRunOptions } from "../fleet/shard-engine/index.ts";
+import { parseDuration } from "../values/duration.ts";
 import type { CommandContext, ExitCode } from "./command.ts";
-import { type BooleanOptionSpec, type ParsedOptions, parseDuration } from "./command-line/option.ts";
+import type { BooleanOptionSpec, ParsedOptions } from "./command-line/option.ts";
 import type {
   confirmCanary,
   FleetOption,

@@ -2,8 +2,9 @@
 
 import { splitPatterns } from "../../engine/index.ts";
 import { maxReasonLength } from "../../host/shell/freeze-file.ts";
+import { parseDuration } from "../../values/duration.ts";
 import { parseHostCount } from "../../values/host-batches.ts";
-import { type OptionSpec, parseDuration } from "../command-line/option.ts";
+import type { OptionSpec } from "../command-line/option.ts";
 import {
   askBecomePass,
   flag,

@@ -3,7 +3,7 @@ import { type CommandContext, type CommandDefinition, command } from "../command
 import { commandSet } from "../commands.ts";
 import { instanceNameParser } from "../state/instance-name.ts";
 import { parseCommandLine } from "./command-line.ts";
-import { type BooleanOptionSpec, oneOf, parseDuration, type SingleValueOptionSpec } from "./option.ts";
+import { type BooleanOptionSpec, oneOf, type SingleValueOptionSpec } from "./option.ts";
 import { flag } from "./shared-options.ts";
 
 const load = async () => async () => 0 as const;
@@ -316,18 +316,4 @@ it("restricts the type of a command's options to the declared options", () => {
   // @ts-expect-error: The type of the context does not include this option.
   const unknown = ({ options: given }: CommandContext<BooleanOptionSpec<"deep">>) => given.flag("shallow");
   expect(unknown).toBeTypeOf("function");
-});
-
-describe("parseDuration", () => {
-  it.each([
-    ["30s", 30_000],
-    ["5m", 300_000],
-    ["1.5h", 5_400_000],
-    ["250ms", 250],
-    ["7", 7000],
-    ["x", undefined],
-    ["-1s", undefined],
-  ])("%s", (text, milliseconds) => {
-    expect(parseDuration(text)).toBe(milliseconds);
-  });
 });

@@ -1,5 +1,7 @@
 /** @module Defines the types for declaring command-line options and reading their values. */
 
+import { parseDuration } from "../../values/duration.ts";
+
 interface BaseOptionSpec<Name extends string> {
   /** The option name without dashes, such as `auto-approve`. */
   readonly name: Name;
@@ -86,17 +88,6 @@ export const oneOf =
 
 export const checkPositiveInteger = (text: string): string | undefined =>
   /^[1-9]\d{0,8}$/.test(text) ? undefined : `must be a whole number of at least 1, not "${text}"`;
-
-/**
- * Parses a duration such as `30s`, `5m` or `1h` and returns it in milliseconds, or undefined if it is invalid. A number
- * without a unit means seconds.
- */
-export function parseDuration(text: string): number | undefined {
-  const parts = /^(?<amount>\d{1,7}(?:\.\d+)?)(?<unit>ms|s|m|h)?$/.exec(text)?.groups;
-  if (parts === undefined) return undefined;
-  const unit = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 }[parts.unit ?? "s"] ?? 1000;
-  return Number(parts.amount) * unit;
-}
 
 export const checkDuration = (text: string): string | undefined =>
   parseDuration(text) === undefined ? `must be a duration such as 30s or 5m, not "${text}"` : undefined;

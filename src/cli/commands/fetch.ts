@@ -1,15 +1,17 @@
 /** @module Implements `conn3x fetch`, which copies files from the hosts into one local folder per host. */
+
 import { join } from "node:path";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import { systemErrorSentence } from "../../diagnostics/system-error.ts";
 import type { TargetHost } from "../../engine/index.ts";
 import { fetchFiles } from "../../host/ssh/index.ts";
 import { makeDirectory } from "../../platform/files/make-directory.ts";
+import { parseSize } from "../../values/byte-size.ts";
+import { parseDuration } from "../../values/duration.ts";
 import type { AdHocOption } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { parseDuration } from "../command-line/option.ts";
-import { defaultMaxSize, defaultTimeout, type FetchOption, parseByteSize } from "../fetch/fetch-options.ts";
+import { defaultMaxSize, defaultTimeout, type FetchOption } from "../fetch/fetch-options.ts";
 import { HostFolder } from "../fetch/host-folder.ts";
 import { nameHostFolders } from "../fetch/local-names.ts";
 import { type FetchResult, fetchResultJson, fetchResultText } from "../render/fetch-result.ts";
@@ -40,7 +42,7 @@ async function fetchFromHosts(
   { hosts, forEach }: HostRunner,
   out: string,
 ): Promise<readonly FetchResult[]> {
-  const maxBytes = parseByteSize(options.value("max-size") ?? defaultMaxSize)!;
+  const maxBytes = parseSize(options.value("max-size") ?? defaultMaxSize)!;
   const timeout = parseDuration(options.value("timeout") ?? defaultTimeout)! / 1000;
   const folders = new Map(
     [...nameHostFolders(hosts)].map(([target, name]) => [target, new HostFolder(join(out, name))]),

@@ -18,11 +18,11 @@ import {
 } from "../../host/shell/freeze-file.ts";
 import { raw, type Script } from "../../host/shell/script.ts";
 import { formatLogLine, HostError, type Session } from "../../host/ssh/index.ts";
+import { parseDuration } from "../../values/duration.ts";
 import { groupBy } from "../../values/group-by.ts";
 import type { AdHocOption, FreezeOption } from "../ad-hoc/ad-hoc-options.ts";
 import { withHostRunner } from "../ad-hoc/host-runner.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { parseDuration } from "../command-line/option.ts";
 import { describeRun } from "../history/describe-run.ts";
 
 export async function runFreeze(context: CommandContext<AdHocOption | FreezeOption>): Promise<ExitCode> {

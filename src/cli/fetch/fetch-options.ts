@@ -1,20 +1,11 @@
 /** @module Declares the argument and the options that only `conn3x fetch` has. */
+
 import { posix } from "node:path";
+import { parseSize } from "../../values/byte-size.ts";
 import { checkDuration, type OptionSpec } from "../command-line/option.ts";
 
 export const defaultMaxSize = "2G";
 export const defaultTimeout = "30m";
-
-/**
- * Parses a size such as `512`, `100M` or `2GiB` and returns it in bytes, or undefined if it is invalid. The units are
- * powers of 1024.
- */
-export function parseByteSize(text: string): number | undefined {
-  const [, amount, unit = ""] = /^([1-9]\d{0,14})(?:([KMGT])(?:i?B)?)?$/i.exec(text) ?? [];
-  return amount === undefined
-    ? undefined
-    : Number(amount) * 1024 ** ["", "K", "M", "G", "T"].indexOf(unit.toUpperCase());
-}
 
 export const fetchPathArgument = {
   name: "PATH",
@@ -39,8 +30,7 @@ export const fetchOptions = [
     name: "max-size",
     value: "SIZE",
     description: `Maximum size of all files of one host, such as 100M or 10G (default ${defaultMaxSize})`,
-    check: (text) =>
-      parseByteSize(text) === undefined ? `must be a size such as 100M or 10G, not "${text}"` : undefined,
+    check: (text) => (parseSize(text) ? undefined : `must be a size such as 100M or 10G, not "${text}"`),
   },
   {
     kind: "value",

@@ -12,8 +12,9 @@ import {
   TemporalSchedule,
   workflowQueue,
 } from "../../fleet/index.ts";
+import { parseDuration } from "../../values/duration.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { type BooleanOptionSpec, parseDuration } from "../command-line/option.ts";
+import type { BooleanOptionSpec } from "../command-line/option.ts";
 import { selectProcedure } from "../configuration/procedures.ts";
 import { getSelectionNames } from "../engine-requests.ts";
 import { readHistoryPolicy } from "../history/describe-run.ts";

@@ -1,6 +1,7 @@
 /** @module Declares the options of `conn3x schedules set`. */
 
-import { checkDuration, type OptionSpec, parseDuration } from "../command-line/option.ts";
+import { parseDuration } from "../../values/duration.ts";
+import { checkDuration, type OptionSpec } from "../command-line/option.ts";
 import { flag, selectionOptions, variableOptions } from "../command-line/shared-options.ts";
 import { unmanaged } from "../command-line/unmanaged-options.ts";
 

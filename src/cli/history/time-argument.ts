@@ -1,12 +1,6 @@
 /** @module Parses the values of `-since` and `-until`. As in journalctl(1), a time without a zone is local. */
 
-const unitMilliseconds: Readonly<Record<string, number>> = {
-  s: 1000,
-  m: 60_000,
-  h: 3_600_000,
-  d: 86_400_000,
-  w: 604_800_000,
-};
+import { calendarUnits, parseDuration } from "../../values/duration.ts";
 
 const timePattern =
   /^(?<date>\d{4}-\d\d-\d\d)(?:[T ](?<minute>\d\d:\d\d)(?<second>:\d\d)?(?<fraction>(?<=:\d\d:\d\d)\.\d{3})?(?<zone>Z|[+-]\d\d:\d\d)?)?$/;
@@ -17,8 +11,9 @@ const timePattern =
  * @returns milliseconds since the epoch, or undefined if the text is invalid
  */
 export function parseTimeArgument(text: string, bound: "start" | "end", now: number): number | undefined {
-  const [, amount, unit = ""] = /^(\d{1,7})([smhdw])$/.exec(text) ?? [];
-  if (amount !== undefined) return now - Number(amount) * unitMilliseconds[unit]!;
+  // A plain number could be meant as a year.
+  const age = /[a-z]$/.test(text) ? parseDuration(text, calendarUnits) : undefined;
+  if (age !== undefined) return now - age;
   const defaults = bound === "start" ? ["00:00", ":00", ".000"] : ["23:59", ":59", ".999"];
   const parts = timePattern.exec(text)?.groups ?? {};
   const { date, minute = defaults[0], second = defaults[1], fraction = defaults[2], zone = "" } = parts;

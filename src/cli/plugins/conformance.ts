@@ -1,10 +1,12 @@
 /** @module Implements `conn3x plugin test`, which runs the conformance tests against a plug-in program. */
+
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { sanitizeText } from "../../diagnostics/terminal-text.ts";
 import type * as Suite from "../../sdk/conformance/conformance.ts";
+import { parseDuration } from "../../values/duration.ts";
 import type { CommandContext, ExitCode } from "../command.ts";
-import { parseDuration, type SingleValueOptionSpec } from "../command-line/option.ts";
+import type { SingleValueOptionSpec } from "../command-line/option.ts";
 
 export async function runPluginTest({
   terminal,

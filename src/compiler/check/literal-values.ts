@@ -3,6 +3,7 @@
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import { durationHint, parseDuration } from "../../values/duration.ts";
 import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
 type LiteralTypeName = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
@@ -97,11 +98,11 @@ export const checkAttempts = (expression: Expression | undefined, report: Diagno
 export const checkDuration = (expression: Expression | undefined, report: DiagnosticCallback): void =>
   checkLiteral(
     expression,
-    (text) => /^\d+(?:\.\d+)?(?:ms|s|m|h|)$/.test(text),
+    (text) => parseDuration(text) !== undefined,
     {
       code: "invalid-duration",
       summary: "Invalid duration",
-      detail: 'The value must be a duration such as "500ms", "30s", "5m" or "1h".',
+      detail: durationHint,
     },
     report,
   );

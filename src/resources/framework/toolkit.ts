@@ -308,6 +308,7 @@ export {
   toContentPlaceholder,
 } from "../../revision/content-placeholder.ts";
 export { BigFloat } from "../../values/big-float.ts";
+export { formatSize, parseSize } from "../../values/byte-size.ts";
 export {
   areCompatibleModes,
   formatMode,

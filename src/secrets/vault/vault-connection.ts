@@ -2,6 +2,7 @@
  * @module Determines the server, the TLS settings and the default token from the resource and the environment.
  * Source: the environment variables of Vault's and OpenBao's command-line clients.
  */
+
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
@@ -10,6 +11,7 @@ import { isCheckoutUntrusted } from "../../platform/files/file-access-boundary.t
 import { readRegular } from "../../platform/files/read-regular.ts";
 import type { TlsOptions } from "../../platform/http/http-message.ts";
 import { mayStartPrograms } from "../../platform/process/start.ts";
+import { parseDuration } from "../../values/duration.ts";
 import { at } from "../../values/path.ts";
 import { VaultError } from "./vault-error.ts";
 
@@ -31,8 +33,6 @@ export interface VaultConnection {
 
 /** The default of `VAULT_CLIENT_TIMEOUT` in Vault's client. */
 const defaultTimeLimit = 60_000;
-
-const millisecondsByUnit: Readonly<Record<string, number>> = { ms: 1, s: 1000, m: 60_000, h: 3_600_000 };
 
 /** Returns `BAO_SUFFIX` or else `VAULT_SUFFIX`, as OpenBao's client does. An empty variable counts as unset. */
 function findVariable(environment: NodeJS.ProcessEnv, suffix: string) {
@@ -108,10 +108,10 @@ function normaliseAddress(text: string): string | undefined {
 function readTimeLimit(environment: NodeJS.ProcessEnv): number {
   const variable = findVariable(environment, "CLIENT_TIMEOUT");
   if (variable === undefined) return defaultTimeLimit;
-  const [, amount, unit = "s"] = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(variable.value) ?? [];
-  if (amount === undefined)
+  const limit = parseDuration(variable.value);
+  if (limit === undefined)
     throw invalidSetting(`${variable.name} must be a number of seconds or a duration such as 30s.`);
-  return Number(amount) * millisecondsByUnit[unit]! || defaultTimeLimit;
+  return limit || defaultTimeLimit;
 }
 
 /**

@@ -5,6 +5,7 @@
 
 import { expandHome } from "../../../platform/files/expand-home.ts";
 import { getLocalUser } from "../../../platform/process/local-user.ts";
+import { calendarUnits, parseDuration } from "../../../values/duration.ts";
 import { HostError } from "../host-error.ts";
 import { checkHostName, checkLoginNames, checkUserInCommand, checkUserName } from "../login/check-names.ts";
 import { parseJumpHosts } from "../login/jump-hosts.ts";
@@ -243,12 +244,8 @@ function createConfigReader(
  * invalid.
  */
 function parseSeconds(word: string): number | undefined {
-  if (!/^(\d+[smhdw]?)+$/i.test(word)) return undefined;
-  const units: Record<string, number> = { s: 1, m: 60, h: 3600, d: 86_400, w: 604_800 };
-  return [...word.toLowerCase().matchAll(/(\d+)([smhdw]?)/g)].reduce(
-    (sum, [, count, unit]) => sum + Number(count) * (units[unit!] ?? 1),
-    0,
-  );
+  const milliseconds = parseDuration(word.toLowerCase(), { ...calendarUnits, "": calendarUnits.s });
+  return milliseconds && milliseconds / 1000;
 }
 
 /** Returns the private key files to try. With `IdentityFile none`, OpenSSH's default key files are not tried. */

@@ -1,4 +1,5 @@
 /** @module Implements the date and time functions, which operate on RFC 3339 timestamps. */
+import { parseNanoseconds } from "../../../values/duration.ts";
 import { numberType, stringType } from "../../../values/type.ts";
 import { numberValue, stringValue, unknownValue } from "../../../values/value.ts";
 import {
@@ -73,48 +74,11 @@ function formatOffset(offsetMinutes: number, separator: string, utc: string): st
 
 const padTwoDigits = (value: number): string => String(value).padStart(2, "0");
 
-/** The length of each of Go's duration units, in nanoseconds. */
-const units: Readonly<Record<string, bigint>> = {
-  ns: 1n,
-  us: 1_000n,
-  µs: 1_000n,
-  μs: 1_000n,
-  ms: 1_000_000n,
-  s: 1_000_000_000n,
-  m: 60_000_000_000n,
-  h: 3_600_000_000_000n,
-};
-
-/**
- * Parses a Go duration such as `-1h30m0.5s` into nanoseconds. The result must fit in a signed 64-bit integer, which
- * allows about 292 years.
- */
-function parseDuration(value: string): bigint | FunctionError {
-  const shown = JSON.stringify(value);
-  const [, sign, body = ""] = /^([+-]?)(.*)$/s.exec(value)!;
-  if (body === "0") return 0n;
-  if (!/^(?:(?:\d+\.?\d*|\.\d+)[^\d.]*)+$/.test(body))
-    return functionError(`time: invalid duration ${shown}`);
-  let total = 0n;
-  for (const [, whole = "", fraction = "", unit = ""] of body.matchAll(/(\d*)(?:\.(\d*))?([^\d.]*)/g)) {
-    if (whole === "" && fraction === "" && unit === "") continue;
-    if (unit === "") return functionError(`time: missing unit in duration ${shown}`);
-    const size = Object.hasOwn(units, unit) ? units[unit]! : undefined;
-    if (size === undefined)
-      return functionError(`time: unknown unit ${JSON.stringify(unit)} in duration ${shown}`);
-    total += BigInt(whole || "0") * size;
-    if (fraction !== "") total += (BigInt(fraction) * size) / 10n ** BigInt(fraction.length);
-  }
-  const duration = sign === "-" ? -total : total;
-  const fits = BigInt.asIntN(64, duration) === duration;
-  return fits ? duration : functionError(`time: invalid duration ${shown}`);
-}
-
 function timeadd(value: string, duration: string): string | FunctionError {
   const time = parseTime(value);
   if (isFunctionError(time)) return time;
-  const added = parseDuration(duration);
-  if (typeof added === "object") return added;
+  const added = parseNanoseconds(duration);
+  if (typeof added === "string") return functionError(`time: ${added}`);
   return formatTime({ ...time, nanoseconds: time.nanoseconds + added });
 }
 

@@ -15,6 +15,7 @@ import {
   didYouMean,
   errorAt,
   excerpt,
+  formatSize,
   knownEntries,
   knownStrings,
   markPersistentIfMisspelled,
@@ -32,7 +33,7 @@ import {
   warningAt,
 } from "../../framework/index.ts";
 import { warnIfInFstab } from "../mount/fstab.ts";
-import { claimDeviceContent, formatSize } from "../shared/block-devices.ts";
+import { claimDeviceContent } from "../shared/block-devices.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type LvmFacts, lvmFacts, type VolumeGroup } from "./facts.ts";
 import { type LvmSettings, lvmSettings } from "./schema.ts";

@@ -7,11 +7,11 @@ import {
   type Desired,
   knownEntries,
   type Operation,
+  parseSize,
   type Script,
   script,
   slowScript,
 } from "../../framework/index.ts";
-import { parseSize } from "../shared/block-devices.ts";
 import type { VolumeGroup } from "./facts.ts";
 import type { LvmSettings } from "./schema.ts";
 import { requireLvmUuid } from "./uuid-tracking.ts";

@@ -1,6 +1,5 @@
 /** @module Interprets mount options and compares them with the options that the kernel reports. See mount(8). */
-import { findClosestName, splitWords } from "../../framework/index.ts";
-import { parseSize } from "../shared/block-devices.ts";
+import { findClosestName, parseSize, splitWords } from "../../framework/index.ts";
 import type { LiveMount } from "./fstab.ts";
 
 type MountOptionList = readonly string[];

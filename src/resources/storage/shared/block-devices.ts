@@ -98,27 +98,7 @@ if printf '%s\n' "$c3x_tags" | grep -E '^(PT)?TYPE=' >&2; then
   exit 1
 fi`;
 
-const units = ["", "K", "M", "G", "T", "P"];
-
 export const mebibyte = 1024 ** 2;
-
-/**
- * Parses a size in the notation of mount(8), fallocate(1) and lvm(8), such as `512M`, `1.5G` or `2GiB`. Units are
- * powers of 1024.
- *
- * @returns the size in bytes, or undefined if the string is not a valid size
- */
-export function parseSize(text: string): number | undefined {
-  const [, amount, unit = ""] = /^(\d+(?:\.\d+)?)(?:([KMGTP])(?:iB)?)?$/i.exec(text) ?? [];
-  if (amount === undefined) return undefined;
-  return Math.round(Number(amount) * 1024 ** units.indexOf(unit.toUpperCase()));
-}
-
-/** Formats a number of bytes with the largest unit that divides it exactly. */
-export function formatSize(bytes: number): string {
-  const power = bytes === 0 ? 0 : units.findLastIndex((_, i) => bytes % 1024 ** i === 0);
-  return `${bytes / 1024 ** power}${units[power]}`;
-}
 
 /** Returns the claim that a device holds one kind of content, such as `ext4` or `swap`. */
 export const claimDeviceContent = (device: string, content: string, setting: string): Claim => ({

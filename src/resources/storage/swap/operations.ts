@@ -10,6 +10,7 @@ import {
   lines,
   normalizeSlashes,
   type Operation,
+  parseSize,
   pathKey,
   quickScript,
   raw,
@@ -23,7 +24,7 @@ import {
   temporaryName,
 } from "../../framework/index.ts";
 import { writeFstab } from "../mount/fstab.ts";
-import { mebibyte, parseSize, requireBlank } from "../shared/block-devices.ts";
+import { mebibyte, requireBlank } from "../shared/block-devices.ts";
 import { requireSameUuid } from "../shared/device-uuid.ts";
 import type { SwapFacts } from "./facts.ts";
 import type { SwapSettings } from "./schema.ts";

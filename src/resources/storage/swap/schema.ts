@@ -9,9 +9,10 @@ import {
   liveSetting,
   number,
   onRemove,
+  parseSize,
   string,
 } from "../../framework/index.ts";
-import { mebibyte, parseSize } from "../shared/block-devices.ts";
+import { mebibyte } from "../shared/block-devices.ts";
 import { deviceMissing, identityError } from "../shared/identity-check.ts";
 
 export type SwapSettings = typeof swapSettings;

@@ -18,6 +18,7 @@ import {
   errorAt,
   excerpt,
   type FstabEntry,
+  formatSize,
   fstabPath,
   normalizeSlashes,
   type PartialValues,
@@ -32,7 +33,7 @@ import {
   type ValidateRequest,
 } from "../../framework/index.ts";
 import { claimFstabEntry } from "../mount/fstab.ts";
-import { claimDeviceContent, formatSize } from "../shared/block-devices.ts";
+import { claimDeviceContent } from "../shared/block-devices.ts";
 import { describeUuidMismatch, searchForUuid, uuidAlias, uuidToRecord } from "../shared/device-uuid.ts";
 import { type DevicePreconditionRequest, defineStorageStep } from "../shared/identity-check.ts";
 import { type SwapFacts, swapFacts } from "./facts.ts";

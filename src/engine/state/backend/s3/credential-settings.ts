@@ -1,5 +1,7 @@
 /** @module The settings that select the AWS credentials of the `s3` backend. */
+
 import type { AssumeRoleRequest } from "@aws-sdk/client-sts";
+import { parseDuration } from "../../../../values/duration.ts";
 import { expandPath, type SettingReader } from "./setting-reader.ts";
 
 export interface AwsCredentials {
@@ -185,15 +187,11 @@ const readPolicies = (reader: SettingReader, policy: string, arns: string) => ({
   PolicyArns: reader.names(arns)?.map((arn) => ({ arn })),
 });
 
-const secondsPerUnit: Readonly<Record<string, number>> = { h: 3600, m: 60, s: 1 };
-
 /** Reads a duration such as `1h30m` as seconds. STS accepts from 15 minutes to 12 hours. */
 function readDuration(reader: SettingReader, path: string): number | undefined {
   const text = reader.text(path);
   if (text === undefined) return undefined;
-  const parts = [...text.matchAll(/(\d+(?:\.\d+)?)([hms])/g)];
-  const seconds = parts.reduce((sum, [, amount, unit]) => sum + Number(amount) * secondsPerUnit[unit!]!, 0);
-  if (parts.map(([part]) => part).join("") === text && seconds >= 900 && seconds <= 43_200)
-    return Math.floor(seconds);
+  const seconds = (parseDuration(text) ?? 0) / 1000;
+  if (seconds >= 900 && seconds <= 43_200) return Math.floor(seconds);
   return reader.reject(`"${path}" must be a duration between "15m" and "12h", such as "1h30m".`);
 }
