@@ -5,20 +5,19 @@ import { type Diagnostic, withoutFailureCause } from "../diagnostics/diagnostic.
 import { DisplayableError } from "../diagnostics/internal-error.ts";
 import { getSshBlock, providerBlock } from "../host/login/index.ts";
 import type { SessionPool } from "../host/ssh/index.ts";
-import type { Claim } from "../model/claim.ts";
 import { isCheckoutUntrusted } from "../platform/files/file-access-boundary.ts";
 import { toConfigRequest } from "../resources/framework/hook-requests.ts";
 import type { Kind } from "../resources/framework/kind.ts";
 import { dataSources, kindsGeneration, kinds as registeredKinds } from "../resources/index.ts";
 import { LazyMap } from "../values/lazy-map.ts";
 import { children, getFields } from "../values/nested-values.ts";
-import type { ResourceSchema } from "../values/schema/schema.ts";
+import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import {
   collectStrings,
   registerDocumentValues,
   registerSecrets,
 } from "../values/secrets/secret-registry.ts";
-import { isNull, nullValue } from "../values/value.ts";
+import { isNull, nullValue, type Value } from "../values/value.ts";
 import { runFinalChecks } from "./apply/final-checks.ts";
 import { prefetchContent } from "./apply/prefetch-content.ts";
 import { isRepeatable, resumeApply, saveApplyMemory } from "./apply/resume-apply.ts";
@@ -43,7 +42,7 @@ import { EngineWalk } from "./host-lifecycle/engine-walk.ts";
 import { refreshInstance } from "./host-lifecycle/refresh-instance.ts";
 import { withFreezeWarning } from "./hosts/frozen-host.ts";
 import { withBecomeAdvice } from "./hosts/host-diagnostics.ts";
-import { extractProgressLine } from "./hosts/progress-line.ts";
+import { type Messages, maskRequest, type SensitiveObject } from "./hosts/mask-request.ts";
 import { createSecretMasker, mask } from "./hosts/secret-masker.ts";
 import { importResource } from "./import/import-resource.ts";
 import { findIdentitySchema } from "./import/resource-identity.ts";
@@ -52,7 +51,14 @@ import { deleteSavedOrigins } from "./ownership/origin-records.ts";
 import { recordPlannedInstance } from "./ownership/step-scope.ts";
 import { findExistingObject } from "./plan/plan-check.ts";
 import { createPlannedChanges, type PlannedChanges } from "./plan/planned-changes.ts";
-import type { ApplyPhase, ApplyRequest, ApplyResponse, Provider, ProviderSchema } from "./provider.ts";
+import type {
+  ApplyPhase,
+  ApplyRequest,
+  ApplyResponse,
+  PlanResponse,
+  Provider,
+  ProviderSchema,
+} from "./provider.ts";
 import { findSession, type ProviderContext, withoutConnecting } from "./provider-context.ts";
 import { checkProviderEnvironment, readProviderSettings } from "./provider-settings.ts";
 import { createCanonicalNames } from "./read/canonical-names.ts";
@@ -160,49 +166,38 @@ export function createProvider({
   };
   const upgradeState = createStateUpgrader();
   const secrets = createSecretMasker(sessions, engine !== "embedded");
-  const maskSecrets = <R extends { readonly diagnostics: readonly Diagnostic[] }>(
-    response: R,
-    requestSecrets: readonly string[],
-  ): R =>
-    response.diagnostics.length === 0
-      ? response
-      : { ...response, diagnostics: secrets.hide(response.diagnostics, requestSecrets) };
+  /** Runs a call after registering the secrets of its inputs, and masks them and those of its result in the response. */
+  const withSecrets = <R extends Messages>(
+    schema: BlockSchema,
+    inputs: readonly SensitiveObject[],
+    call: () => Promise<R>,
+    getResult?: (response: R) => SensitiveObject,
+  ): Promise<R> => {
+    const masks = maskRequest(secrets, schema, inputs);
+    return call().then((response) => masks.response(response, getResult?.(response)));
+  };
+  const validate = (schema: BlockSchema, config: Value, diagnostics: readonly Diagnostic[]) =>
+    maskRequest(secrets, schema, [[config]]).response({ diagnostics }).diagnostics;
   /**
-   * Registers the secrets of an apply request. Returns the request with masked progress, and a function that must
-   * receive the response. That function adds advice and masks those secrets.
+   * Splits {@link withSecrets} in two for an apply, whose response may come from a step batch. Returns the request with
+   * masked progress, and a function that must receive the response.
    */
   const prepareApply = (request: ApplyRequest) => {
-    const { planned, prior, config, sensitivePaths } = request;
-    const { schema } = getKind(request.type);
-    const requestSecrets = [
-      ...secrets.register(schema, isNull(planned) ? prior : planned, sensitivePaths),
-      // Write-only values appear only in the configuration.
-      ...secrets.register(schema, config),
-    ];
+    const { type, planned, prior, config, sensitivePaths, onProgress } = request;
+    // Write-only values appear only in the configuration.
+    const inputs = [[isNull(planned) ? prior : planned, sensitivePaths], [config]] as const;
+    const masks = maskRequest(secrets, getKind(type).schema, inputs);
     const finish = (response: ApplyResponse): ApplyResponse => {
       // The step may have changed a source directory that a later step only plans during the apply.
       context.localTrees.clear();
-      secrets.register(schema, response.state, [], true);
       const advised = withBecomeAdvice(context.configured.now, request, response);
-      const maskText = response.report && secrets.createTextMask(requestSecrets);
-      const report = response.report?.map(({ title, output }) => ({
-        title: maskText!(title),
-        ...(output && { output: maskText!(output) }),
-      }));
-      return maskSecrets(
-        { ...advised, ...(report && { report }), diagnostics: advised.diagnostics.map(withoutFailureCause) },
-        requestSecrets,
-      );
+      const diagnostics = advised.diagnostics.map(withoutFailureCause);
+      return masks.response({ ...advised, diagnostics }, [response.state]);
     };
-    const { onProgress } = request;
-    if (onProgress === undefined) return { prepared: request, finish };
-    const reportMasked: typeof onProgress = (progress) => {
-      if (!("output" in progress)) return onProgress(progress);
-      const mask = secrets.createOutputMask(requestSecrets, progress.output);
-      const line = mask && extractProgressLine(progress.output, mask);
-      if (line !== undefined) onProgress({ output: line });
+    return {
+      prepared: onProgress ? { ...request, onProgress: masks.progress(onProgress) } : request,
+      finish,
     };
-    return { prepared: { ...request, onProgress: reportMasked }, finish };
   };
   const applyAlone = (request: ApplyRequest) =>
     applyWithRetries(
@@ -227,7 +222,7 @@ export function createProvider({
       maskText: (text) => secrets.createOutputMask([], text)?.(text, false) ?? mask,
     },
     validateProviderConfig: (config) =>
-      secrets.hide(validateBlock(providerBlock, config, []), secrets.register(providerBlock, config)),
+      validate(providerBlock, config, validateBlock(providerBlock, config, [])),
     configure(config, onMissingSecret) {
       secrets.register(providerBlock, config);
       for (const one of children(getFields(config)?.get("circuit_secrets") ?? nullValue(config.type)))
@@ -240,39 +235,31 @@ export function createProvider({
     },
     validateResourceConfig(type, config) {
       const kind = getKind(type);
-      return secrets.hide(
-        validateOnce(context.cache(kind).validations, kind, config),
-        secrets.register(kind.schema, config),
-      );
+      return validate(kind.schema, config, validateOnce(context.cache(kind).validations, kind, config));
     },
     validateDataConfig(type, config) {
       const source = dataSources.get(type);
       // The engine validates the data sources that it implements when it reads them.
       if (source === undefined) return [];
-      return secrets.hide(validateResource(source, config), secrets.register(source.schema, config));
+      return validate(source.schema, config, validateResource(source, config));
     },
     async readData(request) {
       if (request.readInEngine !== undefined) return request.readInEngine();
       const source = dataSources.get(request.type)!;
-      const requestSecrets = secrets.register(source.schema, request.config, request.sensitivePaths);
-      const response = await readData(context, source, request);
-      secrets.register(source.schema, response.state, response.sensitivePaths, true);
-      return maskSecrets(response, requestSecrets);
+      return withSecrets(
+        source.schema,
+        [[request.config, request.sensitivePaths]],
+        () => readData(context, source, request),
+        ({ state, sensitivePaths }) => [state, sensitivePaths],
+      );
     },
     upgradeState: (type, version, json) => upgradeState(type, getKind(type).schema, version, json),
-    async readResource(request) {
-      const { schema } = getKind(request.type);
-      const requestSecrets = secrets.register(schema, request.current, request.sensitivePaths);
-      const response = await refreshWithLateRemovals(
-        context,
-        request,
-        track(refreshInstance(context, request)),
-      );
-      return maskSecrets(
-        withFreezeWarning(context, response, request.current, request.login),
-        requestSecrets,
-      );
-    },
+    readResource: async (request) =>
+      withSecrets(getKind(request.type).schema, [[request.current, request.sensitivePaths]], () =>
+        refreshWithLateRemovals(context, request, track(refreshInstance(context, request))).then((response) =>
+          withFreezeWarning(context, response, request.current, request.login),
+        ),
+      ),
     async readFreeze(login, isFresh) {
       const session = findSession(context, login);
       if (session === undefined) return undefined;
@@ -286,33 +273,15 @@ export function createProvider({
     findSession: ({ type, current, private: data, login }) =>
       findSession(context, login ?? getCurrentLogin(context, type, current, data) ?? getSshBlock(current)),
     async planResource(request) {
-      const { schema } = getKind(request.type);
-      const requestSecrets = [
-        ...secrets.register(schema, request.config, request.sensitivePaths),
-        ...secrets.register(schema, request.prior),
-      ];
-      if (!isNull(request.config)) recordConfigured(context, request.prior);
-      const planning = planOnCurrentHost(context, request);
-      const checked = await (isNull(request.config) ? planning : track(planning));
-      const unmasked = withFreezeWarning(context, checked, request.config);
-      secrets.register(schema, unmasked.planned, [], true);
-      const planned = maskSecrets(unmasked, requestSecrets);
-      const besides = planned.decision.besides?.map(secrets.createTextMask(requestSecrets));
-      const response = besides ? { ...planned, decision: { ...planned.decision, besides } } : planned;
-      if (response.deferredErrors === undefined && response.removalErrors === undefined) return response;
-      const deferredErrors = response.deferredErrors?.map(({ error, ...conditions }) => ({
-        error: secrets.hide([error], requestSecrets)[0]!,
-        ...conditions,
-        ...("explain" in conditions && {
-          explain: (claim: Claim) => secrets.createTextMask(requestSecrets)(conditions.explain!(claim)),
-        }),
-      }));
-      const removalErrors = response.removalErrors && secrets.hide(response.removalErrors, requestSecrets);
-      return {
-        ...response,
-        ...(deferredErrors && { deferredErrors }),
-        ...(removalErrors && { removalErrors }),
+      const { type, config, prior, sensitivePaths } = request;
+      const plan = async (): Promise<PlanResponse> => {
+        if (!isNull(config)) recordConfigured(context, prior);
+        const planning = planOnCurrentHost(context, request);
+        return withFreezeWarning(context, await (isNull(config) ? planning : track(planning)), config);
       };
+      return withSecrets(getKind(type).schema, [[config, sensitivePaths], [prior]], plan, (one) => [
+        one.planned,
+      ]);
     },
     recordUnplanned(request, planned) {
       const kind = getKind(request.type);
@@ -373,9 +342,11 @@ export function createProvider({
       },
     },
     async importResource(type, id, login, configured) {
-      const ssh = getKind(type).schema.blocks.ssh;
-      const requestSecrets = ssh === undefined || login === undefined ? [] : secrets.register(ssh, login);
-      return maskSecrets(await importResource(context, type, id, login, configured), requestSecrets);
+      const { schema } = getKind(type);
+      const { ssh } = schema.blocks;
+      return withSecrets(ssh ?? schema, ssh && login ? [[login]] : [], () =>
+        importResource(context, type, id, login, configured),
+      );
     },
     waitForOtherPlans: () => context.walk.removals.waitUnlessCrowded(),
     confirmApply: () => deleteSavedOrigins(context),

@@ -1,0 +1,77 @@
+/** @module Registers the secrets of a provider request, and masks them in everything that it reports. */
+
+import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
+import type { Claim } from "../../model/claim.ts";
+import type { Path } from "../../values/path.ts";
+import type { BlockSchema } from "../../values/schema/schema.ts";
+import type { Value } from "../../values/value.ts";
+import type { ApplyRequest, ApplyResponse, PlanResponse } from "../provider.ts";
+import { extractProgressLine } from "./progress-line.ts";
+import type { SecretMasker } from "./secret-masker.ts";
+
+/** An object of a request or response, and the paths that are sensitive in addition to those in its schema. */
+export type SensitiveObject = readonly [object: Value, paths?: readonly Path[] | undefined];
+
+/** The members of a response that may quote a secret. */
+export type Messages = { readonly diagnostics: readonly Diagnostic[] } & Partial<
+  Pick<PlanResponse, "decision" | "deferredErrors" | "removalErrors"> & Pick<ApplyResponse, "report">
+>;
+
+export interface RequestMask {
+  /** Masks a response. The secrets of `result`, an object that the call has produced, are registered first. */
+  response<R extends Messages>(response: R, result?: SensitiveObject): R;
+  /** Wraps a listener so that it receives only masked lines of a command's output. */
+  progress(listener: ProgressListener): ProgressListener;
+}
+
+type ProgressListener = NonNullable<ApplyRequest["onProgress"]>;
+
+/** Registers the secrets of a request. This must precede any query, because a query may log the settings. */
+export function maskRequest(
+  secrets: SecretMasker,
+  schema: BlockSchema,
+  inputs: readonly SensitiveObject[],
+): RequestMask {
+  const own = inputs.flatMap(([object, paths]) => secrets.register(schema, object, paths));
+  return {
+    response(response, result) {
+      if (result !== undefined) secrets.register(schema, result[0], result[1], true);
+      return maskMessages(secrets, own, response);
+    },
+    progress: (listener) => (progress) => {
+      if (!("output" in progress)) return listener(progress);
+      const mask = secrets.createOutputMask(own, progress.output);
+      const line = mask && extractProgressLine(progress.output, mask);
+      if (line !== undefined) listener({ output: line });
+    },
+  };
+}
+
+function maskMessages<R extends Messages>(secrets: SecretMasker, own: readonly string[], response: R): R {
+  const { diagnostics, decision, deferredErrors, removalErrors, report } = response;
+  if (diagnostics.length === 0 && !(decision?.besides ?? deferredErrors ?? removalErrors ?? report))
+    return response;
+  return {
+    ...response,
+    diagnostics: secrets.hide(diagnostics, own),
+    ...(decision?.besides && {
+      decision: { ...decision, besides: decision.besides.map(secrets.createTextMask(own)) },
+    }),
+    ...(report && {
+      report: report.map(({ title, output }) => {
+        const mask = output && secrets.createOutputMask(own, output);
+        return { title: secrets.createTextMask(own)(title), ...(mask && { output: mask(output, false) }) };
+      }),
+    }),
+    ...(removalErrors && { removalErrors: secrets.hide(removalErrors, own) }),
+    ...(deferredErrors && {
+      deferredErrors: deferredErrors.map(({ error, ...conditions }) => ({
+        error: secrets.hide([error], own)[0]!,
+        ...conditions,
+        ...("explain" in conditions && {
+          explain: (claim: Claim) => secrets.createTextMask(own)(conditions.explain!(claim)),
+        }),
+      })),
+    }),
+  };
+}
