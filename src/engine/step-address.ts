@@ -5,8 +5,8 @@
 
 import { splitResourceName } from "../compiler/index.ts";
 import {
-  formatAddress,
   formatModulePath,
+  formatResourceAddress,
   type InstanceKey,
   inModule,
   parseAddress,
@@ -36,7 +36,7 @@ export interface StepOrHandlerName {
  */
 export function subjectFromAddress(address: string): StepIdentity & { readonly role?: "step" | "handler" } {
   const parsed = parseAddress(address);
-  const origin = parsed && originFromAddress(formatAddress({ ...parsed, key: undefined }));
+  const origin = parsed && originFromAddress(formatResourceAddress(parsed));
   if (origin === undefined) return { address };
   const { host, own } = parseHostKey(parsed?.key) ?? {};
   return { address, ...origin, host, ...(own === undefined ? {} : { ownKey: own }) };

@@ -1,4 +1,5 @@
 /** @module The engine for configurations with a `fleet` block. It extends the embedded engine to sharded states. */
+
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../diagnostics/diagnostic.ts";
 import { runConsole } from "../engine/embedded/embedded-engine.ts";
 import { importInstance } from "../engine/embedded/import-instance.ts";
@@ -13,7 +14,7 @@ import type {
 } from "../engine/engine.ts";
 import { type Engine, embeddedEngine, type Project } from "../engine/index.ts";
 import { prepareMoves, prepareRemoval } from "../engine/state/instance-edits.ts";
-import { formatAddress, parseAddress } from "../values/address.ts";
+import { formatResourceAddress, parseAddress } from "../values/address.ts";
 import { detectFleetDrift, startFleetRun } from "./run/start-fleet-run.ts";
 import { rootShardId } from "./shard.ts";
 import { createShardLookup } from "./shards/relocate-instances.ts";
@@ -129,8 +130,7 @@ async function importIntoShard({
       // The map is read again, because a host may have been moved during the wait for the lease.
       const findShard = createShardLookup(await prepareShards(storage, layout), layout.hosts);
       const parsed = parseAddress(address);
-      const shard =
-        parsed && findShard({ resource: formatAddress({ ...parsed, key: undefined }), key: parsed.key });
+      const shard = parsed && findShard({ resource: formatResourceAddress(parsed), key: parsed.key });
       // The import itself reports an invalid address, and a host that is not configured.
       return session.withBackend(shard ?? rootShardId, (statePath) =>
         importInstance({

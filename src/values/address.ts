@@ -49,6 +49,16 @@ export function formatAddress({ modules, type, name, key }: InstanceAddress): st
   return `${module === "" ? "" : `${module}.`}${type}.${withKey(name, key)}`;
 }
 
+/** Formats the address of an instance's resource, which has the keys of its modules but not its own. */
+export const formatResourceAddress = (address: InstanceAddress): string =>
+  formatAddress({ ...address, key: undefined });
+
+/** Removes the instance key from an address. An invalid address is returned unchanged. */
+export function withoutInstanceKey(address: string): string {
+  const parsed = parseAddress(address);
+  return parsed === undefined ? address : formatResourceAddress(parsed);
+}
+
 /** The parts of a resource's address. */
 export interface ParsedResourceAddress {
   /** The module address, such as `module.a["x"].module.b`. It is empty for the root module. */

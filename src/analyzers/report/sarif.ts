@@ -6,12 +6,13 @@
  * they could contain secrets.
  * Source: https://docs.oasis-open.org/sarif/sarif/v2.1.0/
  */
+
 import { createHash } from "node:crypto";
 import { relative, sep } from "node:path";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { SourceRange } from "../../diagnostics/source.ts";
 import { maskSourceSecrets } from "../../diagnostics/source-masking.ts";
-import { formatAddress, parseAddress } from "../../values/address.ts";
+import { formatResourceAddress, parseAddress } from "../../values/address.ts";
 import { type ActiveRule, type Finding, getUnallowedFindings, type PlanAnalysisResult } from "../finding.ts";
 
 export interface SarifReportOptions {
@@ -99,11 +100,7 @@ function createFingerprinter(): (finding: Finding) => string {
   const seen = new Map<string, number>();
   return ({ rule, instances: [first], path }) => {
     const address = first && parseAddress(first.address);
-    const identity = JSON.stringify([
-      rule.id,
-      address && formatAddress({ ...address, key: undefined }),
-      path,
-    ]);
+    const identity = JSON.stringify([rule.id, address && formatResourceAddress(address), path]);
     seen.set(identity, (seen.get(identity) ?? 0) + 1);
     return `${createHash("sha256").update(identity).digest("hex").slice(0, 32)}:${seen.get(identity)}`;
   };

@@ -1,8 +1,9 @@
 /** @module Formats a snapshot comparison as text or as a JSON line. Sensitive values are redacted in both formats. */
+
 import type { Colors } from "picocolors/types";
 import { getInstanceSubject } from "../../engine/index.ts";
 import { plainJson } from "../../engine/json/index.ts";
-import { formatAddress, parseAddress, withKey } from "../../values/address.ts";
+import { formatResourceAddress, parseAddress, withKey } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { formatMemberPath } from "../../values/step-name.ts";
 import { createLineFormatter } from "../json/ui-line.ts";
@@ -71,7 +72,7 @@ function getDisplayName(address: string): { readonly name: string; readonly host
   if (parsed === undefined) return { name: address };
   const { circuit, member, host, ownKey } = getInstanceSubject(
     undefined,
-    formatAddress({ ...parsed, key: undefined }),
+    formatResourceAddress(parsed),
     parsed.key,
   );
   return member === undefined

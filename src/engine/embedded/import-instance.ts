@@ -3,7 +3,12 @@
 import { type Configuration, findDeclaredProviderSource } from "../../compiler/index.ts";
 import type { Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
-import { formatAddress, instanceAddress, parseAddress, splitResourceAddress } from "../../values/address.ts";
+import {
+  formatResourceAddress,
+  instanceAddress,
+  parseAddress,
+  splitResourceAddress,
+} from "../../values/address.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { openEphemeralResources } from "../evaluate/ephemeral/open-ephemeral-resources.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
@@ -79,8 +84,7 @@ export function parseImportTarget(
   problems: DiagnosticCollector,
 ): ImportTarget | undefined {
   const parsed = parseAddress(address);
-  if (parsed !== undefined)
-    return { resource: formatAddress({ ...parsed, key: undefined }), key: parsed.key, id };
+  if (parsed !== undefined) return { resource: formatResourceAddress(parsed), key: parsed.key, id };
   const quotes = /\[[^"\d]/.test(address)
     ? ` Your shell may have removed the quotes around the key. Write the address as '${address.replace(/\[(.*?)\]/g, '["$1"]')}'.`
     : "";

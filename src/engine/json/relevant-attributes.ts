@@ -3,11 +3,12 @@
  * variables and module outputs.
  * Source: https://opentofu.org/docs/internals/json-format/#plan-representation (`relevant_attributes`)
  */
+
 import { type Configuration, collectResourceExpressions, type ModuleCall } from "../../compiler/index.ts";
 import { type ExpressionReference, findReferences } from "../../lang/eval/references.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import {
-  formatAddress,
+  formatResourceAddress,
   inModule,
   type ModulePathSegment,
   parseAddress,
@@ -89,7 +90,7 @@ function* walkChangedExpressions(plan: Plan, origins: ReadonlyMap<string, Module
   const changed = new Set(
     plan.changes.flatMap(({ decision, address }) => {
       const parsed = decision.action === "none" ? undefined : parseAddress(address);
-      return parsed === undefined ? [] : [formatAddress({ ...parsed, key: undefined })];
+      return parsed === undefined ? [] : [formatResourceAddress(parsed)];
     }),
   );
   for (const origin of origins.values())

@@ -1,9 +1,11 @@
 /** @module Converts the arguments of `conn3x state mv` to pairs of addresses, if they use step names or `-limit`. */
+
 import { resourceName, splitResourceName } from "../../compiler/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   formatAddress,
   formatHostKey,
+  formatResourceAddress,
   type InstanceKey,
   instanceAddress,
   parseAddress,
@@ -85,7 +87,7 @@ function moveToAddress(from: ResourceInstanceIdentity, destination: string): Res
         `${destination} is neither a step name such as web/config nor the address of a resource.`,
       ),
     };
-  const resource = formatAddress({ ...target, key: undefined });
+  const resource = formatResourceAddress(target);
   return { value: { from, resource, key: target.key ?? parseAddress(from.address)!.key } };
 }
 

@@ -4,7 +4,7 @@
  * Source: OpenTofu's state format version 4.
  */
 
-import { formatAddress, parseAddress, withoutModuleKeys } from "../../values/address.ts";
+import { formatResourceAddress, parseAddress, withoutModuleKeys } from "../../values/address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { parseJson } from "../../values/json/json.ts";
 import { asArray, isJsonObject } from "../../values/json/json-tree.ts";
@@ -82,7 +82,7 @@ const toStoredCheckObject = ({ address, status, messages }: CheckResult): object
 /** Returns the address of a checked object without module keys and resource instance keys. */
 function configurationAddress({ kind, address }: CheckableObject): string {
   const parsed = kind === "resource" ? parseAddress(address) : undefined;
-  return withoutModuleKeys(parsed === undefined ? address : formatAddress({ ...parsed, key: undefined }));
+  return withoutModuleKeys(parsed === undefined ? address : formatResourceAddress(parsed));
 }
 
 /** Parses the `check_results` JSON of a state from any engine. Unknown object kinds are skipped. */

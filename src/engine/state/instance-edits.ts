@@ -1,10 +1,12 @@
 /**
  * @module Removes and moves instances in the state of the embedded engine, for `state rm` and `state mv`.
  */
+
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import {
   formatAddress,
   formatModulePath,
+  formatResourceAddress,
   type InstanceAddress,
   type InstanceKey,
   type ModulePathSegment,
@@ -58,9 +60,7 @@ export function prepareMoves(
   const byResource = groupBy(instances, ({ resource }) => resource);
   // Each move is compared only with the two resources that it concerns, because there may be one move for each host.
   const findRelated = ({ source, destination }: StateMove): readonly StoredInstance[] => {
-    const resources = [source, destination]
-      .map(parseAddress)
-      .map((one) => one && formatAddress({ ...one, key: undefined }));
+    const resources = [source, destination].map(parseAddress).map((one) => one && formatResourceAddress(one));
     if (requested.length === 1 || resources.includes(undefined)) return instances;
     return [...new Set(resources)].flatMap((resource) => byResource.get(resource!) ?? []);
   };

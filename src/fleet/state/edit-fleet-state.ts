@@ -1,9 +1,10 @@
 /** @module Implements `state rm` and `state mv` across shards. */
+
 import { errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { StateEditRequest } from "../../engine/engine.ts";
 import { listStoredInstances, type StateFile, type StoredInstance } from "../../engine/index.ts";
 import type { PendingStateEdit } from "../../engine/state/instance-edits.ts";
-import { formatAddress, parseAddress } from "../../values/address.ts";
+import { formatResourceAddress, parseAddress } from "../../values/address.ts";
 import { assignHosts } from "../shards/host-assignment.ts";
 import { createShardLookup, pendingSplit, relocateInstances } from "../shards/relocate-instances.ts";
 import type { FleetLayout } from "../shards/select-shards.ts";
@@ -73,7 +74,7 @@ async function prepareRelocation(
     return {
       shard: locations.get(address),
       movedTo,
-      resource: formatAddress({ ...parsed, key: undefined }),
+      resource: formatResourceAddress(parsed),
       key: parsed.key,
     };
   });

@@ -2,7 +2,7 @@
 
 import { splitResourceName } from "../../../compiler/index.ts";
 import {
-  formatAddress,
+  formatResourceAddress,
   type InstanceAddress,
   parseAddress,
   withoutModuleKeys,
@@ -76,7 +76,7 @@ function suggestMovedBlock(
     if (before.length === 2 || !isGone(before.slice(0, -1).join(" / ")))
       return { circuit, from: before.join(" / "), to: after.join(" / ") };
   }
-  return { from: formatAddress({ ...old, key: undefined }), to: formatAddress({ ...now, key: undefined }) };
+  return { from: formatResourceAddress(old), to: formatResourceAddress(now) };
 }
 
 /** Returns the circuit, the module calls and the step of an instance. The result is empty for a plain resource. */

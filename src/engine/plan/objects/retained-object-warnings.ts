@@ -17,7 +17,7 @@ import { listTriggers } from "../../../revision/handlers/triggers.ts";
 import { isRecordedWithoutRunning } from "../../../revision/onboarding-decision.ts";
 import type { InstancePlanAction, KeepOnHostReason } from "../../../revision/plan-decision.ts";
 import { isSkipped } from "../../../revision/skipped-instances.ts";
-import { formatAddress, parseAddress } from "../../../values/address.ts";
+import { withoutInstanceKey } from "../../../values/address.ts";
 import { groupBy } from "../../../values/group-by.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
@@ -77,7 +77,7 @@ export function describeRetentions(
  * Items that change places within one loop need none.
  */
 const previousObjectWarning = (address: string, retainedBy: string | undefined): readonly Diagnostic[] =>
-  retainedBy === undefined || withoutKey(retainedBy) === withoutKey(address)
+  retainedBy === undefined || withoutInstanceKey(retainedBy) === withoutInstanceKey(address)
     ? []
     : [
         warningDiagnostic(
@@ -87,11 +87,6 @@ const previousObjectWarning = (address: string, retainedBy: string | undefined):
           locationFromAddress(address),
         ),
       ];
-
-function withoutKey(address: string): string {
-  const parsed = parseAddress(address);
-  return parsed ? formatAddress({ ...parsed, key: undefined }) : address;
-}
 
 const displayNameFromAddress = (address: string): string => displayName(subjectFromAddress(address));
 

@@ -1,13 +1,7 @@
 /** @module Identifies the hosts that have left a circuit with `on_host_removed = "forget"`. */
 
 import type { Reason } from "../../../revision/plan-decision.ts";
-import {
-  formatAddress,
-  formatCallPath,
-  inModule,
-  parseAddress,
-  withoutModuleKeys,
-} from "../../../values/address.ts";
+import { formatCallPath, inModule, withoutInstanceKey, withoutModuleKeys } from "../../../values/address.ts";
 import { once } from "../../../values/memoize.ts";
 import { getInventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
@@ -94,8 +88,7 @@ export function createBlockTest({ configuration }: LoadedConfiguration): (addres
         ),
       ),
   );
-  return (address) =>
-    getBlocks().has(withoutModuleKeys(formatAddress({ ...parseAddress(address)!, key: undefined })));
+  return (address) => getBlocks().has(withoutModuleKeys(withoutInstanceKey(address)));
 }
 
 const toKey = ({ circuit, host }: CircuitHost): string => `${circuit} ${host}`;

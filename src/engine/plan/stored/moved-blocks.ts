@@ -11,6 +11,7 @@ import { type Diagnostic, errorDiagnostic, warningDiagnostic } from "../../../di
 import {
   formatAddress,
   formatHostKey,
+  formatResourceAddress,
   type InstanceAddress,
   type InstanceKey,
   instanceAddress,
@@ -200,7 +201,7 @@ function findBlockMoves(
     for (const key of storedKeys(stored)) {
       const now = newAddress(block, { ...address, key });
       if (now === undefined) continue;
-      const target = splitResourceAddress(formatAddress({ ...now, key: undefined }));
+      const target = splitResourceAddress(formatResourceAddress(now));
       const destination = resourceAddress(target);
       if (state.objects(destination, now.key).length === 0)
         steps.push({ from: { resource, key }, to: { ...target, key: now.key } });
