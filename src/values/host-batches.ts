@@ -1,4 +1,4 @@
-/** @module Splits hosts into batches, for `rollout` blocks and for `conn3x run -batch`. */
+/** @module Splits hosts into batches and decides when they stop, for `rollout` blocks and for `conn3x run -batch`. */
 
 /**
  * Converts a number or a percentage such as `25%` to a number of hosts. Percentages are rounded down, but never below
@@ -36,3 +36,17 @@ export function assignBatches<Host>(
   }
   return batchOf;
 }
+
+/**
+ * Returns the reason for skipping a batch, or undefined if it may start.
+ *
+ * @param batch the zero-based number of the batch
+ */
+export const findStopReason = (
+  batch: number,
+  failedHosts: number,
+  maxFailures: number,
+): string | undefined =>
+  failedHosts > maxFailures
+    ? `the rollout stopped before batch ${batch + 1} because ${failedHosts === 1 ? "1 host" : `${failedHosts} hosts`} failed`
+    : undefined;

@@ -6,7 +6,7 @@ import type { TargetHost } from "../../engine/index.ts";
 import { parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
 import { formatLogLine } from "../../host/ssh/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { assignBatches, parseHostCount } from "../../values/host-batches.ts";
+import { assignBatches, findStopReason, parseHostCount } from "../../values/host-batches.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
 import { readCommandInput } from "../ad-hoc/read-command-input.ts";
@@ -68,7 +68,7 @@ async function runInBatches(
   let failures = 0;
   for (const [index, batch] of batches.entries()) {
     if (signal.aborted) break;
-    if (failures > maxFailures) {
+    if (findStopReason(index, failures, maxFailures) !== undefined) {
       const remaining = batches.slice(index).flat();
       for (const target of remaining) finish(target, { cancelled: true });
       report([tooManyFailuresError(failures, maxFailures, remaining)]);

@@ -4,6 +4,7 @@ import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { durationHint, parseDuration } from "../../values/duration.ts";
+import { parseHostCount } from "../../values/host-batches.ts";
 import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
 type LiteralTypeName = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";
@@ -118,7 +119,7 @@ export const checkHostCount = (
 ): void =>
   checkLiteral(
     expression,
-    (text) => isCount(minimum)(text) || isPercentage(text),
+    (text) => parseHostCount(text, 0, minimum) !== undefined,
     {
       code: "invalid-rollout-setting",
       summary: "Invalid rollout setting",
@@ -126,8 +127,3 @@ export const checkHostCount = (
     },
     report,
   );
-
-const isPercentage = (text: string): boolean => {
-  const share = /^(\d+(?:\.\d+)?)%$/.exec(text);
-  return share !== null && Number(share[1]) <= 100;
-};

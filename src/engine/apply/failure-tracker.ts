@@ -6,6 +6,7 @@
 
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
+import { findStopReason } from "../../values/host-batches.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
@@ -155,14 +156,12 @@ export class FailureTracker {
     }: Pick<HostRolloutSchedule, "circuit" | "maxFailures" | "failedInPlan">,
     batch: number,
   ): boolean {
-    const failed = failedInPlan + this.countFailedHosts(circuit);
-    if (failed <= maxFailures) return true;
-    const hosts = failed === 1 ? "1 host" : `${failed} hosts`;
+    const reason = findStopReason(batch, failedInPlan + this.countFailedHosts(circuit), maxFailures);
+    if (reason === undefined) return true;
     // If none of its own hosts has failed, the rollout waits for a frozen or failed host elsewhere.
     const awaited =
       failedInPlan > 0 || this.#failedHosts.has(circuit) ? undefined : this.#skipReasons.get(circuit);
-    const because = awaited ?? `the rollout stopped before batch ${batch + 1} because ${hosts} failed`;
-    this.replay({ kind: "stop", circuit, because });
+    this.replay({ kind: "stop", circuit, because: awaited ?? reason });
     return false;
   }
 

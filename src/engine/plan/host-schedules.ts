@@ -4,13 +4,13 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { instanceAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import { evaluateHostSchedule, type HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
+import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
-import { findHostsDrainedByOthers, findPriorityHosts } from "../maintenance/rollout-priority.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-diagnostics.ts";
 import { type PlannedInstance, toActionChange } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
+import { scheduleHosts } from "./schedule-hosts.ts";
 import { isInSharedRun } from "./shared-runs.ts";
 
 /**
@@ -31,52 +31,26 @@ export function buildHostSchedules(
   for (const { circuit, module } of loaded.circuits.values()) {
     const { name, rollout, order, onFailure } = circuit;
     if (rollout === undefined && order === "step" && onFailure === "host") continue;
+    const scheduled = { ...accessors, instances, inventory: getInventory(loaded), drainedByProcedures };
     const own = instances.filter(({ subject }) => subject.circuit === name && !subject.isShared);
-    const hosts = new Set<string>();
-    const changing = new Set<string>();
-    for (const { subject, decision } of own) {
-      if (subject.host === undefined) continue;
-      hosts.add(subject.host);
-      if (decision.action !== "none") changing.add(subject.host);
-    }
-    const scope = scopes.scope({}, undefined, module);
-    const priority =
-      (circuit.drainsHosts ||
-        own.some((one) => one.loaded?.resource.origin?.procedure?.phase === "before")) &&
-      findPriorityHosts(
-        own.map(toChange),
-        // No host waits for an `on_error` or `finally` step.
-        ({ origin }) => origin?.runOnce === true && origin.procedure === undefined,
-        [
-          ...drainedByProcedures,
-          ...findHostsDrainedByOthers(name, instances.filter(isMaintenance).map(toChange)),
-        ],
-      );
-    const found = {
-      planned: [...hosts],
-      changing: [...changing],
-      ...priority,
-      inventory: getInventory(loaded),
-    };
+    const schedule = scheduleHosts(circuit, own, scheduled, scopes.scope({}, undefined, module), problems);
+    const hosts = new Set(own.map(scheduled.getHost));
     const failedInPlan = failedHosts.filter(
-      (host) => hosts.has(host) || found.inventory.has(name, host),
+      (host) => hosts.has(host) || scheduled.inventory.has(name, host),
     ).length;
-    const schedule = { ...evaluateHostSchedule(circuit, found, scope, problems), failedInPlan };
     // The hosts of a shared run have to wait for each other.
-    hostSchedules.set(name, own.some(isInSharedRun) ? { ...schedule, order: "step" } : schedule);
+    hostSchedules.set(name, { ...schedule, failedInPlan, ...(own.some(isInSharedRun) && { order: "step" }) });
     if (order === "host") problems.reportAll(checkCrossHostReferences(own));
   }
   return hostSchedules;
 }
 
-const toChange = (one: PlannedInstance) => ({
-  ...one.subject,
-  ...toActionChange(one),
-  origin: one.loaded?.resource.origin,
-});
-
-const isMaintenance = ({ loaded }: PlannedInstance): boolean =>
-  loaded?.resource.origin?.maintenance !== undefined;
+const accessors = {
+  getHost: ({ subject }: PlannedInstance) => subject.host,
+  getOrigin: ({ loaded }: PlannedInstance) => loaded?.resource.origin,
+  isChanging: ({ decision }: PlannedInstance) => decision.action !== "none",
+  toChange: (one: PlannedInstance) => ({ ...one.subject, ...toActionChange(one) }),
+};
 
 /**
  * Returns errors for references to instances on other hosts. With `order = "host"`, hosts proceed independently, so

@@ -2,6 +2,7 @@
  * @module Orders the activities of a run. This code runs inside a Temporal workflow, so it must be deterministic and
  * must not import anything that performs I/O.
  */
+import { findStopReason } from "../../values/host-batches.ts";
 import { mapLimited } from "./map-limited.ts";
 import type {
   CombinedPlanResult,
@@ -157,6 +158,6 @@ const getPause = ({ pauses = [] }: StageSummary, results: readonly StageResult[]
     0,
     ...pauses.map(({ rollout, maxFailures, milliseconds }) => {
       const failed = results.reduce((sum, { failedHosts }) => sum + (failedHosts[rollout] ?? 0), 0);
-      return failed > maxFailures ? 0 : milliseconds;
+      return findStopReason(0, failed, maxFailures) === undefined ? milliseconds : 0;
     }),
   );

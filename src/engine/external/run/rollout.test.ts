@@ -126,7 +126,11 @@ describe("splitIntoStages", () => {
         : { before: objectValue({ running: boolValue(false) }) }),
     };
     const plain = circuit("web", "1");
-    const ordered = { ...plain, rollout: { ...plain.rollout!, first: expression(first) } };
+    const ordered = {
+      ...plain,
+      drainsHosts: true as const,
+      rollout: { ...plain.rollout!, first: expression(first) },
+    };
     expect(stages(fakePlan([...drains, start]), ordered).rollouts?.[0]?.batches.join(" ")).toBe(expected);
   });
 

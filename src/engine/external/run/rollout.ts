@@ -10,6 +10,7 @@ import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnosti
 import type { Scope } from "../../../lang/eval/scope.ts";
 import { getActionPhase } from "../../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../../values/group-by.ts";
+import { findStopReason } from "../../../values/host-batches.ts";
 import { unmarkDeep } from "../../../values/marks.ts";
 import { getPath, isWhollyKnown } from "../../../values/nested-values.ts";
 import { at } from "../../../values/path.ts";
@@ -18,16 +19,13 @@ import { displayName } from "../../../values/step-name.ts";
 import { valuesEqual } from "../../../values/value-equality.ts";
 import type { HostInMaintenance } from "../../apply-outcome.ts";
 import { DiagnosticCollector } from "../../evaluate/diagnostic-collector.ts";
-import { evaluateHostSchedule, toPlanRollouts } from "../../evaluate/hosts/host-schedule.ts";
+import { toPlanRollouts } from "../../evaluate/hosts/host-schedule.ts";
 import type { Inventory } from "../../evaluate/hosts/inventory.ts";
 import type { LoadedConfiguration } from "../../evaluate/load-configuration.ts";
 import type { ModuleInstance } from "../../evaluate/modules/module-instance.ts";
-import {
-  findHostsDrainedByOthers,
-  findPriorityHosts,
-  isPlannedAsSkipped,
-} from "../../maintenance/rollout-priority.ts";
+import { isPlannedAsSkipped } from "../../maintenance/rollout-priority.ts";
 import { instanceLocation } from "../../plan/instance-diagnostics.ts";
+import { type ScheduledPlan, scheduleHosts } from "../../plan/schedule-hosts.ts";
 import type { Plan, PlannedChange } from "../../plan.ts";
 import { getResourceAddress } from "../../step-address.ts";
 import { selectBatchHandlers } from "./shared-handlers.ts";
@@ -72,8 +70,15 @@ export function splitIntoStages(
 > {
   const problems = new DiagnosticCollector();
   if (plan.mode !== "normal") return { stages: [], problems: [] };
-  const runsOnce = (change: PlannedChange): boolean =>
-    source.configured.resources.get(getResourceAddress(change))?.resource.origin?.runOnce === true;
+  const scheduled: ScheduledPlan<PlannedChange> = {
+    instances: plan.changes,
+    inventory: source.inventory,
+    drainedByProcedures: source.drainedByProcedures ?? [],
+    getHost: ({ host }) => host,
+    getOrigin: (change) => source.configured.resources.get(getResourceAddress(change))?.resource.origin,
+    isChanging,
+    toChange: (change) => change,
+  };
   const batchedCircuits = [...source.configured.circuits.values()].flatMap(({ circuit, module }) => {
     if (circuit.rollout === undefined && !circuit.drainsHosts) return [];
     const scope = source.scope((problem) => problems.report(problem), module);
@@ -85,22 +90,7 @@ export function splitIntoStages(
         !change.isShared &&
         !isSharedFacts(getResourceAddress(change), source),
     );
-    const hosts = (of: readonly PlannedChange[]) => [...new Set(of.map(({ host }) => host!))];
-    const changing = hosts(circuitChanges.filter(isChanging));
-    const drainedElsewhere = circuit.drainsHosts
-      ? [...(source.drainedByProcedures ?? []), ...findHostsDrainedByOthers(circuit.name, plan.changes)]
-      : [];
-    const fleet = evaluateHostSchedule(
-      circuit,
-      {
-        planned: hosts(circuitChanges),
-        changing,
-        ...findPriorityHosts(circuitChanges, runsOnce, drainedElsewhere),
-        inventory: source.inventory,
-      },
-      scope,
-      problems,
-    );
+    const fleet = scheduleHosts(circuit, circuitChanges, scheduled, scope, problems);
     // A maintenance needs a stage even without batches, because it begins between the approval and the stage's plan.
     const needsStages = fleet.batches > 1 || (circuit.drainsHosts && circuitChanges.some(beginsMaintenance));
     return needsStages ? [{ circuit: circuit.name, own: circuitChanges, fleet }] : [];
@@ -110,7 +100,9 @@ export function splitIntoStages(
   const stages = sortCircuits(batchedCircuits, before).flatMap(({ circuit, own: circuitChanges, fleet }) => {
     // Every host depends on a `run_once` step. Its own host comes later if the step is skipped and others are in maintenance.
     const batches = groupBy(circuitChanges, (change) =>
-      runsOnce(change) && isPlannedAsSkipped(change) ? 0 : fleet.batchOf.get(change.host!),
+      scheduled.getOrigin(change)?.runOnce && isPlannedAsSkipped(change)
+        ? 0
+        : fleet.batchOf.get(change.host!),
     );
     const shared = plan.changes.filter(
       (change) => change.circuit === circuit && change.isShared && isChanging(change),
@@ -201,9 +193,7 @@ export function findSkipReason(
   failed: readonly PlannedChange[],
 ): string | undefined {
   const { size } = new Set(failed.filter((one) => one.circuit === circuit).map(({ host }) => host));
-  return circuit !== undefined && size > maxFailures
-    ? `the rollout stopped before batch ${batch + 1} because ${size === 1 ? "1 host" : `${size} hosts`} failed`
-    : undefined;
+  return circuit === undefined ? undefined : findStopReason(batch, size, maxFailures);
 }
 
 /** Waits for the configured pause between two host batches. Returns early if the signal is aborted. */
