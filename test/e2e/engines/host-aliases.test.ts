@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { describeLab } from "../../support/lab/for-tests.ts";
 import { createProject, labHostsPerTest, listRunners, renderLogin } from "./changing-hosts.ts";
 
-const steps = `
+const data = `
   step "data" {
     file {
       path    = "/srv/data"
@@ -11,13 +11,8 @@ const steps = `
     }
     drift { ignore = ["content"] }
   }
-  step "config" {
-    file {
-      path    = "/srv/config"
-      content = "x"
-    }
-  }
 `;
+const steps = `${data}step "config" {\nfile {\npath = "/srv/config"\ncontent = "x"\n}\n}\n`;
 const command = 'step "migrate" {\ncommand { run = "echo migrated >>/srv/log" }\n}\n';
 const moved = "moved {\nfrom = host.old\nto = host.new\n}\n";
 
@@ -48,7 +43,8 @@ describeLab("a machine with two addresses", () => {
       await project.converge();
       await host.must("echo filled >/srv/data");
       const before = await inspect();
-      for (const [body, ...options] of [[steps], [steps, "-refresh=false"], [command]]) {
+      // The modified file stays on the host, so only the command is at risk in the last case.
+      for (const [body, ...options] of [[steps], [steps, "-refresh=false"], [data + command]]) {
         await project.configure(render("new"), { steps: body! });
         const { status, output } = await project.run(["apply", "-auto-approve", ...options]);
         expect([status, await inspect()], output).toEqual([1, before]);
