@@ -57,7 +57,7 @@ const layers = parseTable({
   "fleet/shard-engine":
     "values values/schema diagnostics host/ssh revision compiler core engine survey/report",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
-    lang/eval host/ssh revision compiler core provider engine engine/json survey/report`,
+    lang/eval host/ssh host/login revision compiler core provider engine engine/json survey/report`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval secrets
