@@ -20,9 +20,9 @@ export { finishCheck } from "./check/finish-check.ts";
 export { formatFleetMetrics, type WorkspaceStatuses } from "./check/fleet-metrics.ts";
 export { type CheckStatus, readFleetStatus } from "./check/fleet-status.ts";
 export { readWebhookUrl } from "./webhook.ts";
-export { finishApply } from "./check/renew-schedules.ts";
-export { signSchedule } from "./check/sign-schedule.ts";
-export { startScheduledRun } from "./check/start-scheduled-run.ts";
+export { finishApply } from "./schedule/renew-schedules.ts";
+export { signSchedule } from "./schedule/sign-schedule.ts";
+export { startScheduledRun } from "./schedule/start-scheduled-run.ts";
 export { fleetEngine } from "./fleet-engine.ts";
 export {
   createActivityContext,

@@ -8,7 +8,7 @@ import { planHasChanges } from "../../engine/plan.ts";
 import { defaultParallelism } from "../../engine/run-options.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
-import { finishApply, prepareRenewals } from "../check/renew-schedules.ts";
+import { finishApply, prepareRenewals } from "../schedule/renew-schedules.ts";
 import { readRunOnceHosts } from "../shards/read-run-once-hosts.ts";
 import { selectShards } from "../shards/select-shards.ts";
 import { createFleetMaintenanceStore } from "../storage/fleet-maintenance-store.ts";

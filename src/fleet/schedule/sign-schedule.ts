@@ -6,6 +6,7 @@ import { defaultParallelism } from "../../engine/run-options.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
 import { isExecutionForbidden } from "../../platform/process/start.ts";
+import type { Schedule, ScheduleSettings } from "../check/check-store.ts";
 import { isApplyRunning, readApplyMarker } from "../run/apply-marker.ts";
 import type { FleetRunRequest, HistoryPolicy } from "../run/run-request.ts";
 import { readRunOnceHosts } from "../shards/read-run-once-hosts.ts";
@@ -16,7 +17,6 @@ import { rethrowTrustError } from "../temporal/rethrow-trust-error.ts";
 import { signStandingApproval } from "../trust/approval.ts";
 import { createBundle } from "../trust/bundle.ts";
 import { loadSigner } from "../trust/signer.ts";
-import type { Schedule, ScheduleSettings } from "./check-store.ts";
 
 export interface ScheduleAuthor {
   readonly storage: FleetStorage;

@@ -2,15 +2,15 @@
 import { version } from "../../core/index.ts";
 import { BackendError } from "../../engine/state/state-backend.ts";
 import { createRunAttribution } from "../../host/ssh/index.ts";
+import { maxProcedureDelay, type StartedCheck } from "../check/check-protocol.ts";
+import { CheckStore } from "../check/check-store.ts";
+import type { CheckRecipients } from "../check/finish-check.ts";
+import { selectCheckShards, startCheck } from "../check/start-check.ts";
 import { reserveShards } from "../run/activity-context.ts";
 import type { RunReference } from "../run/protocol.ts";
 import { registerRun } from "../run/run-retention.ts";
 import { readManifest, readVerified, storeScheduledBundle } from "../trust/bundle.ts";
 import { postToWebhook } from "../webhook.ts";
-import { maxProcedureDelay, type StartedCheck } from "./check-protocol.ts";
-import { CheckStore } from "./check-store.ts";
-import type { CheckRecipients } from "./finish-check.ts";
-import { selectCheckShards, startCheck } from "./start-check.ts";
 
 /**
  * Implements `SharedCheckActivities.startCheck`. For a procedure, it reserves the shards and stores the bundle, as the

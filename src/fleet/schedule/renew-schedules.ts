@@ -1,5 +1,6 @@
 /** @module Keeps the bundles of schedules in step with the configuration that has been applied. */
 import { type Diagnostic, warningDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { CheckStore, readSchedules, reencryptChecks, selectsWholeFleet } from "../check/check-store.ts";
 import { markApplyEnd, readApplyMarker } from "../run/apply-marker.ts";
 import type { RunStatus } from "../run/protocol.ts";
 import { getRunPrefix } from "../run/run-records.ts";
@@ -7,7 +8,6 @@ import type { FleetRunRequest } from "../run/run-request.ts";
 import { collectDiagnostics } from "../shards/shard-session.ts";
 import type { ObjectStore } from "../storage/fleet-storage.ts";
 import { haveSameInputs } from "../trust/bundle.ts";
-import { CheckStore, readSchedules, reencryptChecks, selectsWholeFleet } from "./check-store.ts";
 import { type ScheduleAuthor, type SignedSchedule, signSchedule } from "./sign-schedule.ts";
 
 const getRenewalPrefix = (run: string): string => `${getRunPrefix(run)}renewals/`;
