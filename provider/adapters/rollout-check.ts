@@ -5,7 +5,7 @@
 import { isDelegated } from "../../src/core/index.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { isModuleLogin, parseLoginName } from "../../src/host/login/index.ts";
-import { parseHostCount } from "../../src/values/host-batches.ts";
+import { parseHostCount } from "../../src/host/rollout/host-batches.ts";
 import { getFields } from "../../src/values/nested-values.ts";
 import { isNull, type Value } from "../../src/values/value.ts";
 import { detectDestroy } from "./engine-command.ts";

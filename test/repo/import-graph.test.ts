@@ -26,6 +26,7 @@ const layers = parseTable({
   "lang/eval": "values diagnostics platform/files platform/network lang/regexp lang/hcl",
   "lang/jinja": "values diagnostics platform/files platform/network lang/regexp",
   secrets: "values diagnostics platform/files platform/process lang/regexp lang/hcl values/schema",
+  "host/rollout": "",
   "host/shell": "values platform/network",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets",
@@ -38,7 +39,7 @@ const layers = parseTable({
   resources:
     "model values values/schema diagnostics platform/network lang/regexp host/shell host/login revision",
   compiler:
-    "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory revision resources",
+    "values values/schema diagnostics platform/files lang/hcl lang/eval secrets lang/jinja host/login host/inventory host/rollout revision resources",
   core: `model values values/schema diagnostics platform/files platform/http lang/regexp secrets host/shell host/ssh host/login revision
     resources platform/process secrets/vault host/inventory host/ansible`,
   survey: "model values lang/regexp host/shell host/ssh resources core",
@@ -46,9 +47,9 @@ const layers = parseTable({
   plugins: `model values values/schema diagnostics platform/files platform/process platform/grpc host/shell host/login
     revision resources`,
   provider: `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc host/ssh host/login
-    host/inventory revision core plugins`,
+    host/inventory host/rollout revision core plugins`,
   engine: `values values/schema diagnostics platform/files platform/v8 platform/http platform/process lang/regexp lang/hcl lang/eval
-    host/ssh host/login host/inventory secrets/vault revision compiler core survey survey/report`,
+    host/ssh host/login host/inventory host/rollout secrets/vault revision compiler core survey survey/report`,
   "engine/json":
     "values values/schema diagnostics platform/files lang/hcl lang/eval revision resources compiler core engine",
   "engine/history":
@@ -57,11 +58,11 @@ const layers = parseTable({
   "fleet/shard-engine":
     "values values/schema diagnostics host/ssh revision compiler core engine survey/report",
   "engine/external": `values values/schema diagnostics platform/files platform/v8 platform/process platform/grpc
-    lang/eval host/ssh host/login revision compiler core provider engine engine/json survey/report`,
+    lang/eval host/ssh host/login host/rollout revision compiler core provider engine engine/json survey/report`,
   analyzers: `values diagnostics platform/files platform/process platform/grpc revision resources compiler core
     plugins engine engine/json`,
   fleet: `values values/schema diagnostics platform/files platform/v8 platform/process platform/http lang/hcl lang/eval secrets
-    lang/regexp host/ssh host/login revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history survey/report`,
+    lang/regexp host/ssh host/login host/rollout revision compiler core engine fleet/storage/drivers fleet/shard-engine engine/history survey/report`,
   migrate: `values values/schema diagnostics platform/files platform/process lang/regexp lang/hcl lang/eval lang/jinja host/shell
     host/inventory resources compiler`,
   "test-runner": `values values/schema diagnostics platform/files platform/process lang/hcl lang/eval host/shell host/ssh host/login
@@ -76,7 +77,7 @@ const layers = parseTable({
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
-    secrets host/login host/inventory revision resources compiler core plugins provider engine engine/json
+    secrets host/login host/inventory host/rollout revision resources compiler core plugins provider engine engine/json
     fleet/shard-engine engine/history analyzers fleet migrate test-runner survey survey/report scan cli/demo sdk/conformance`,
 });
 
@@ -110,11 +111,12 @@ const engineStages: Readonly<Record<string, readonly string[]>> = {
   encryption: ["state", "evaluate"],
   select: ["state", "evaluate"],
   maintenance: [],
-  plan: ["graph", "state", "evaluate", "encryption", "select", "maintenance"],
-  apply: ["state", "evaluate", "maintenance", "plan"],
+  rollout: ["evaluate", "maintenance"],
+  plan: ["graph", "state", "evaluate", "encryption", "select", "maintenance", "rollout"],
+  apply: ["state", "evaluate", "maintenance", "rollout", "plan"],
   procedure: ["state", "evaluate", "maintenance", "plan", "apply"],
   saved: ["state", "evaluate", "select", "plan"],
-  inspect: ["graph", "state", "evaluate", "encryption", "select", "plan", "apply"],
+  inspect: ["graph", "state", "evaluate", "encryption", "select", "rollout", "plan", "apply"],
   embedded: "graph state evaluate encryption select maintenance plan apply procedure saved inspect".split(
     " ",
   ),

@@ -1,9 +1,9 @@
 /** @module Declares the options of commands such as `conn3x run`, which use the hosts without a plan. */
 
 import { splitPatterns } from "../../engine/index.ts";
+import { parseHostCount } from "../../host/rollout/host-batches.ts";
 import { maxReasonLength } from "../../host/shell/freeze-file.ts";
 import { parseDuration } from "../../values/duration.ts";
-import { parseHostCount } from "../../values/host-batches.ts";
 import type { OptionSpec } from "../command-line/option.ts";
 import {
   askBecomePass,

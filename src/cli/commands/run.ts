@@ -3,10 +3,10 @@
 import { frozenHostWarning } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
 import type { TargetHost } from "../../engine/index.ts";
+import { assignBatches, findStopReason, parseHostCount } from "../../host/rollout/host-batches.ts";
 import { parseFreeze, printFreeze } from "../../host/shell/freeze-file.ts";
 import { formatLogLine } from "../../host/ssh/index.ts";
 import { groupBy } from "../../values/group-by.ts";
-import { assignBatches, findStopReason, parseHostCount } from "../../values/host-batches.ts";
 import { type AdHocOption, type BatchOption, splitBatchSizes } from "../ad-hoc/ad-hoc-options.ts";
 import { type HostRunner, type HostTask, withHostRunner } from "../ad-hoc/host-runner.ts";
 import { readCommandInput } from "../ad-hoc/read-command-input.ts";

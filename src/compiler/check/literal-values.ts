@@ -2,9 +2,9 @@
 
 import type { DiagnosticCallback } from "../../diagnostics/diagnostic.ts";
 import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { parseHostCount } from "../../host/rollout/host-batches.ts";
 import type { Expression } from "../../lang/hcl/syntax-tree.ts";
 import { durationHint, parseDuration } from "../../values/duration.ts";
-import { parseHostCount } from "../../values/host-batches.ts";
 import { isNullLiteral, literalString } from "../hosts/literal-expressions.ts";
 
 type LiteralTypeName = "null" | "true or false" | "a number" | "a string" | "a list" | "an object";

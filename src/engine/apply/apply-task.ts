@@ -3,7 +3,6 @@
 import type { StepBatchProviderMethods } from "../../core/index.ts";
 import { isIdle } from "../../revision/forecast.ts";
 import { getActionPhase } from "../../revision/handlers/maintenance-change.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../evaluate/load-configuration.ts";
 import {
   isFinalRun,
@@ -11,6 +10,7 @@ import {
   type PlannedInstance,
   toActionChange,
 } from "../plan/planned-instance.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import type { TaskGroup } from "./task-scheduler.ts";
 
 /**

@@ -3,7 +3,6 @@
 import { groupBy } from "../../values/group-by.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { createFunctions } from "../evaluate/names/functions.ts";
 import type { ValueLoader } from "../evaluate/names/resource-value-store.ts";
 import { ResourceValueStore } from "../evaluate/names/resource-value-store.ts";
@@ -13,6 +12,7 @@ import { markedObject, type PlannedInstance, toActionChange } from "../plan/plan
 import type { PlanningResult } from "../plan/planning-result.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
 import { setUnappliedValue } from "../plan/unapplied-instances.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import { type ApplyContext, type ApplyOptions, reportAll } from "./apply-context.ts";
 import { ApplyOutcomeCollector } from "./apply-outcome-collector.ts";
 import { listEarlyDeletions } from "./apply-task.ts";

@@ -4,15 +4,15 @@
  * a `run_once` step of that host.
  */
 
+import { findStopReason } from "../../host/rollout/host-batches.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
 import type { InstanceKey } from "../../values/address.ts";
-import { findStopReason } from "../../values/host-batches.ts";
 import { type CircuitOrder, getCircuitRank } from "../evaluate/circuit-order.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { InstanceIdentity } from "../evaluate/resources/instance-identity.ts";
 import { isApplied } from "../maintenance/rollout-priority.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun } from "../plan/planned-instance.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import type { TrackedInstance } from "./failed-instance-lookup.ts";
 import { FailedInstanceLookup, type InstanceFailureRecord } from "./failed-instance-lookup.ts";
 

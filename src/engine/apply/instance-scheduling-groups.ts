@@ -3,8 +3,8 @@
  * settings, a group covers one batch of hosts, a single host, or all hosts.
  */
 
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 
 /** A subset of a resource's instances that start together. */
 export interface InstanceSchedulingGroup {

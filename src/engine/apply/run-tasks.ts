@@ -5,10 +5,10 @@ import { Rendezvous } from "../../core/index.ts";
 import { hasErrors } from "../../diagnostics/diagnostic.ts";
 import { internalErrorDiagnostic } from "../../diagnostics/internal-error.ts";
 import { getScheduledAction } from "../../revision/plan-decision.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { now } from "../event.ts";
 import { isFinalRun, type PlannedInstance } from "../plan/planned-instance.ts";
 import { readData } from "../plan/read-data-source.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import {
   type ApplyContext,
   failInstance,

@@ -10,13 +10,13 @@ import { isMarkedAsPending } from "../../revision/handlers/markers.ts";
 import { getPath, setPath } from "../../values/nested-values.ts";
 import { at } from "../../values/path.ts";
 import { boolValue, isUnknown, nullValue, tupleValue, type Value } from "../../values/value.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { withoutSecrets } from "../evaluate/redact-diagnostics.ts";
 import { createProgressReporter, now } from "../event.ts";
 import { getSeenRevisions, getStoredRevision } from "../plan/idle-revisions.ts";
 import { evaluateInstanceConfig } from "../plan/instance-config.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { listSharedHandlerOrigins } from "../plan/shared-handler-origins.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import {
   type ApplyContext,
   emitApplyStart,

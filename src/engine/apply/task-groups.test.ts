@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration, LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import type { TaskGraphInput } from "./apply-task.ts";
 import { buildTaskGroups } from "./task-groups.ts";
 import { runGroups } from "./task-scheduler.ts";

@@ -6,12 +6,12 @@
 import { findAttribute } from "../../lang/hcl/syntax-tree.ts";
 import { drainsRemovedHost, runsBeforeAction } from "../../revision/handlers/maintenance-change.ts";
 import { groupBy } from "../../values/group-by.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { LoadedResource } from "../evaluate/load-configuration.ts";
 import type { PlannedInstance } from "../plan/planned-instance.ts";
 import { isFinalRun, toActionChange } from "../plan/planned-instance.ts";
 import { isInSharedRun } from "../plan/shared-runs.ts";
 import { destroyDependencies, groupByResource } from "../plan/stored/destroy-order.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
 import {
   type ApplyTask,
   type ApplyTaskGroup as Group,

@@ -16,7 +16,6 @@ import { evaluateRetryPolicy } from "../apply/retry-policy.ts";
 import { addFailingHosts } from "../evaluate/add-hosts-to-errors.ts";
 import { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { validateEphemeralResources } from "../evaluate/ephemeral/open-ephemeral-resources.ts";
-import { checkRollout } from "../evaluate/hosts/host-schedule.ts";
 import { getHostPlacements } from "../evaluate/hosts/host-zones.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
 import { checkUnorderedCircuits } from "../evaluate/hosts/unordered-circuits.ts";
@@ -59,6 +58,7 @@ import { createInstanceReporter } from "../plan/instance-diagnostics.ts";
 import { createValueInterner, type ValueInterner } from "../plan/objects/value-interner.ts";
 import { evaluateNamedValues, evaluateOutputs } from "../plan/outputs.ts";
 import { checkImports } from "../plan/stored/imports.ts";
+import { checkRollout } from "../rollout/host-schedule.ts";
 
 export interface ValidateOptions {
   /**

@@ -4,13 +4,13 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import { instanceAddress } from "../../values/address.ts";
 import { displayName } from "../../values/step-name.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import type { HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import { getInventory } from "../evaluate/hosts/inventory.ts";
+import type { HostRolloutSchedule } from "../rollout/host-schedule.ts";
+import { scheduleHosts } from "../rollout/schedule-hosts.ts";
 import { subjectFromAddress } from "../step-address.ts";
 import { instanceLocation } from "./instance-diagnostics.ts";
 import { type PlannedInstance, toActionChange } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
-import { scheduleHosts } from "./schedule-hosts.ts";
 import { isInSharedRun } from "./shared-runs.ts";
 
 /**

@@ -2,7 +2,7 @@
  * @module Orders the activities of a run. This code runs inside a Temporal workflow, so it must be deterministic and
  * must not import anything that performs I/O.
  */
-import { findStopReason } from "../../values/host-batches.ts";
+import { findStopReason } from "../../host/rollout/host-batches.ts";
 import { mapLimited } from "./map-limited.ts";
 import type {
   CombinedPlanResult,

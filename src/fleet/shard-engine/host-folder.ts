@@ -4,9 +4,9 @@
  */
 
 import { getCircuitFleet } from "../../engine/apply/instance-scheduling-groups.ts";
-import type { HostRolloutSchedule } from "../../engine/evaluate/hosts/host-schedule.ts";
 import type { LoadedConfiguration } from "../../engine/evaluate/load-configuration.ts";
 import type { PlannedChange } from "../../engine/plan.ts";
+import type { HostRolloutSchedule } from "../../engine/rollout/host-schedule.ts";
 import { getResourceAddress } from "../../engine/step-address.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { listMachines } from "./foreign-instance.ts";

@@ -3,9 +3,9 @@ import type { ApplyTask } from "../../engine/apply/apply-task.ts";
 import type { CircuitMember } from "../../engine/apply/failure-tracker.ts";
 import { getCircuitFleet } from "../../engine/apply/instance-scheduling-groups.ts";
 import type { ChangePhase } from "../../engine/apply/shard-apply.ts";
-import type { HostRolloutSchedule } from "../../engine/evaluate/hosts/host-schedule.ts";
 import type { DependenciesByNode } from "../../engine/graph/topological-sort.ts";
 import type { PlannedInstance } from "../../engine/plan/planned-instance.ts";
+import type { HostRolloutSchedule } from "../../engine/rollout/host-schedule.ts";
 
 /**
  * Divides the tasks of a fleet into stages. The shards run a stage independently of each other, and all of them finish it

@@ -2,25 +2,25 @@
  * @module Evaluates the `order`, `on_failure` and `rollout` settings, which control how steps are rolled out across
  * hosts.
  */
-import type { Circuit } from "../../../compiler/index.ts";
-import { invalidDurationError } from "../../../core/index.ts";
-import { type Diagnostic, errorDiagnostic } from "../../../diagnostics/diagnostic.ts";
-import { evaluate } from "../../../lang/eval/evaluate.ts";
-import type { Scope } from "../../../lang/eval/scope.ts";
-import type { Expression } from "../../../lang/hcl/syntax-tree.ts";
-import type { BigFloat } from "../../../values/big-float.ts";
-import { parseDurationValue } from "../../../values/duration.ts";
-import { groupBy } from "../../../values/group-by.ts";
-import { assignBatches, parseHostCount } from "../../../values/host-batches.ts";
-import { containsAnyMark } from "../../../values/marks.ts";
-import { isElements, isWhollyKnown } from "../../../values/nested-values.ts";
-import { compareText } from "../../../values/set-order.ts";
-import type { Value } from "../../../values/value.ts";
-import type { Plan } from "../../plan.ts";
-import type { DiagnosticCollector } from "../diagnostic-collector.ts";
-import { matchesHost } from "./host-pattern.ts";
-import type { Inventory } from "./inventory.ts";
-import { checkHostPattern } from "./unmatched-filter-errors.ts";
+import type { Circuit } from "../../compiler/index.ts";
+import { invalidDurationError } from "../../core/index.ts";
+import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.ts";
+import { assignBatches, parseHostCount } from "../../host/rollout/host-batches.ts";
+import { evaluate } from "../../lang/eval/evaluate.ts";
+import type { Scope } from "../../lang/eval/scope.ts";
+import type { Expression } from "../../lang/hcl/syntax-tree.ts";
+import type { BigFloat } from "../../values/big-float.ts";
+import { parseDurationValue } from "../../values/duration.ts";
+import { groupBy } from "../../values/group-by.ts";
+import { containsAnyMark } from "../../values/marks.ts";
+import { isElements, isWhollyKnown } from "../../values/nested-values.ts";
+import { compareText } from "../../values/set-order.ts";
+import type { Value } from "../../values/value.ts";
+import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
+import { matchesHost } from "../evaluate/hosts/host-pattern.ts";
+import type { Inventory } from "../evaluate/hosts/inventory.ts";
+import { checkHostPattern } from "../evaluate/hosts/unmatched-filter-errors.ts";
+import type { Plan } from "../plan.ts";
 
 /**
  * Describes how a `circuit` block's steps are rolled out: the batches of hosts, the execution order and the failure

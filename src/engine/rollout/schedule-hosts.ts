@@ -4,10 +4,10 @@ import type { Circuit, Resource } from "../../compiler/index.ts";
 import type { Scope } from "../../lang/eval/scope.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
-import { evaluateHostSchedule, type HostRolloutSchedule } from "../evaluate/hosts/host-schedule.ts";
 import type { Inventory } from "../evaluate/hosts/inventory.ts";
 import type { ChangeOnHost } from "../maintenance/hosts-in-maintenance.ts";
 import { findHostsDrainedByOthers, findPriorityHosts } from "../maintenance/rollout-priority.ts";
+import { evaluateHostSchedule, type HostRolloutSchedule } from "./host-schedule.ts";
 
 /** A plan, in the form in which its engine has the instances. */
 export interface ScheduledPlan<T> {
