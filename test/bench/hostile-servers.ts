@@ -1,7 +1,7 @@
 /**
  * @module Measures how long a hostile SSH server can delay a run. `test/integration/hostile-servers` checks the resulting errors.
  */
-import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { script } from "../../src/host/shell/script.ts";
 import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../src/host/ssh/login/login-defaults.ts";

@@ -6,7 +6,7 @@ import { fork } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
-import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { script } from "../../src/host/shell/script.ts";
 import type { SshLoginSettings } from "../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../src/host/ssh/login/login-defaults.ts";

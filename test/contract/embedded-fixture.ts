@@ -5,7 +5,6 @@
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
-import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { loadConfiguration } from "../../src/compiler/source/load-configuration.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
@@ -15,6 +14,7 @@ import { type RunAwaitingApply, startRun } from "../../src/engine/embedded/run.t
 import type { Event } from "../../src/engine/event.ts";
 import type { Plan } from "../../src/engine/plan.ts";
 import type { RunFilterOptions } from "../../src/engine/select/selection-options.ts";
+import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { createSessionPool } from "../../src/host/ssh/session-pool.ts";
 import { lockPath } from "../../src/platform/files/state-paths.ts";
 import { kinds } from "../../src/resources/index.ts";

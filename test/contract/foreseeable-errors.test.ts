@@ -2,7 +2,7 @@
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";
-import { startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { isIdle } from "../../src/revision/forecast.ts";
 import { createEmbeddedFixture, type EmbeddedFixture } from "./embedded-fixture.ts";
 

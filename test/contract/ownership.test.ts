@@ -16,9 +16,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
 import { createProvider } from "../../src/core/create-provider.ts";
 import type { Provider } from "../../src/core/provider.ts";
+import { type DemoHost, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import type { Script } from "../../src/host/shell/script.ts";
 import { HostError } from "../../src/host/ssh/host-error.ts";
 import type { Session, SessionPool } from "../../src/host/ssh/session.ts";

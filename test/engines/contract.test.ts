@@ -8,7 +8,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import type { LifecycleCase } from "../../src/sdk/testing/lifecycle-case.ts";
 import type { Json } from "../../src/values/json/json-tree.ts";
 import type { PlainObject } from "../../src/values/plain-data.ts";

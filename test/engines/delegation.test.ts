@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { reusedProgram as program } from "../support/program.ts";
 import { applyWith } from "./apply-with.ts";
 import { findEngines, withTitles } from "./engine.ts";

@@ -17,7 +17,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace } from "./workspace.ts";
 

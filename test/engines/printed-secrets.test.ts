@@ -6,7 +6,7 @@ import { chmodSync, existsSync, readFileSync, rmSync, writeFileSync } from "node
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { bundleProvider } from "../../provider/testing/bundle.ts";
-import { type DemoHost, startDemoHost } from "../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../src/host/demo/demo-host.ts";
 import { findEngines, withTitles } from "./engine.ts";
 import { openWorkspace, type Workspace } from "./workspace.ts";
 

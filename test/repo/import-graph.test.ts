@@ -30,6 +30,7 @@ const layers = parseTable({
   "host/shell": "values platform/network",
   "host/ssh": "values diagnostics platform/files platform/v8 platform/process lang/regexp host/shell",
   "secrets/vault": "values diagnostics platform/files platform/process platform/http secrets",
+  "host/demo": "diagnostics platform/files platform/process host/shell host/ssh",
   "host/ansible": "values diagnostics platform/files platform/process host/shell host/ssh",
   "host/login": "values values/schema diagnostics host/shell host/ssh",
   "host/inventory":
@@ -68,17 +69,16 @@ const layers = parseTable({
   "test-runner": `values values/schema diagnostics platform/files platform/process lang/hcl lang/eval host/shell host/ssh host/login
     revision resources compiler core engine engine/json analyzers`,
   scan: "values diagnostics lang/regexp lang/hcl secrets resources compiler analyzers survey",
-  "cli/demo": "values diagnostics platform/files platform/process host/shell host/ssh",
   "sdk/kind": "resources",
   "sdk/api":
     "diagnostics host/ssh revision resources compiler core plugins engine engine/history analyzers fleet",
   "sdk/constructs": "values diagnostics platform/files platform/process lang/hcl compiler",
-  "sdk/testing": "values values/schema diagnostics host/ssh revision resources core cli/demo",
+  "sdk/testing": "values values/schema diagnostics host/ssh revision resources core host/demo",
   "sdk/conformance": `values values/schema diagnostics platform/grpc host/shell host/ssh host/login resources core
     plugins sdk/kind sdk/testing`,
   cli: `values values/schema diagnostics platform/files platform/http platform/v8 platform/process lang/hcl lang/eval host/shell host/ssh
     secrets host/login host/inventory host/rollout revision resources compiler core plugins provider engine engine/json
-    fleet/shard-engine engine/history analyzers fleet migrate test-runner survey survey/report scan cli/demo sdk/conformance`,
+    fleet/shard-engine engine/history analyzers fleet migrate test-runner survey survey/report scan host/demo sdk/conformance`,
 });
 
 /** Other layers import these only through their `index.ts`. */

@@ -6,9 +6,9 @@ import { readFile, realpath, stat } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Colors } from "picocolors/types";
+import { type DemoHost, startDemoHost } from "../../host/demo/demo-host.ts";
 import { createSessionPool, resolveLogin } from "../../host/ssh/index.ts";
 import { mkdtempSync, rm, rmSync, writeFile } from "../../platform/files/write.ts";
-import { type DemoHost, startDemoHost } from "./host/demo-host.ts";
 import { circuitText, configPath, files, templateText } from "./sample-configuration.ts";
 
 /** The terminal output and command runner that the demo uses. */

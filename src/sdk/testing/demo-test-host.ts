@@ -4,7 +4,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll } from "vitest";
-import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../cli/demo/host/demo-host.ts";
+import { type DemoHost, type DemoHostOptions, startDemoHost } from "../../host/demo/demo-host.ts";
 import type { ContractHost } from "./fixture.ts";
 
 export interface DemoTestHostOptions extends DemoHostOptions {

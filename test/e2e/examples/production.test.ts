@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import { generateKeyPair } from "../../../src/host/demo/key-pair.ts";
 import { followPage } from "../../integration/cli/follow-page.ts";
 import { enableServerPackages } from "../../support/lab/base-files.ts";
 import { describeLab, labHosts } from "../../support/lab/for-tests.ts";

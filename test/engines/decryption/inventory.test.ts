@@ -3,7 +3,7 @@ import { readFileSync, renameSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { bundleProvider } from "../../../provider/testing/bundle.ts";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { jinjaInventory } from "../../../src/host/inventory/testing/jinja-inventory.ts";
 import { findEngines, withTitles } from "../engine.ts";
 import { openWorkspace } from "../workspace.ts";

@@ -13,7 +13,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
 /** File contents, or targets of symbolic links, by path relative to the checkout. */

@@ -5,8 +5,8 @@
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
-import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
+import { generateKeyPair } from "../../../src/host/demo/key-pair.ts";
 
 export interface HostFailure {
   /** The login settings that override the working ones. */

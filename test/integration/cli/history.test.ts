@@ -5,7 +5,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node
 import { hostname, userInfo } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { openPlan } from "../../../src/sdk/api/open-plan.ts";
 import { listFilesBelow } from "../../support/list-files.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 
 let program: Program;

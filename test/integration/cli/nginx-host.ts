@@ -1,7 +1,7 @@
 /** @module Provides the host that the README and the tutorial assume. */
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 
 /** Starts a demo host on which nginx is running, because a stopped service is not reloaded. */
 export async function startNginxHost(): Promise<DemoHost> {

@@ -11,7 +11,7 @@ import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { generateIdentity, identityToRecipient } from "age-encryption";
 import { afterAll, describe, expect, test, vi } from "vitest";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { encryptAge } from "../../../src/secrets/age/age-thread.ts";
 import { createSopsKey, encryptSops, type SopsKey } from "../../../src/secrets/sops/encrypt-sops.ts";
 import { listFilesBelow } from "../../support/list-files.ts";

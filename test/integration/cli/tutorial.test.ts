@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import type { DemoHost } from "../../../src/host/demo/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { followPage } from "./follow-page.ts";
 import { startNginxHost } from "./nginx-host.ts";

@@ -7,7 +7,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
-import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import { generateKeyPair } from "../../../src/host/demo/key-pair.ts";
 import { type Files, step, useCheckout } from "./checkout.ts";
 
 vi.setConfig({ testTimeout: 60_000 });

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { applyText } from "./apply.ts";
 
 const password = "open sesame 4711";

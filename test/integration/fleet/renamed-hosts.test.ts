@@ -3,12 +3,12 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
 import { loadConfiguration } from "../../../src/compiler/index.ts";
 import { createProvider } from "../../../src/core/index.ts";
 import { memoryProject } from "../../../src/engine/testing/memory-project.ts";
 import { createMemoryData } from "../../../src/fleet/testing/memory-storage.ts";
 import { runSharded } from "../../../src/fleet/testing/sharded-run.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { createSessionPool } from "../../../src/host/ssh/index.ts";
 import { kinds } from "../../../src/resources/index.ts";
 

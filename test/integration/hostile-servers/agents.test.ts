@@ -4,7 +4,7 @@ import { createServer, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";

@@ -5,7 +5,7 @@
  * CONN3X_FUZZ_ROUNDS sets the number of rounds.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";

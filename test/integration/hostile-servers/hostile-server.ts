@@ -7,7 +7,7 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { createServer } from "node:net";
 import type { AuthContext, Connection, ServerChannel } from "ssh2";
 import ssh2 from "ssh2";
-import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import { generateKeyPair } from "../../../src/host/demo/key-pair.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 

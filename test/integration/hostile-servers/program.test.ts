@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { bundleProgram, type Program } from "../../support/program.ts";
 import { stderrAfterEarlyEof, stderrAfterEof } from "./data-after-end.ts";
 import { dripsBeforeShell } from "./dripping.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test } from "vitest";
-import { generateKeyPair } from "../../../src/cli/demo/host/key-pair.ts";
+import { generateKeyPair } from "../../../src/host/demo/key-pair.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";

@@ -1,8 +1,8 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import type { DemoHost } from "../../../src/host/demo/demo-host.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";
 import type { Session, SessionPool } from "../../../src/host/ssh/session.ts";
 import { createSessionPool } from "../../../src/host/ssh/session-pool.ts";

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { DemoHost } from "../../../src/cli/demo/host/demo-host.ts";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import type { DemoHost } from "../../../src/host/demo/demo-host.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";

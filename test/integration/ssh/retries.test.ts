@@ -1,6 +1,6 @@
 import { createServer } from "node:net";
 import { expect, it, onTestFinished, test, vi } from "vitest";
-import { startDemoHost } from "../../../src/cli/demo/host/demo-host.ts";
+import { startDemoHost } from "../../../src/host/demo/demo-host.ts";
 import { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";
 import { resolveLogin } from "../../../src/host/ssh/login/login-defaults.ts";

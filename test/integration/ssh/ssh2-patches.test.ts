@@ -6,7 +6,7 @@ import { buffer } from "node:stream/consumers";
 import { promisify } from "node:util";
 import ssh2 from "ssh2";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createSender } from "../../../src/cli/demo/host/channel-output-writer.ts";
+import { createSender } from "../../../src/host/demo/channel-output-writer.ts";
 import { script } from "../../../src/host/shell/script.ts";
 import type { HostError } from "../../../src/host/ssh/host-error.ts";
 import type { SshLoginSettings } from "../../../src/host/ssh/login/login.ts";

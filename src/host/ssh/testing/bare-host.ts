@@ -3,8 +3,8 @@ import { execFileSync } from "node:child_process";
 import { mkdtemp, realpath, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DemoHost } from "../../../cli/demo/host/demo-host.ts";
-import { startDemoHost } from "../../../cli/demo/host/demo-host.ts";
+import type { DemoHost } from "../../demo/demo-host.ts";
+import { startDemoHost } from "../../demo/demo-host.ts";
 
 /** Starts a demo host whose PATH contains only `sh` and the local programs in `tools`. */
 export async function startBareHost(tools: readonly string[]): Promise<DemoHost> {

@@ -1,6 +1,6 @@
 /** @module A test helper that provides a session to a temporary demo host. */
 import { afterAll, beforeAll } from "vitest";
-import { type DemoHost, startDemoHost } from "../../../cli/demo/host/demo-host.ts";
+import { type DemoHost, startDemoHost } from "../../demo/demo-host.ts";
 import { resolveLogin } from "../login/login-defaults.ts";
 import type { Session, SessionPool } from "../session.ts";
 import { createSessionPool } from "../session-pool.ts";

@@ -1,10 +1,10 @@
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { raw } from "../../../host/shell/script.ts";
-import { resolveLogin } from "../../../host/ssh/login/login-defaults.ts";
-import type { Session, SessionPool } from "../../../host/ssh/session.ts";
-import { createSessionPool } from "../../../host/ssh/session-pool.ts";
+import { raw } from "../shell/script.ts";
+import { resolveLogin } from "../ssh/login/login-defaults.ts";
+import type { Session, SessionPool } from "../ssh/session.ts";
+import { createSessionPool } from "../ssh/session-pool.ts";
 import type { DemoHost } from "./demo-host.ts";
 import { startDemoHost } from "./demo-host.ts";
 

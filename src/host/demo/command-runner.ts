@@ -5,8 +5,8 @@
 
 import type { ChildProcess } from "node:child_process";
 import type { ServerChannel } from "ssh2";
-import { systemErrorText } from "../../../diagnostics/system-error.ts";
-import { startProgram } from "../../../platform/process/start.ts";
+import { systemErrorText } from "../../diagnostics/system-error.ts";
+import { startProgram } from "../../platform/process/start.ts";
 import { createSender } from "./channel-output-writer.ts";
 
 export interface ChannelCommandSettings {
