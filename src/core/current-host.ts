@@ -26,7 +26,7 @@ import type { PrivateData } from "./stored/private-data.ts";
 
 /** Plans an instance against the machine that its configuration names. */
 export function planOnCurrentHost(context: ProviderContext, request: PlanRequest): Promise<PlanResponse> {
-  const checking = expectCheck(context, request.type, request.config, () =>
+  const checking = expectCheck(context.stopping, request.type, request.config, () =>
     planOnConfiguredMachine(context, request),
   );
   const planning =

@@ -154,3 +154,4 @@ export {
 export { isLoginFailure } from "./host-lifecycle/forget-gone-host.ts";
 export { Rendezvous } from "./concurrency.ts";
 export { separateRunsError, sharesRun } from "./operations/shared-run.ts";
+export { findDisabledInspection } from "./objects/find-disabled-inspection.ts";

@@ -6,7 +6,6 @@
  */
 
 import type { Diagnostic } from "../diagnostics/diagnostic.ts";
-import type { ReportEntry } from "../diagnostics/report-entry.ts";
 import type { Freeze } from "../host/shell/freeze-file.ts";
 import type { ReadOnlySession, UploadProgress } from "../host/ssh/index.ts";
 import type { Claim } from "../model/claim.ts";
@@ -19,6 +18,7 @@ import type { IdleReason } from "../revision/forecast.ts";
 import type { Decision, DependencyChange } from "../revision/plan-decision.ts";
 import type { Path } from "../values/path.ts";
 import type { PlainObject } from "../values/plain-data.ts";
+import type { ReportEntry } from "../values/report-entry.ts";
 import type { BlockSchema, ResourceSchema } from "../values/schema/schema.ts";
 import type { StepIdentity } from "../values/step-name.ts";
 import type { Value } from "../values/value.ts";

@@ -4,9 +4,9 @@
  */
 
 import type { Colors } from "picocolors/types";
+import { findDisabledInspection } from "../../core/index.ts";
 import { formatNameList } from "../../diagnostics/name-list.ts";
 import { wrapToString } from "../../diagnostics/terminal-text.ts";
-import { findDisabledInspection } from "../../engine/history/index.ts";
 import type { Plan, PlannedChange } from "../../engine/index.ts";
 import { explainReasons, getDriftCause } from "../../engine/json/index.ts";
 import { type DriftMode, parseDriftPolicy } from "../../revision/drift-policy.ts";

@@ -1,7 +1,7 @@
 /** @module Describes the change that one instance makes to its host, whether it is a step, a removal or a handler. */
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
-import type { ReportEntry } from "../../diagnostics/report-entry.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
+import type { ReportEntry } from "../../values/report-entry.ts";
 import type { OperationRunState } from "../operations/perform-operations.ts";
 import type { RunningCommandCheckOptions } from "../operations/still-running-commands.ts";
 import type { ApplyRequest } from "../provider.ts";

@@ -25,7 +25,9 @@ export function refreshInstance(context: ProviderContext, request: ReadRequest):
   if (request.precedesPlan) void readLocalTree(kind, request.current, context.localTrees);
   return credentialSettings(kind.schema).length === 0
     ? refreshObject(context, request)
-    : expectCheck(context, kind.type, request.current, () => refreshWithCredentials(context, kind, request));
+    : expectCheck(context.stopping, kind.type, request.current, () =>
+        refreshWithCredentials(context, kind, request),
+      );
 }
 
 async function refreshWithCredentials(

@@ -8,7 +8,6 @@ import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { Rendezvous } from "../concurrency.ts";
 import { type RunMember, runTogether, sharesRun, toResponse } from "../operations/shared-run.ts";
-import type { ProviderContext } from "../provider-context.ts";
 
 /** The checks of each session's last refresh, by request. The plan that follows would otherwise repeat them. */
 const getRefreshedChecks = memoize((_: ReadOnlySession) => new Map<string, AnsibleResult>());
@@ -18,7 +17,7 @@ const getRendezvous = memoize((_: AbortSignal) => new Map<unknown, Rendezvous<Ru
 
 /** Runs the refresh or plan of an instance, and lets the checks of the playbook's other hosts wait for its check. */
 export function expectCheck<T>(
-  { stopping }: ProviderContext,
+  stopping: AbortSignal,
   type: string,
   object: Value,
   work: () => Promise<T>,

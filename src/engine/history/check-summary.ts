@@ -1,6 +1,6 @@
 /** @module Reduces the plan of a drift check to names and states. A summary contains no values of settings. */
 
-import { isHostLevelDiagnostic, providerSchema } from "../../core/index.ts";
+import { findDisabledInspection, isHostLevelDiagnostic, providerSchema } from "../../core/index.ts";
 import type { Diagnostic } from "../../diagnostics/diagnostic.ts";
 import { getDriftType, getPendingWork } from "../../revision/plan-decision.ts";
 import { type HostFindings, listUnaccepted } from "../../survey/report/host-findings.ts";
@@ -11,7 +11,6 @@ import { stepPath } from "../../values/step-name.ts";
 import type { HostInMaintenance } from "../apply-outcome.ts";
 import type { Plan, PlannedChange } from "../plan.ts";
 import type { RunFilterOptions } from "../select/selection-options.ts";
-import { findDisabledInspection } from "./find-disabled-inspection.ts";
 import type { ChangeGroup, CheckCoverage } from "./run-record.ts";
 
 /** The states in which a host needs attention. A `failed` host could not be checked for another reason than its login. */

@@ -23,7 +23,6 @@ export {
   withLastKnownDrift,
 } from "./check-summary.ts";
 export { findChanges } from "./find-changes.ts";
-export { findDisabledInspection } from "./find-disabled-inspection.ts";
 export { findRuns, type RunRecord, type UnreadableRecord } from "./find-runs.ts";
 export type { HistoryStore } from "./history-store.ts";
 export {

@@ -1,7 +1,7 @@
 /** @module The request to run an Ansible playbook or role for a host, and its result. */
 
-import type { ReportEntry } from "../../diagnostics/report-entry.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
+import type { ReportEntry } from "../../values/report-entry.ts";
 
 /** The files that Ansible runs. Either `playbook` or `role` is set. Relative paths start in the current directory. */
 export interface AnsibleSources {

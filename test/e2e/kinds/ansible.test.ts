@@ -109,7 +109,7 @@ describeLab("ansible", { timeout: 300_000 }, () => {
 
       write("roles/demo/README", "An edit that changes nothing on the host.");
       expect(await run(2, "plan", "-detailed-exitcode")).toContain(
-        "will run again because its files changed",
+        "will run again because its files or inputs changed also reads the changed file roles/demo/README",
       );
       await run(4, ...apply, "-drift-only");
       await run(0, ...apply);

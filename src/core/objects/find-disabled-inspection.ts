@@ -1,13 +1,16 @@
-/** @module Finds the steps whose objects a drift check has not looked at. */
+/** @module Finds the steps whose objects a drift check does not inspect. */
 
 import { listFlaggedSettings } from "../../resources/framework/hook-requests.ts";
 import { kinds } from "../../resources/index.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
-import type { PlannedChange } from "../plan.ts";
+import type { Value } from "../../values/value.ts";
 
-/** Returns the setting without which the refresh has not looked at an instance. */
-export function findDisabledInspection(change: PlannedChange): string | undefined {
+/** Returns the setting without which the refresh does not inspect an instance. */
+export function findDisabledInspection(change: {
+  readonly type: string;
+  readonly before: Value;
+}): string | undefined {
   const kind = kinds.get(change.type);
   const [name] = kind ? listFlaggedSettings(kind, "enablesInspection") : [];
   const fields = name === undefined ? undefined : getFields(change.before);
