@@ -6,13 +6,13 @@ import { availableParallelism } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 import type { Readable } from "node:stream";
+import pLimit from "p-limit";
 import { systemErrorText } from "../../diagnostics/system-error.ts";
 import { makeShortRunDirectory } from "../../platform/files/run-directory.ts";
 import { mkdirSync, symlinkSync, writeFile } from "../../platform/files/write.ts";
 import { isProgramMissing, mayStartPrograms, startProgram } from "../../platform/process/start.ts";
 import type { PlainObject } from "../../values/plain-data.ts";
 import type { AnsibleSources } from "../shell/ansible-request.ts";
-import { createSemaphore } from "../ssh/index.ts";
 import type { AnsibleConnection } from "./connection.ts";
 import inputsSource from "./inputs.py";
 import isolationSource from "./isolation.py";
@@ -45,7 +45,7 @@ export interface PlaybookListener {
 }
 
 /** Each run is a Python process of about 100 MB that mostly waits for its hosts. */
-const processes = createSemaphore(Math.min(32, 4 * availableParallelism()));
+const limitProcesses = pLimit(Math.min(32, 4 * availableParallelism()));
 
 export const variableDirectories = ["group_vars", "host_vars"];
 
@@ -74,9 +74,8 @@ export async function runPlaybook(
 ): Promise<readonly PlaybookResult[]> {
   const fail = (message: string) => toHostResults(Array(connectors.length || 1).fill(""), [], message);
   if (!mayStartPrograms()) return fail(forbiddenMessage);
-  const leave = await processes.acquire();
   const hosts: PlaybookHost[] = [];
-  try {
+  return limitProcesses(async () => {
     if (listener.stopping?.aborted) return fail(interruptedMessage);
     const { path, remove } = await makeShortRunDirectory();
     try {
@@ -96,9 +95,7 @@ export async function runPlaybook(
       for (const host of hosts) await host.release();
       await remove();
     }
-  } finally {
-    leave();
-  }
+  });
 }
 
 /**

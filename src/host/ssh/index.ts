@@ -45,7 +45,6 @@ export { SshConfigError } from "./config/config-lookup.ts";
 export { listConfiguredHosts } from "./config/configured-hosts.ts";
 export { matchesPatterns } from "./config/patterns.ts";
 export { findUnknownOwnerAdvice } from "./files/put-file.ts";
-export { createSemaphore } from "./semaphore.ts";
 export { queryTimeoutSeconds } from "./shell/fact-shell.ts";
 export { createPrivateAgentPool } from "./transport/dedicated-ssh-agent.ts";
 export { prepareOpensshCommand } from "./transport/openssh-command.ts";

@@ -42,7 +42,7 @@ export function createSsh2Transport(options: Ssh2TransportOptions = {}): Transpo
       options.report?.({ host: hostLogName(jumpPath.login), kind: "login", text: describeRoute(via) });
     const passphrase = await options.passphrases?.(jumpPath.login);
     const login = passphrase === undefined ? jumpPath.login : { ...jumpPath.login, passphrase };
-    // Connect to the jump host before acquiring the semaphore that limits concurrent handshakes. Otherwise the hosts
+    // Connect to the jump host before taking one of the slots for concurrent handshakes. Otherwise the hosts
     // behind it could hold every slot while they wait for it, which would deadlock.
     const jumpHost =
       via !== "network" && "jumpHost" in via
