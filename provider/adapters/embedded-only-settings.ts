@@ -1,24 +1,22 @@
 /** @module Refuses the changes that only the embedded engine can apply as their step's settings demand. */
-import { separateRunsError, sharesRun } from "../../src/core/index.ts";
+import { findSharedRun, separateRunsError } from "../../src/core/index.ts";
 import { errorDiagnostic } from "../../src/diagnostics/diagnostic.ts";
 import { getHostIdentity } from "../../src/host/login/index.ts";
-import { getStringAt } from "../../src/values/nested-values.ts";
-import { at } from "../../src/values/path.ts";
 import { valueKey } from "../../src/values/value-lookup-key.ts";
 import type { PlanCheck } from "./plan-check.ts";
 
 export function createSettingsCheck(): PlanCheck {
   /** The configuration of the first changing instance of each `sequential` step on each host. */
   const first = new Map<string, string>();
-  /** The hosts of each playbook, and whether one of them runs it. */
-  const playbooks = new Map<unknown, { readonly hosts: Set<unknown>; runs: boolean }>();
+  /** The hosts of each shared run, and whether one of them needs it. */
+  const runs = new Map<unknown, { readonly hosts: Set<unknown>; isNeeded: boolean }>();
   return ({ type, changesHost, ignoresErrors, sequence, config, ssh }) => {
-    if (sharesRun(type, config)) {
-      const [playbook, host] = ["playbook", "host_name"].map((name) => getStringAt(config, at(name)));
-      const run = playbooks.get(playbook) ?? { hosts: new Set(), runs: false };
-      playbooks.set(playbook, run);
-      run.runs ||= changesHost;
-      if (run.hosts.add(host ?? getHostIdentity(ssh)).size > 1 && run.runs)
+    const shared = findSharedRun(type, config);
+    if (shared !== undefined) {
+      const run = runs.get(shared.run) ?? { hosts: new Set(), isNeeded: false };
+      runs.set(shared.run, run);
+      run.isNeeded ||= changesHost;
+      if (run.hosts.add(shared.host ?? getHostIdentity(ssh)).size > 1 && run.isNeeded)
         return separateRunsError("OpenTofu and Terraform apply each host separately", "without -engine");
     }
     if (!changesHost) return undefined;

@@ -153,5 +153,5 @@ export {
 } from "../resources/framework/text/file-content.ts";
 export { isLoginFailure } from "./host-lifecycle/forget-gone-host.ts";
 export { Rendezvous } from "./concurrency.ts";
-export { separateRunsError, sharesRun } from "./operations/shared-run.ts";
+export { separateRunsError, findSharedRun } from "./operations/shared-run.ts";
 export { findDisabledInspection } from "./objects/find-disabled-inspection.ts";

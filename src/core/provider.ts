@@ -182,7 +182,7 @@ export interface PlanRequest {
   readonly recordableAs?: "handler" | "step" | undefined;
   /** Whether the step's `ignore_errors` may be true. Only compiled files report it. */
   readonly ignoresErrors?: boolean;
-  /** Whether the instance gets an update even if it is up to date, because it shares the run of another host. See `sharesRun`. */
+  /** Whether the instance gets an update even if it is up to date, because it shares the run of another host. See `findSharedRun`. */
   readonly joinsRun?: boolean;
   /** The name of a `sequential` step. Only compiled files report it. */
   readonly sequence?: string;

@@ -3,6 +3,7 @@ import { setTimeout as delay } from "node:timers/promises";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import type { BigFloat } from "../../values/big-float.ts";
 import { durationHint, parseDurationValue } from "../../values/duration.ts";
+import type { ReportEntry } from "../../values/report-entry.ts";
 import { isNull, isUnknown, type Value } from "../../values/value.ts";
 import type { ApplyRequest, ApplyResponse, Provider, RetryPolicy } from "../provider.ts";
 
@@ -51,6 +52,7 @@ export async function applyWithRetries(
   let request = first;
   let mayBeComplete: true | undefined;
   let isHostUntouched = true;
+  const earlier: ReportEntry[] = [];
   for (let attempt = 1; ; attempt++) {
     let { plannedPrivate } = request;
     const latest = await applyResource({
@@ -62,8 +64,17 @@ export async function applyWithRetries(
     });
     mayBeComplete ??= latest.mayBeComplete;
     isHostUntouched &&= latest.isHostUntouched === true;
-    const response = { ...latest, isHostUntouched, ...(mayBeComplete && { mayBeComplete }) };
-    if (!hasErrors(response.diagnostics) || attempt >= retries.attempts) return response;
+    const response = {
+      ...latest,
+      isHostUntouched,
+      ...(mayBeComplete && { mayBeComplete }),
+      // The earlier attempts may have changed the host.
+      ...(earlier.length > 0 && { report: [...earlier, ...(latest.report ?? [])], idle: undefined }),
+    };
+    const error = response.diagnostics.find(({ severity }) => severity === "error");
+    if (error === undefined || attempt >= retries.attempts) return response;
+    if (latest.report)
+      earlier.push(...latest.report, { title: `attempt ${attempt} failed`, output: error.detail });
     await delay(retries.interval, undefined, { signal: stopping }).catch(() => undefined);
     if (stopping.aborted || first.mayRetry?.() === false) return response;
     if (!isNull(prior)) {

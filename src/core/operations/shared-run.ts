@@ -4,20 +4,27 @@ import { type Diagnostic, errorDiagnostic } from "../../diagnostics/diagnostic.t
 import type { AnsibleTarget } from "../../host/ansible/run-ansible.ts";
 import { getHostIdentity } from "../../host/login/index.ts";
 import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
+import { withDefaults } from "../../resources/framework/hook-requests.ts";
 import type { CommandResponse } from "../../resources/framework/operation.ts";
+import { kinds } from "../../resources/index.ts";
 import { isSkippedByCondition } from "../../revision/skipped-instances.ts";
 import { groupBy } from "../../values/group-by.ts";
 import { memoize } from "../../values/memoize.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isNull, type Value } from "../../values/value.ts";
 import type { KeyedMutex, Rendezvous } from "../concurrency.ts";
-import { runsAnsible } from "../guards/kind-safeguards.ts";
+import { plainObject } from "../terraform-value-conversion.ts";
 
-/** Checks whether an instance has to run together with those of the step's other hosts. */
-export function sharesRun(type: string, object: Value): boolean {
-  const fields = runsAnsible(type) ? getFields(object) : undefined;
-  if (fields === undefined || isSkippedByCondition(fields) === true) return false;
-  return !isNull(fields.get("playbook")!) && fields.get("independent_hosts")!.data !== true;
+/** Returns the result of a kind's `execution.sharedRun` for an enabled instance. */
+export function findSharedRun(
+  type: string,
+  object: Value,
+): { readonly run: unknown; readonly host: unknown } | undefined {
+  const kind = kinds.get(type);
+  if (kind?.role !== "step" || kind.execution?.sharedRun === undefined || isNull(object)) return undefined;
+  return isSkippedByCondition(getFields(object)!)
+    ? undefined
+    : kind.execution.sharedRun(withDefaults(kind, plainObject(object)));
 }
 
 /** Returns the error of an engine that cannot give several hosts one run. */

@@ -4,10 +4,9 @@ import type { AnsibleResult } from "../../host/shell/ansible-request.ts";
 import type { ReadOnlySession } from "../../host/ssh/index.ts";
 import type { AnsibleProbe, CommandResponse } from "../../resources/framework/operation.ts";
 import { memoize } from "../../values/memoize.ts";
-import { getFields } from "../../values/nested-values.ts";
 import type { Value } from "../../values/value.ts";
 import { Rendezvous } from "../concurrency.ts";
-import { type RunMember, runTogether, sharesRun, toResponse } from "../operations/shared-run.ts";
+import { findSharedRun, type RunMember, runTogether, toResponse } from "../operations/shared-run.ts";
 
 /** The checks of each session's last refresh, by request. The plan that follows would otherwise repeat them. */
 const getRefreshedChecks = memoize((_: ReadOnlySession) => new Map<string, AnsibleResult>());
@@ -22,21 +21,23 @@ export function expectCheck<T>(
   object: Value,
   work: () => Promise<T>,
 ): Promise<T> {
-  if (!sharesRun(type, object)) return work();
-  const [all, fields] = [getRendezvous(stopping), getFields(object)!];
-  const playbook = fields.get("playbook")!.data;
-  if (!all.has(playbook)) all.set(playbook, new Rendezvous());
-  return all.get(playbook)!.expect(fields.get("host_name")!.data, work);
+  const shared = findSharedRun(type, object);
+  if (shared === undefined) return work();
+  const all = getRendezvous(stopping);
+  if (!all.has(shared.run)) all.set(shared.run, new Rendezvous());
+  return all.get(shared.run)!.expect(shared.host, work);
 }
 
 /** Runs Ansible in check mode. The response is its `AnsibleResult` as JSON, even if a task fails. */
 export async function queryAnsible(
   session: ReadOnlySession,
-  { request, isPreview, isIndependent }: AnsibleProbe,
+  { request, isPreview }: AnsibleProbe,
   stopping: AbortSignal | undefined,
 ): Promise<CommandResponse> {
   const [checks, key] = [getRefreshedChecks(session), JSON.stringify(request)];
-  const rendezvous = isIndependent ? undefined : stopping && getRendezvous(stopping).get(request.playbook);
+  const rendezvous = request.isIndependent
+    ? undefined
+    : stopping && getRendezvous(stopping).get(request.playbook);
   const known = isPreview ? checks.get(key) : undefined;
   const result = known ?? (await runTogether({ session, request, stopping }, rendezvous));
   checks.set(key, result);

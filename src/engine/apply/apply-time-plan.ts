@@ -1,6 +1,6 @@
 /** @module Plans an instance again during the apply, once all values that it refers to are known (rules A1 to A3). */
 
-import { isLiveReadType, type PlanResponse, type Provider, sharesRun } from "../../core/index.ts";
+import { findSharedRun, isLiveReadType, type PlanResponse, type Provider } from "../../core/index.ts";
 import { type Diagnostic, errorDiagnostic, hasErrors } from "../../diagnostics/diagnostic.ts";
 import { findContradiction } from "../../revision/plan-consistency.ts";
 import type { PropertyChange } from "../../revision/plan-decision.ts";
@@ -145,7 +145,7 @@ function planAgain(
     dependencies: decision.dependencies ?? [],
     cover: decision.cover ?? null,
     isFinal: true,
-    joinsRun: isInSharedRun(instance) && sharesRun(type.name, config),
+    joinsRun: isInSharedRun(instance) && findSharedRun(type.name, config) !== undefined,
     followsWait: decision.reasons.some(({ aspect }) => aspect === "facts"),
     sensitivePaths: marks.map(({ path }) => path),
   });

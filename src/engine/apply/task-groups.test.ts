@@ -35,6 +35,7 @@ const create = (circuit: string, member: string, host: string): PlannedInstance 
   ({
     resource: `t.${circuit}__${member}`,
     key: host,
+    type: { name: "conn3x_file" },
     subject: { address: `t.${circuit}__${member}["${host}"]`, circuit, member, role: "step", host },
     decision: { action: "create" },
   }) as unknown as PlannedInstance;

@@ -1,6 +1,6 @@
-/** @module Plans the steps that run on all their hosts together, such as a playbook. See `sharesRun`. */
+/** @module Plans the steps that run on all their hosts together, such as a playbook. See `findSharedRun`. */
 
-import { separateRunsError, sharesRun } from "../../core/index.ts";
+import { findSharedRun, runsAnsible, separateRunsError } from "../../core/index.ts";
 import { isUnknown } from "../../values/value.ts";
 import type { DiagnosticCollector } from "../evaluate/diagnostic-collector.ts";
 import { listAllInstanceKeys } from "../evaluate/resources/instance-expansion.ts";
@@ -10,9 +10,12 @@ import { instanceLocation } from "./instance-diagnostics.ts";
 import type { PlannedInstance } from "./planned-instance.ts";
 import type { PlannerWorkingState } from "./planning-state.ts";
 
-/** Checks whether the apply of an instance takes part in a shared run. */
-export const isInSharedRun = ({ type, planned, decision }: PlannedInstance): boolean =>
-  decision.action !== "none" && sharesRun(type.name, planned) && isUnknown(getRevision(planned)!);
+/** Checks whether the apply of an instance takes part in a shared run. A sharded run decodes `planned` only if it is read. */
+export const isInSharedRun = (instance: PlannedInstance): boolean =>
+  instance.decision.action !== "none" &&
+  runsAnsible(instance.type.name) &&
+  findSharedRun(instance.type.name, instance.planned) !== undefined &&
+  isUnknown(getRevision(instance.planned)!);
 
 /**
  * Returns the instances of a resource that have no run of their own, but must join that of another host. Reports an error if
@@ -39,7 +42,8 @@ export function listJoiningInstances(
   const keys = new Set(running.map((one) => one.subject.ownKey));
   return new Set(
     instances.filter(
-      (one) => keys.has(one.subject.ownKey) && !isInSharedRun(one) && sharesRun(one.type.name, one.planned),
+      (one) =>
+        keys.has(one.subject.ownKey) && !isInSharedRun(one) && findSharedRun(one.type.name, one.planned),
     ),
   );
 }

@@ -2,6 +2,7 @@
 
 import json
 import os
+import time
 
 from ansible.parsing.dataloader import DataLoader
 from ansible.plugins.action import ActionBase
@@ -10,7 +11,7 @@ from ansible.plugins.loader import lookup_loader
 
 def record_inputs(path, known):
     """Starts the recording in the file `path`, and returns a function that lists the paths and the "$NAME"s so far."""
-    seen = set()
+    seen, start = set(), time.time()
 
     def add(names):
         for name in set(names) - seen:
@@ -18,12 +19,14 @@ def record_inputs(path, known):
             with open(path, "a") as file:
                 file.write(json.dumps(name if name.startswith("$") else os.path.realpath(name)) + "\n")
 
-    def wrap(owner, name, select):
+    def wrap(owner, name, select, is_generated=False):
         method = getattr(owner, name)
 
         def call(this, *args, **named):
             result = method(this, *args, **named)
-            add(str(one) for one in select(this, result, *args, *named.values()) if one)
+            names = [str(one) for one in select(this, result, *args, *named.values()) if one]
+            # The run's own products, such as an archive, would differ between checkouts.
+            add(one for one in names if is_generated or not (os.path.isfile(one) and os.path.getmtime(one) >= start))
             return result
 
         setattr(owner, name, call)
@@ -45,4 +48,6 @@ def record_inputs(path, known):
     wrap(DataLoader, "path_dwim_relative_stack", lambda _, found, *rest: [found])
     wrap(ActionBase, "run", find_synchronized)
     wrap(lookup_loader.get("env", class_only=True), "run", lambda _, found, terms, *rest: ["$" + str(one).split()[0] for one in terms])
+    find_passwords = lambda lookup, _, terms, *rest: [lookup._loader.path_dwim(one.split(" ")[0]) for one in terms]
+    wrap(lookup_loader.get("password", class_only=True), "run", find_passwords, is_generated=True)
     return list_inputs

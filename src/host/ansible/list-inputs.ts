@@ -13,8 +13,8 @@ interface InputPath {
   readonly path: string;
   /** The patterns of the entries that do not count. */
   readonly exclude: readonly string[];
-  /** The entries that Git ignores. They count only after a run has read them. */
-  readonly ignored?: readonly string[];
+  /** Lists the entries that Git ignores. They count only after a run has read them. */
+  readonly listIgnored?: () => Promise<readonly string[]>;
 }
 
 export interface AnsibleInputs {
@@ -27,7 +27,7 @@ export interface AnsibleInputs {
 }
 
 /** The files that differ between two installations of the same content. */
-export const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible", "*.retry"];
+const volatileNames = [".git", "__pycache__", ".galaxy_install_info", ".ansible", "*.retry"];
 
 /** The files of Conn3x and of the engines. Below the top level, a role may deploy files with the last three patterns. */
 const ownNames = [
@@ -75,15 +75,15 @@ export async function listAnsibleInputs(sources: AnsibleSources): Promise<Ansibl
     // A configuration in a directory of its own may have further files, such as templates and saved plans.
     ...[resolve(), ...listConfigurations(root)].filter((path) => !isInside(resolve(playbook), path)),
   ];
-  const describe = async (path: string) => {
+  const describe = (path: string): InputPath => {
     const inside = skipped.filter((one) => isInside(one, path)).map((one) => relative(path, one));
-    const ignored = isDirectory(path) ? await listIgnoredPaths(path) : [];
-    return { path, exclude: [...volatileNames, ...ownNames, ...inside.map(toLiteralPattern)], ignored };
+    const listIgnored = async () => (isDirectory(path) ? listIgnoredPaths(path) : []);
+    return { path, exclude: [...volatileNames, ...ownNames, ...inside.map(toLiteralPattern)], listIgnored };
   };
   const [hosts, matched] = [new Set(project.hosts), new Set(project.matchedHosts)];
   return {
     directory,
-    groups: [await Promise.all([...new Set([root, ...outside])].map(describe))],
+    groups: [[...new Set([root, ...outside])].map(describe)],
     explainExclusion: (host) =>
       matched.has(host) ? undefined : exclusions[hosts.has(host) ? "unmatched" : "missing"](host),
   };

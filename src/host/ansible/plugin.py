@@ -105,6 +105,15 @@ def match_hosts(plays, inventory):
     return {host.name for pattern in patterns for host in inventory.get_hosts(pattern, ignore_limits=True, ignore_restrictions=True)}
 
 
+def limit_hosts(inventory, is_included):
+    get_hosts = inventory.get_hosts
+
+    def get_included_hosts(pattern="all", ignore_limits=False, *rest, **named):
+        return [one for one in get_hosts(pattern, ignore_limits, *rest, **named) if ignore_limits or is_included(one.name)]
+
+    inventory.get_hosts = get_included_hosts
+
+
 def describe_project(plays, inventory):
     """Returns the `AnsibleProject` of playbook-events.ts. If the plays are None, they may match any host and use any role."""
     roles = [one for play in plays or [] for role in play.get_roles() for one in [role] + role.get_all_dependencies()]
@@ -185,11 +194,12 @@ class CallbackModule(CallbackBase):
             sys.exit(0)
         for other in self.others:
             other.disabled = False
-        # A limit also leaves out localhost and the hosts of add_host, so a run of all hosts has none.
         inventory._subset = None
-        if any(name in inventory.hosts and name not in self.hosts for name in match_hosts(plays, inventory)):
-            inventory._subset = list(self.hosts) or ["!all"]
+        if data["isIndependent"] or (match_hosts(plays, inventory) & set(inventory.hosts)) - set(self.hosts):
             self.manager._options_vars["ansible_limit"] = ",".join(self.hosts)
+            absent = set(inventory.hosts) - set(self.hosts)
+            # Unlike --limit, a shared run keeps the plays for localhost and for the hosts of add_host, on which the others may rely.
+            limit_hosts(inventory, lambda name: name in self.hosts if data["isIndependent"] else name not in absent)
         # The variables next to the playbook are known only now.
         isolation.set_logins(self.manager, self.hosts)
         self.plays, self.matched, self.waiting = {play._uuid: play for play in plays}, set(), set()
@@ -203,9 +213,6 @@ class CallbackModule(CallbackBase):
         if self.plays.pop(play._uuid, None):
             self.waiting = match_hosts([play], inventory)
             self.matched |= self.waiting
-            if not batch and self.hosts and self.waiting - set(inventory.hosts):
-                message = "The play for localhost was skipped, because the run has only some of the playbook's hosts."
-                emit(event="warning", host=next(iter(self.hosts)), task=play.get_name(), message=message)
         self.waiting -= batch
 
     def v2_playbook_on_stats(self, stats):

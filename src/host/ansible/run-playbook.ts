@@ -25,6 +25,7 @@ export interface Playbook extends AnsibleSources {
   readonly hostVars?: PlainObject;
   /** The extra variables of a playbook that all hosts share, or the parameters of a role. */
   readonly vars?: PlainObject;
+  readonly isIndependent?: boolean;
   readonly factHosts?: string | null;
   /** The privileges of a role. A playbook has its own keywords. */
   readonly become?: { readonly isOn: boolean; readonly method: string; readonly user: string | undefined };
@@ -144,7 +145,7 @@ async function writeFiles(directory: string, playbook: Playbook, host: string): 
 
 /** Returns the JSON that `plugin.py` reads. */
 function toPluginInput(playbook: Playbook, hosts: readonly PlaybookHost[]): string {
-  const { role, hostVars = {}, vars = {}, factHosts, become } = playbook;
+  const { role, hostVars = {}, vars = {}, factHosts, become, isIndependent } = playbook;
   const conn3x = {
     fact_hosts: factHosts ?? "!all",
     ...(role !== null && { vars, become_user: become?.user }),
@@ -154,7 +155,12 @@ function toPluginInput(playbook: Playbook, hosts: readonly PlaybookHost[]): stri
     const own = Object.entries(all).filter(([key]) => !Object.hasOwn(vars, key));
     return [name, { ...login, vars: Object.fromEntries(own) }];
   };
-  return JSON.stringify({ hosts: Object.fromEntries(hosts.map(toEntry)), hostVars, extraVars });
+  return JSON.stringify({
+    hosts: Object.fromEntries(hosts.map(toEntry)),
+    hostVars,
+    extraVars,
+    isIndependent,
+  });
 }
 
 /** Checks whether a role is given by its path, and not by a name such as `nginx` or `acme.web.nginx`. */

@@ -27,6 +27,8 @@ export interface AnsibleRequest extends AnsibleSources {
   /** The pattern of the other hosts whose facts are gathered first. */
   readonly factHosts: string | null;
   readonly forcesHandlers: boolean;
+  /** Whether the run has only this host, and not even the plays for localhost. */
+  readonly isIndependent: boolean;
   readonly isCheck: boolean;
 }
 

@@ -13,6 +13,14 @@ export type LocalFile =
     }
   | { readonly state: "unreadable"; readonly why: string };
 
+/** The inputs of an Ansible project at its last run. An object from an earlier release has only `sha256`. */
+export interface StoredInputs {
+  readonly sha256: string | null;
+  readonly fingerprints: string | null;
+  readonly others: readonly string[];
+  readonly othersHash: string | null;
+}
+
 /** The differences between the files of an Ansible project and those of the stored object. */
 export interface ProjectChanges {
   /** A short hash of each file, to be stored. They serve only to name the files of a later change. */

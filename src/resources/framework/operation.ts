@@ -203,8 +203,6 @@ export interface AnsibleProbe {
   readonly request: AnsibleRequest;
   /** Whether the result of the preceding refresh will do, if it had the same request. */
   readonly isPreview: boolean;
-  /** Whether the host is checked alone, and not together with the playbook's other hosts. */
-  readonly isIndependent: boolean;
 }
 
 /** Polls a script, command or URL until it succeeds. The polling loop runs on the controller. */

@@ -20,7 +20,7 @@ import type { Difference } from "./drift-descriptions.ts";
 import type { FactQuery, ReadPurpose, ReadResult, RealNames } from "./fact-query.ts";
 import type { HostCheck } from "./host-check.ts";
 import type { DeliveryHooks } from "./later-edits.ts";
-import type { LocalFiles } from "./local-file.ts";
+import type { LocalFiles, StoredInputs } from "./local-file.ts";
 import type { LocalTree } from "./local-tree.ts";
 import type { IsSetAccessor, ObjectRequest } from "./object-request.ts";
 import type { OccupancyHooks } from "./occupancy-hooks.ts";
@@ -727,6 +727,18 @@ export interface ExecutionHooks<S, F, A, N extends string = never> {
   ) => readonly Operation[];
   /** Derives the computed attributes, and whether the host changed, from the responses to the operations. */
   readonly result?: (request: ResultRequest<S>) => ApplyResult<S, N>;
+  /**
+   * Returns the names of a run and of this host in it, if the instance has to run together with those of other hosts.
+   * @internal
+   */
+  readonly sharedRun?: (
+    settings: Planned<S>,
+  ) => { readonly run: unknown; readonly host: unknown } | undefined;
+  /**
+   * Returns the stored hashes of the files that the settings with `localInputs` name.
+   * @internal
+   */
+  readonly storedInputs?: (prior: Stored<S>) => StoredInputs;
   /**
    * Returns the check that a successful step requests, if any. Only the embedded engine runs it, and not in shards.
    * @internal

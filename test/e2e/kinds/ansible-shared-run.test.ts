@@ -125,7 +125,9 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
   });
 
   test("each host keeps its own variables, and a run omits frozen hosts and other batches", async () => {
-    const { configure, run } = await createProject(peers.replace('}}" }', '}} {{ own }}" }'));
+    const { configure, run } = await createProject(
+      `- { hosts: localhost, tasks: [set_fact: { build: "" }] }${peers.replace('}}" }', '}} {{ own }}{{ hostvars.localhost.build }}" }')}`,
+    );
     configure({ vars: "own = upper(host.name)" });
     await run(0, ...apply);
     expect(await readPeers()).toEqual(["web1,web2 WEB1", "web1,web2 WEB2"]);
@@ -158,6 +160,17 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
     expect(output).toMatch(/"Break" in site.yml:\d+ failed: broken/);
     expect(output.includes("did not finish this host, because web1 failed")).toBe(!isOtherDone);
     expect(await readRestarts()).toEqual(["0\n", isOtherDone ? "1\n" : "0\n"]);
+  });
+
+  test("reports the changes of a failed attempt, whose handlers Ansible has lost", async () => {
+    const { run, read, write } = await createProject(`${peers}
+    - { raw: "test -e {{ out }}/tried || ! touch {{ out }}/tried", changed_when: false }
+`);
+    const retries = 'retries { interval = "1s" }\nnotify =';
+    write("main.circuit.hcl", read("main.circuit.hcl").replace("notify =", retries));
+    const output = await run(0, ...apply);
+    expect(output).toMatch(/changed: List the peers attempt 1 failed .* force_handlers/);
+    expect(output).toContain("2 of 2 hosts changed");
   });
 
   test("an external engine refuses a playbook on several hosts, unless they are independent", async () => {
@@ -206,6 +219,7 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
   tasks:
     - copy: { src: "keys/{{ inventory_hostname }}.key", dest: "{{ out }}/key" }
     - copy: { content: "{{ lookup('env', 'RELEASE') }} {{ password }}", dest: "{{ out }}/release" }
+    - copy: { content: "{{ lookup('password', 'keys/generated') }}", dest: "{{ out }}/generated" }
 `);
     execFileSync("git", ["init", "-q"], { cwd: directory });
     write(".gitignore", "keys/\nsecrets.yml\n");
@@ -224,6 +238,11 @@ describeLab("ansible with several hosts", { timeout: 300_000 }, () => {
     write("group_vars/web/secrets.yml", "password: two\n");
     await run(0, ...apply);
     expect(await onHosts("cat /tmp/actual/release")).toEqual(["2 two", "2 two"]);
+    await run(0, "plan", "-detailed-exitcode");
+    write("keys/generated", "rotated\n");
+    expect(await run(2, "plan", "-detailed-exitcode")).toContain("keys/generated");
+    // A new clone has none of the files.
+    for (const name of ["keys", "group_vars"]) rmSync(join(directory, name), { recursive: true });
     await run(0, "plan", "-detailed-exitcode");
   });
 });

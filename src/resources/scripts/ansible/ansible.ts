@@ -76,12 +76,7 @@ export const ansibleKind = defineStep({
         if (settings.check !== true || !(isPreview || purpose === "refresh")) return undefined;
         if (condition.decisive.some((name) => name !== "triggers" && hasUnknown(settings[name])))
           return undefined;
-        return {
-          type: "ansible",
-          request: toRequest(settings, true),
-          isPreview,
-          isIndependent: settings.independent_hosts === true,
-        };
+        return { type: "ansible", request: toRequest(settings, true), isPreview };
       },
       parse: ({ response }) => ({ checked: parseAnsibleResult(response) }),
     },
@@ -116,6 +111,14 @@ export const ansibleKind = defineStep({
   },
   display: { title: ({ settings }) => String(settings.playbook ?? settings.role) },
   execution: {
+    sharedRun: ({ playbook, host_name, independent_hosts }) =>
+      playbook === null || independent_hosts === true ? undefined : { run: playbook, host: host_name },
+    storedInputs: (prior) => ({
+      sha256: prior.sha256,
+      fingerprints: prior.file_hashes,
+      others: knownStrings(prior.other_inputs),
+      othersHash: prior.other_inputs_hash,
+    }),
     result({ responses: [response], prior, changing }) {
       const { changed = [], otherInputs, otherInputsHash } = response ? parseAnsibleResult(response) : {};
       return {
@@ -146,6 +149,7 @@ const toRequest = (settings: Planned<AnsibleSettings>, isCheck: boolean): Ansibl
   skippedTags: knownStrings(settings.skip_tags),
   factHosts: definiteValue(settings.gather_facts_from) ?? null,
   forcesHandlers: settings.force_handlers === true,
+  isIndependent: settings.playbook === null || settings.independent_hosts === true,
   isCheck,
 });
 
