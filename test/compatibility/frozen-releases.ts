@@ -18,6 +18,10 @@ export const getReleaseDirectory = (release: string): string =>
 /** Returns the names of the frozen releases. */
 export const listFrozenReleases = (): readonly string[] => readdirSync(getReleaseDirectory(""));
 
+/** Checks whether a release is older than the default restore, whose links the first apply records in the state. */
+export const precedesDefaultRestore = (release: string): boolean =>
+  ["968b6da04", "889cc9bbc", "f296d3c44", "3c3031e3d"].includes(release);
+
 /** Copies a release to a new temporary directory in which Conn3x can run. The caller must remove the directory. */
 export function unpackRelease(release: string, sshConfig: string): string {
   const directory = mkdtempSync(join(tmpdir(), "conn3x-release-"));

@@ -8,6 +8,7 @@ import { beforeAll, expect, test } from "vitest";
 import {
   listFrozenReleases,
   listPlannedChanges,
+  precedesDefaultRestore,
   unpackRelease,
 } from "../../compatibility/frozen-releases.ts";
 import { prepareWebHost } from "../../compatibility/prepare-hosts.ts";
@@ -18,11 +19,11 @@ import { conn3x } from "../conn3x.ts";
 /** The last development build with schema version 2. It kept the old versions of files in another format. */
 const developmentBuild = "968b6da04";
 
-const pendingChanges = [
+const listPendingChanges = (release: string) => [
   'create conn3x_command_action.web__queue["web1"]',
   'replace conn3x_command_action.web__shop["web1"]',
   // This only records the handler's restore_name. "an apply runs only the pending handlers" shows that it does not run.
-  'update conn3x_command_action.web__idle["web1"]',
+  ...(precedesDefaultRestore(release) ? ['update conn3x_command_action.web__idle["web1"]'] : []),
   'update conn3x_file.web__shop["web1"]',
 ];
 
@@ -37,6 +38,7 @@ function removeDatabaseCircuit(directory: string): void {
 
 describeLab.each(listFrozenReleases())("release %s", (release) => {
   const lab = labHosts(1);
+  const pendingChanges = listPendingChanges(release);
   let directory: string;
   const must = (script: string, input?: Buffer) => lab.hosts[0].must(script, input);
   async function run(expectedStatus: number, ...args: readonly string[]): Promise<string> {

@@ -7,6 +7,7 @@ import {
   compatibilityDirectory,
   listFrozenReleases,
   listPlannedChanges,
+  precedesDefaultRestore,
   unpackRelease,
 } from "../../compatibility/frozen-releases.ts";
 import { bundleReusedProgram, type Program } from "../../support/program.ts";
@@ -40,9 +41,13 @@ test.skipIf(ansible === undefined).each(listFrozenReleases())(
     expect(status, stdout).toBe(0);
     expect(listPlannedChanges(stdout)).toEqual([
       'create conn3x_command_action.web__queue["web1"]',
-      'update conn3x_command_action.web__idle["web1"]',
-      'update conn3x_file.db__config["db1"]',
-      'update conn3x_service_action.db__restart["db1"]',
+      ...(precedesDefaultRestore(release)
+        ? [
+            'update conn3x_command_action.web__idle["web1"]',
+            'update conn3x_file.db__config["db1"]',
+            'update conn3x_service_action.db__restart["db1"]',
+          ]
+        : []),
     ]);
   },
 );
