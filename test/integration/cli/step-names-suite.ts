@@ -176,11 +176,17 @@ export function defineStepNameTests({ run, edit, addresses, ran, path }: StepNam
 
   test("state mv follows the renaming of a step and of a module", async () => {
     edit('step "pages"', 'step "documents"');
-    edit('module "blog"', 'module "news"');
     await run(0, "state", "mv", "web/pages", "web/documents", "-limit=web1");
     expect(addresses()).toContain("file.web__pages[web2/a]");
     await run(0, "state", "mv", "web/pages", "web/documents");
+    await expectNoChanges();
+    edit('module "blog"', 'module "news"');
     await run(0, "state", "mv", "web/blog", "web/news");
+    // The first step of a module records its new `step_address`.
+    expect(await run(0, "apply", "-auto-approve")).toContain(
+      "Plan: 0 of 2 hosts will change. 2 to update in the state only.",
+    );
+    expect(ran()).toEqual([]);
     await expectNoChanges();
   });
 }

@@ -766,7 +766,7 @@ test.each([
   [[], "The inventory that ansible.cfg names was not read"],
   [[], "The setting private_key_file in ansible.cfg was not translated"],
   [["-i", "hosts"], 'Did you mean "-inventory"? Run "conn3x help migrate ansible"'],
-  [["-vault-password-file", "missing"], "Failed to read missing."],
+  [["-vault-password-file", "missing"], "Failed to read missing: no such file or directory."],
 ])("with the options %j, reports: %s", async (options, message) => {
   const { run } = createProject({
     "ansible.cfg": "[defaults]\ninventory = hosts\nprivate_key_file = key\n",
