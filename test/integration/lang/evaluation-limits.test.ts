@@ -22,7 +22,11 @@ describe("memory and time limits", () => {
     ['format("%.1000000000f", 1)', "width and precision must not exceed 1000000"],
     ["setproduct(range(1000), range(1000), range(1000))", "the product has more than 2000000 elements"],
     [
-      '[for a in [1, 2]: [for b in concat([for c in range(3): split("", format("%999999d", 1))]...): b]]',
+      'concat([for c in range(3): split("", format("%999999d", 1))]...)',
+      "the result has more than 2000000 elements.",
+    ],
+    [
+      '[for a in [1, 2, 3]: [for b in split("", format("%999999d", 1)): b]]',
       "An expression can iterate over at most 2000000 items, including those of nested loops.",
     ],
     [`yamldecode("a0: &a0 {a: 1}\\n${aliases.join("")}")`, "document contains excessive aliasing."],
