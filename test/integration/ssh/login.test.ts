@@ -151,9 +151,27 @@ describe("host keys", () => {
         await knownHosts(`127.0.0.1 ${other.public}\n[127.0.0.1]:${host.port} ${host.hostKey}\n`),
       ),
     ).toBe("in\n");
-    expect(await failure(await knownHosts(`127.0.0.1 ${host.hostKey}\n`))).toMatchObject({
-      code: "host_key_unknown",
-    });
+  });
+
+  it.each([
+    ["the host's key", () => `127.0.0.1 ${host.hostKey}`, undefined],
+    ["another key", () => `127.0.0.1 ${other.public}`, "host_key_unknown"],
+    [
+      "a revoked key",
+      () => `127.0.0.1 ${host.hostKey}\n@revoked 127.0.0.1 ${host.hostKey}`,
+      "host_key_changed",
+    ],
+    [
+      "the host's key, if the port has another",
+      () => `127.0.0.1 ${host.hostKey}\n[127.0.0.1]:${host.port} ${other.public}`,
+      "host_key_changed",
+    ],
+  ])("treats an entry without the port as OpenSSH does: %s", async (_, lines, code) => {
+    const settings = await knownHosts(`${lines()}\n`);
+    for (const transport of ["openssh", undefined] as const) {
+      const result = await attempt({ ...settings, transport }).catch((error: HostError) => error.code);
+      expect(result, transport).toBe(code ?? "in\n");
+    }
   });
 
   it("rejects a changed key unless checking is off, and reports both fingerprints, the file and the line", async () => {

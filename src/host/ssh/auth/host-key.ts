@@ -119,6 +119,14 @@ async function loadBasePolicy(
       if (verdict.kind === "known") return undefined;
       if (verdict.kind === "changed") return changedKeyError(login, key, verdict.known);
       if (verdict.kind === "revoked") return revokedKeyError(login, key, verdict.by);
+      // Like OpenSSH, recognise the key of a host that has no entry for this port by its entries without a port.
+      const portless = classifyHostKey(
+        known.flat(),
+        login.hostKeyAlias ? name : lookupName(login.address, 22),
+        key,
+      );
+      if (portless.kind === "known") return undefined;
+      if (portless.kind === "revoked") return revokedKeyError(login, key, portless.by);
       if (login.hostKeyChecking === "strict" || login.knownHostsCommandAt)
         return unknownKeyError(login, name, key, keys);
       accepted = key;
