@@ -73,6 +73,7 @@ describeLab("a replaced machine", () => {
       await host.must(`ip address add ${second}/24 dev host0`);
       for (const [size, address] of [host.address, host.address, second].entries()) {
         await resize(project, runner, size, address, host.hostKey);
+        expect((await project.plan()).output).not.toContain("Host address changed");
         await project.converge();
         expect(await inspect(host)).toBe(configured);
       }

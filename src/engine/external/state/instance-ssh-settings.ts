@@ -70,7 +70,7 @@ export function createStoredLoginResolver(
     const from = previousEndpoint(object, configured);
     if (isDestroy && from !== undefined) return undefined;
     const login = share(loginKey(subject.host), configured);
-    const moved = hostAddressChangedWarning({ subject, login, movedFrom: from });
+    const moved = hostAddressChangedWarning({ subject, before: object, login, movedFrom: from });
     return moved === undefined ? { login } : { login, moved };
   };
 }
