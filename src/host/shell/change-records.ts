@@ -29,7 +29,8 @@ export const parseChangeRecords = (output: string): readonly string[] =>
 
 /**
  * Deletes the records that contain one of the keys, except those of `keptRun`. They are marked by their size, because the
- * settings can be sensitive, and all users could see their hash in an argument of `rm`.
+ * settings can be sensitive, and all users could see their hash in an argument of `rm`. That remains the only way
+ * where `find` lacks `-delete`, as in Debian's BusyBox.
  */
 const deleteByKey = (keys: readonly string[], keptRun: string): Script =>
   script`set -- ${keys}
@@ -38,7 +39,7 @@ for d in $c3x_private_dirs; do
   for k; do for f in "$d"/*"$k".*; do
     [ -f "$f" ] && [ "\${f##*.}" != ${keptRun} ] && echo >"$f" && m=y
   done; done
-  [ -z "$m" ] || find "$d" -type f -size +0 -delete
+  [ -z "$m" ] || find "$d" -type f -size +0 -delete || find "$d" -type f -size +0 -exec rm -f {} +
 done`;
 
 /** Returns a script that creates records, and then runs `next` if that has succeeded. */
