@@ -73,7 +73,7 @@ export async function reviewInstances(
   );
   problems.reportAll(checkUnselectedBelowMounts(planning, final));
   problems.reportAll(findHiddenSteps(final));
-  problems.reportAll(describeRetentions(review, final));
+  problems.reportAll(describeRetentions(review, final, foreign));
   return { instances, verdicts };
 }
 

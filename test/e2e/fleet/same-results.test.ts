@@ -84,7 +84,7 @@ describeLab("a sharded run", () => {
       write(render(undefined, file("conflict", "/srv/pool/leader", "${host.name}", onBalancer)));
       await run("plan", 1);
       write(render("{ web2 = local.hosts.web2 }"));
-      await apply();
+      expect(await apply()).not.toContain("moved {");
       expect(await readBalancer()).toBe("balance server web2 web2");
       await run("destroy -auto-approve");
       expect(await inspect("cat /srv/members; ls -d /srv/pool")).toEqual(["", "", ""]);

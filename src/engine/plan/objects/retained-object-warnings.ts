@@ -22,6 +22,7 @@ import { groupBy } from "../../../values/group-by.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { displayName } from "../../../values/step-name.ts";
+import { isNull } from "../../../values/value.ts";
 import { subjectFromAddress } from "../../step-address.ts";
 import { getRevision } from "../idle-revisions.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
@@ -50,10 +51,12 @@ type ReviewedChange = Pick<Change, "type" | "subject" | "decision" | "before" | 
  * Returns the warnings about the objects that a review leaves to other instances, and about apparent renames.
  *
  * @param changes all instances with their final decisions
+ * @param foreign the instances of other shards that may take over an object
  */
 export function describeRetentions(
   { verdicts }: PlanReview,
   changes: readonly ReviewedChange[],
+  foreign: readonly ReviewedChange[] = [],
 ): readonly Diagnostic[] {
   const retained = [...verdicts].flatMap(([{ subject, decision }, { retention, retainedBy }]) =>
     retention === undefined
@@ -64,7 +67,7 @@ export function describeRetentions(
   // same object.
   const same = retained.filter(({ keeps, action }) => keeps !== "managed_contents" && action !== "update");
   return [
-    ...renameWarnings([...same, ...findRenamedActions(changes)], changes),
+    ...renameWarnings([...same, ...findRenamedActions(changes)], changes.concat(foreign)),
     ...retained.filter(({ keeps }) => keeps === "managed_contents").map(retainedDirectoryWarning),
     ...[...verdicts].flatMap(([{ subject }, { retention, retainedBy }]) =>
       retention === undefined ? previousObjectWarning(subject.address, retainedBy) : [],
@@ -138,10 +141,12 @@ function renameWarnings(
     changes.filter((one) => !isDeleted(one)).map(({ subject }) => subject),
   );
   const findRuns = createRunFinder(changes);
+  // A `moved` block cannot move an instance to an address that the state already has.
+  const stored = new Set(changes.flatMap(({ subject, before }) => (isNull(before) ? [] : subject.address)));
   const suggestions = pairs.map((pair) => ({ ...pair, move: suggestMove(pair.address, pair.retainedBy) }));
   const groups = groupBy(suggestions, (one) => (one.move ? identifyMove(one.move) : JSON.stringify(one)));
   return [...groups.values()].map((group) => {
-    const moves = group.flatMap(({ move }) => move ?? []);
+    const moves = group.flatMap(({ move, retainedBy }) => (move && !stored.has(retainedBy) ? move : []));
     const hint =
       moves.length === 0
         ? ""
