@@ -31,6 +31,7 @@ import { applyOnCurrentHost, planOnCurrentHost } from "./current-host.ts";
 import { createEphemeralResourceProvider } from "./ephemeral/ephemeral-resource-provider.ts";
 import { hasDeferredStart } from "./handlers/deferred-start.ts";
 import {
+  recallHandler,
   recordConfigured,
   recordSuperseded,
   refreshWithLateRemovals,
@@ -295,6 +296,7 @@ export function createProvider({
     },
     saveApplyMemory: () => saveApplyMemory(context),
     resumeApply: (...progress) => resumeApply(context, ...progress),
+    recallHandler: (request) => recallHandler(context, request),
     isRepeatable: (type) => isRepeatable(getKind(type)),
     findExistingObject(request) {
       return findExistingObject(context, getKind(request.type), request);

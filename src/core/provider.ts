@@ -488,6 +488,8 @@ export interface Provider {
     isOutdated: boolean,
     removed?: readonly AppliedInstance[],
   ): void;
+  /** Records a handler that a previous provider has applied, so that a postponed deletion can repeat it (rule C28). */
+  recallHandler?(request: ApplyRequest): void;
   /** Checks whether an interrupted create or update of a type can be applied again, because it reads the object first. */
   isRepeatable?(type: string): boolean;
   /**

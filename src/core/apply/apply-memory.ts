@@ -13,6 +13,7 @@ export interface ApplyMemory {
   readonly lastingChanges: ReadonlyMap<string, string>;
   readonly deliveries: ReadonlyMap<string, HostDeliveries>;
   readonly hostsWithNewKeys: ReadonlySet<string>;
+  readonly supersededRevisions: ReadonlySet<unknown>;
 }
 
 /** An instance as an earlier part of the apply has stored it. */

@@ -10,6 +10,7 @@ import { wasSkipped } from "../../revision/skipped-instances.ts";
 import { getFields } from "../../values/nested-values.ts";
 import { isObservable } from "../../values/schema/schema.ts";
 import { nullValue } from "../../values/value.ts";
+import { getSuperseded } from "../handlers/late-removals.ts";
 import { recordPeer } from "../objects/object-peers.ts";
 import { getKeepReason } from "../objects/object-removal.ts";
 import { recordGone, recordInstance } from "../ownership/step-scope.ts";
@@ -41,6 +42,7 @@ export const saveApplyMemory = (context: ProviderContext): ApplyMemory => ({
     ),
   ),
   hostsWithNewKeys: context.machines.hostsWithNewKeys,
+  supersededRevisions: getSuperseded(context),
 });
 
 /** Implements `Provider.resumeApply`. */
@@ -90,6 +92,7 @@ function restoreMemory(context: ProviderContext, memory: ApplyMemory, isOutdated
     }
   for (const [host, change] of memory.lastingChanges) context.restores.lastingChanges.set(host, change);
   for (const host of memory.hostsWithNewKeys) context.machines.hostsWithNewKeys.add(host);
+  for (const revision of memory.supersededRevisions) getSuperseded(context).add(revision);
 }
 
 /** Repeats the bookkeeping of `removeStep`, so that a removed object no longer keeps its directories or list items. */

@@ -47,6 +47,9 @@ const getRecords = memoize((_: EngineWalk) => ({
 export const recordConfigured = ({ walk }: ProviderContext, prior: ApplyRequest["prior"]): void =>
   void getRecords(walk).ending.delete(getOwnerRevision(prior));
 
+/** Returns the revisions that the apply has updated or deleted, which the provider of the next stage takes over. */
+export const getSuperseded = ({ walk }: ProviderContext): Set<unknown> => getRecords(walk).superseded;
+
 /** Records that an instance is updated or deleted, so that later handlers do not await its revision. */
 export const recordSuperseded = ({ walk }: ProviderContext, { prior }: ApplyRequest): void =>
   void getRecords(walk).superseded.add(getOwnerRevision(prior));
@@ -100,25 +103,45 @@ async function applyAndRecord(
   request: ApplyRequest,
 ): Promise<ApplyResponse> {
   const { type, prior, planned } = request;
-  const { superseded, replaced, applied } = getRecords(walk);
+  const { replaced } = getRecords(walk);
   const object = isNull(planned) ? prior : planned;
   if (getMaintenancePhase(object) !== undefined) return apply(request);
   const action = identifyAction({ name: type, schema: kinds.get(type)!.schema }, object);
   const stored = listTriggers(prior);
   if (isNull(planned)) replaced.set(action, [...(replaced.get(action) ?? []), ...stored]);
-  const current = new Set([skippedRevision, ...listTriggers(planned)]);
-  const awaited = (isNull(prior) ? replaced.get(action) : stored)?.filter(
-    (revision) => isRevision(revision) && !current.has(revision) && !superseded.has(revision),
-  );
+  const awaited = selectAwaited(walk, request, isNull(prior) ? replaced.get(action) : stored);
   const response = await apply(request);
   if (isNull(planned) || hasErrors(response.diagnostics)) return response;
-  const handler = { request, deletions: 0, isNotified: false };
-  for (const key of new Set(awaited ?? [findHost(type, planned)]))
-    applied.set(key, [...(applied.get(key) ?? []), handler]);
+  recordApplied(walk, request, awaited);
   // The steps of a handler with `run_on` may be applied in other shards, whose changes this provider does not see.
   if (!awaited?.length || isDelegated(planned)) return response;
   const json = { ...decodePrivateField(response.private), awaited: [...new Set(awaited)] };
   return { ...response, private: encodePrivateField(json) };
+}
+
+/** Implements `Provider.recallHandler`. */
+export function recallHandler({ walk }: ProviderContext, request: ApplyRequest): void {
+  const previous = request.lastRun ?? request.prior;
+  if (getMaintenancePhase(request.planned) === undefined)
+    recordApplied(
+      walk,
+      request,
+      selectAwaited(walk, request, isNull(previous) ? undefined : listTriggers(previous)),
+    );
+}
+
+/** @param triggers the handler's old triggers, if they are known */
+function selectAwaited(walk: EngineWalk, { planned }: ApplyRequest, triggers?: readonly string[]) {
+  const [current, { superseded }] = [new Set([skippedRevision, ...listTriggers(planned)]), getRecords(walk)];
+  return triggers?.filter(
+    (revision) => isRevision(revision) && !current.has(revision) && !superseded.has(revision),
+  );
+}
+
+function recordApplied(walk: EngineWalk, request: ApplyRequest, awaited?: readonly string[]): void {
+  const [handler, { applied }] = [{ request, deletions: 0, isNotified: false }, getRecords(walk)];
+  for (const key of new Set(awaited ?? [findHost(request.type, request.planned)]))
+    applied.set(key, [...(applied.get(key) ?? []), handler]);
 }
 
 /** If a handler fails, the instance stays in the state, so that the next refresh makes the handler pending. */

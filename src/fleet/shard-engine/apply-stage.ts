@@ -27,7 +27,7 @@ import { failInterruptedChanges } from "./interrupted-changes.ts";
 import { openShardStore } from "./plan-shard.ts";
 import { ProcedureStage, type ProcedureStageOptions, selectSharedEntries } from "./procedure-stage.ts";
 import { replayShardPlan } from "./replay-shard-plan.ts";
-import { resumeApply, type StagePosition } from "./resume-apply.ts";
+import { recallHandlers, resumeApply, type StagePosition } from "./resume-apply.ts";
 import { ShardImports } from "./shard-imports.ts";
 import type { ShardRecording } from "./shard-plan.ts";
 import type { ShardRunOptions } from "./shard-run-options.ts";
@@ -158,7 +158,12 @@ async function runStage(
   await prepareStage(context, options, journal);
   failInterruptedChanges(context, journal);
   await procedure?.run.recover(context);
-  await runTasks(context, selectTasks(context, options, journal));
+  const groups = selectTasks(context, options, journal);
+  await recallHandlers(
+    context,
+    groups.flatMap(({ tasks }) => tasks),
+  );
+  await runTasks(context, groups);
   await procedure?.finish(context);
   const isLast = schedule.lastStageOf.get(options.shard) === stage;
   if (isLast) storeFinalResults(context);

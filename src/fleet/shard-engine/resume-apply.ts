@@ -1,8 +1,10 @@
 /** @module Builds the context of a stage from the results of earlier stages, earlier attempts and other shards. */
 
 import type { AppliedInstance } from "../../core/index.ts";
-import type { ApplyContext, ApplyOptions } from "../../engine/apply/apply-context.ts";
-import { listEarlyDeletions } from "../../engine/apply/apply-task.ts";
+import { type ApplyContext, type ApplyOptions, failInstance } from "../../engine/apply/apply-context.ts";
+import { buildApplyRequest, resolveCurrentSelf } from "../../engine/apply/apply-instance.ts";
+import { type ApplyTask, listEarlyDeletions } from "../../engine/apply/apply-task.ts";
+import { computeFinalPlan } from "../../engine/apply/apply-time-plan.ts";
 import { createApplyContext } from "../../engine/apply/create-apply-context.ts";
 import type { ChangePhase, ShardApply } from "../../engine/apply/shard-apply.ts";
 import { indexByResource } from "../../engine/plan/change-reasons.ts";
@@ -106,6 +108,25 @@ export function resumeApply(
     listRemoved(context, position, journal),
   );
   return context;
+}
+
+/** Passes the handlers of earlier stages to the provider, if `tasks` delete a deposed object on their host (rule C28). */
+export async function recallHandlers(context: ApplyContext, tasks: readonly ApplyTask[]): Promise<void> {
+  const { decided, shard, scopes, provider } = context;
+  const hosts = new Set(
+    tasks.flatMap((task) => (task.taskType === "destroy_deposed" ? [task.instance.subject.host] : [])),
+  );
+  const handlers = decided.others.filter(
+    ({ subject, resource, key }) =>
+      subject.role === "handler" && hosts.has(subject.host) && shard!.loadApplied(resource, key),
+  );
+  await Promise.all(
+    handlers.map(async (handler) => {
+      const final = await computeFinalPlan(handler, resolveCurrentSelf(context, handler), scopes, provider);
+      if (final.kind === "plan") provider.recallHandler?.(buildApplyRequest(context, handler, final.plan));
+      else failInstance(context, handler, final.diagnostics);
+    }),
+  );
 }
 
 /** Returns the prior states of the objects that earlier stages and attempts have deleted. */
