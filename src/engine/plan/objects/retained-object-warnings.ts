@@ -22,7 +22,6 @@ import { groupBy } from "../../../values/group-by.ts";
 import { getFields } from "../../../values/nested-values.ts";
 import { isObservable } from "../../../values/schema/schema.ts";
 import { displayName } from "../../../values/step-name.ts";
-import { isNull } from "../../../values/value.ts";
 import { subjectFromAddress } from "../../step-address.ts";
 import { getRevision } from "../idle-revisions.ts";
 import { instanceLocation } from "../instance-diagnostics.ts";
@@ -142,7 +141,9 @@ function renameWarnings(
   );
   const findRuns = createRunFinder(changes);
   // A `moved` block cannot move an instance to an address that the state already has.
-  const stored = new Set(changes.flatMap(({ subject, before }) => (isNull(before) ? [] : subject.address)));
+  const stored = new Set(
+    changes.flatMap(({ subject, decision }) => (decision.action === "create" ? [] : subject.address)),
+  );
   const suggestions = pairs.map((pair) => ({ ...pair, move: suggestMove(pair.address, pair.retainedBy) }));
   const groups = groupBy(suggestions, (one) => (one.move ? identifyMove(one.move) : JSON.stringify(one)));
   return [...groups.values()].map((group) => {
