@@ -1,6 +1,6 @@
 /** @module Test cases and exemption reasons that the contracts of several kinds share. */
 import type { PlainObject } from "../../src/values/plain-data.ts";
-import type { OwnershipCase } from "./kind-contract.ts";
+import type { KindContract, OwnershipCase } from "./kind-contract.ts";
 
 export const noIdentity = "the kind has no identity settings, so every edit updates the same instance";
 export const runsOnce = "the kind only runs an action and has no state on the host that could drift";
@@ -61,3 +61,9 @@ export function metadataOwnershipCases(
 
 /** An invalid value for the `maintenance` setting, which every handler kind has. */
 export const invalidMaintenance = [{ maintenance: { phase: "during" } }, "maintenance"] as const;
+
+/** The invalid values of the settings that protect a change of the network. */
+export const invalidRollbacks: KindContract["invalid"] = [
+  [{ rollback_timeout: 4 }, "rollback_timeout"],
+  [{ new_address: "192.0.2.5/24" }, "new_address"],
+];

@@ -8,6 +8,7 @@ export const contract = partContract({
   text: "[log]\nlevel = first\n",
   invalid: [
     [{ section: "[log]" }, "section"],
+    [{ section_with: "Destination" }, "section_with"],
     [{ key: "a=b" }, "key"],
     [{ value: "a\n[other]" }, "value"],
     [{ value: null, secret_value: "a\n[other]" }, "secret_value"],

@@ -49,7 +49,7 @@ describeLab("declared objects", { timeout: 600_000 }, () => {
     const login = renderCircuit(lab.lab, { web: lab.hosts[0]! });
     /** A plain engine applies a saved plan. The steps of `other` are in a second circuit. */
     async function apply(steps: string, other = "") {
-      const second = other && `}\ncircuit "other" {\n${login}${other}`;
+      const second = other && `}\ncircuit "other" {\nconcurrent = true\n${login}${other}`;
       await project.configure(login, { steps: step("base", 'directory { path = "/srv" }') + steps + second });
       if (!runner.isPlain) return project.run(["apply", "-auto-approve"]);
       const planned = await project.run(["plan", "-out=saved"]);
